@@ -3,6 +3,7 @@ package org.quorumsgd.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -21,17 +22,20 @@ import java.time.format.DateTimeFormatter;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.apache.hadoop.conf.Configuration;
+import org.apache.hadoop.fs.FileSystem;
 
 /**
  * A bucket of a server that speaks S3, on this machine's loopback and in its own memory; {@code bin/install-tools store} fetches the
  * jars.
  */
-final class ObjectStore implements AutoCloseable {
-    static final String BUCKET = "s3a://quorum";
+public final class ObjectStore implements AutoCloseable {
+    public static final String BUCKET = "s3a://quorum";
 
     private static final Path JARS = JobProcess.REPOSITORY.resolve("spark-job/object-store/target");
     private static final String USER = "quorum";
@@ -40,6 +44,7 @@ final class ObjectStore implements AutoCloseable {
     private final Path directory;
     private final int port;
     private final JobProcess server;
+    private final ClassLoader before = Thread.currentThread().getContextClassLoader();
 
     private ObjectStore(Path directory, int port, JobProcess server) {
         this.directory = directory;
@@ -47,7 +52,8 @@ final class ObjectStore implements AutoCloseable {
         this.server = server;
     }
 
-    static ObjectStore start(Path directory) throws IOException {
+    /** Until it is closed, this thread finds Hadoop's client of it. */
+    public static ObjectStore start(Path directory) throws IOException {
         assertThat(JARS).as("bin/install-tools store").isDirectory();
         int port;
         try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
@@ -79,6 +85,7 @@ final class ObjectStore implements AutoCloseable {
         try {
             server.await("the server", store::isListening);
             store.makeBucket();
+            Thread.currentThread().setContextClassLoader(withClient(store.before));
             return store;
         } catch (IOException | RuntimeException | AssertionError e) {
             store.close();
@@ -118,7 +125,7 @@ final class ObjectStore implements AutoCloseable {
     }
 
     /** Of Spark, as its users set them. */
-    Map<String, String> settings() {
+    public Map<String, String> settings() {
         return Map.of(
                 "spark.hadoop.fs.s3a.endpoint", "http://127.0.0.1:" + port,
                 "spark.hadoop.fs.s3a.path.style.access", "true",
@@ -131,14 +138,16 @@ final class ObjectStore implements AutoCloseable {
     }
 
     /** Hadoop's client of S3, which Spark's releases do not have. */
-    static List<Path> client() throws IOException {
+    public static List<Path> client() {
         try (Stream<Path> jars = Files.list(JARS.resolve("client"))) {
             return jars.toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
     /** With the client on its class path. */
-    static ClassLoader withClient(ClassLoader parent) throws IOException {
+    private static ClassLoader withClient(ClassLoader parent) throws IOException {
         URL[] jars = new URL[client().size()];
         for (int jar = 0; jar < jars.length; jar++) {
             jars[jar] = client().get(jar).toUri().toURL();
@@ -159,15 +168,34 @@ final class ObjectStore implements AutoCloseable {
     }
 
     /** A run as it is now. */
-    RunFiles copyOf(String run) throws IOException {
-        Path copy = Files.createTempDirectory(directory, "copy").resolve("run");
-        org.apache.hadoop.fs.Path from = new org.apache.hadoop.fs.Path(run);
-        from.getFileSystem(hadoop()).copyToLocalFile(false, from, new org.apache.hadoop.fs.Path(copy.toUri()), true);
-        return new RunFiles(copy);
+    public RunFiles copyOf(String run) {
+        try {
+            Path copy = Files.createTempDirectory(directory, "copy").resolve("run");
+            org.apache.hadoop.fs.Path from = new org.apache.hadoop.fs.Path(run);
+            from.getFileSystem(hadoop())
+                    .copyToLocalFile(false, from, new org.apache.hadoop.fs.Path(copy.toUri()), true);
+            return new RunFiles(copy);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Of the files and folders that match. */
+    public Set<String> names(String glob) {
+        org.apache.hadoop.fs.Path pattern = new org.apache.hadoop.fs.Path(glob);
+        try {
+            return Stream.of(pattern.getFileSystem(hadoop()).globStatus(pattern))
+                    .map(file -> file.getPath().getName())
+                    .collect(Collectors.toSet());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     @Override
-    public void close() {
+    public void close() throws IOException {
+        FileSystem.closeAll();
+        Thread.currentThread().setContextClassLoader(before);
         server.close();
     }
 }

@@ -17,7 +17,6 @@ import java.util.concurrent.Future;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import javax.tools.ToolProvider;
-import org.apache.hadoop.fs.FileSystem;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -41,22 +40,19 @@ final class ObjectStoreIT {
     private static Path directory;
 
     private static ObjectStore store;
-    private static ClassLoader before;
 
     @BeforeAll
     static void start() throws IOException {
-        before = Thread.currentThread().getContextClassLoader();
-        Thread.currentThread().setContextClassLoader(ObjectStore.withClient(before));
+
         store = ObjectStore.start(directory);
         store.settings().forEach(System::setProperty);
     }
 
     @AfterAll
     static void stop() throws IOException {
-        FileSystem.closeAll();
+
         store.settings().keySet().forEach(System::clearProperty);
         store.close();
-        Thread.currentThread().setContextClassLoader(before);
     }
 
     @Test

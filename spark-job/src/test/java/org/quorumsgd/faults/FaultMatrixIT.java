@@ -85,7 +85,7 @@ final class FaultMatrixIT {
             long lost = run.executorsEnded();
             new KilledExecutors(2).strike(run, random);
             run.job().await("Spark has seen both", () -> run.executorsEnded() >= lost + 2);
-            run.awaitRound(run.files().roundsSoFar() + 1);
+
             int rounds = run.endSoon();
             run.assertEndsWhole(rounds, AGENTS);
             assertThat(run.sha256()).isEqualTo(Oracle.sha256(configuration));
@@ -100,7 +100,7 @@ final class FaultMatrixIT {
         Path configuration = write(SMALL, rounds, "placement = packed, checkpoint.every-rounds = " + every);
         try (FaultyRun run = FaultyRun.start(directory, configuration)) {
             run.awaitCheckpoint();
-            int done = (int) run.files().roundsSoFar();
+            int done = (int) run.roundsSoFar();
             new KilledExecutors(2).strike(run, random);
             run.assertEndsWhole(rounds, AGENTS);
             assertThat(run.files().manifest().resumptions())
@@ -141,12 +141,14 @@ final class FaultMatrixIT {
             run.awaitRound(random.nextInt(1, 30));
             new KilledExecutors(1).strike(run, random);
             run.job().await("Spark has seen it", () -> run.executorsEnded() > 0);
-            run.awaitRound(run.files().roundsSoFar() + random.nextInt(1, 30));
+            run.awaitCheckpoint();
+            run.awaitRound(run.roundsSoFar() + random.nextInt(1, 20));
             new KilledDriver().strike(run, random);
             run.awaitRound(random.nextInt(80, 120));
             int rounds = run.endSoon();
+
             run.assertEndsWhole(rounds, AGENTS);
-            assertThat(run.job().out()).anyMatch(line -> line.startsWith("Resuming after round "));
+            assertThat(run.files().manifest().resumptions()).hasSize(2).allMatch(each -> each.afterRound() > 0);
             assertThat(run.sha256()).isEqualTo(Oracle.sha256(configuration));
         }
     }
@@ -166,8 +168,9 @@ final class FaultMatrixIT {
             new KilledDriver().strike(run, random);
             run.awaitRound(random.nextInt(100, 160));
             int rounds = run.endSoon();
+
             run.assertEndsWhole(rounds, AGENTS);
-            assertThat(run.job().out()).anyMatch(line -> line.startsWith("Resuming after round "));
+            assertThat(run.files().manifest().resumptions()).hasSize(2).allMatch(each -> each.afterRound() > 0);
             assertThat(run.sha256()).isEqualTo(Oracle.sha256(configuration));
         }
     }
@@ -188,7 +191,7 @@ final class FaultMatrixIT {
             run.awaitRound(9);
             new StoppedExecutor(9_000).strike(run, random);
             run.job().await("Spark has given it up", () -> run.logged("Lost executor") > 0);
-            run.awaitRound(run.files().roundsSoFar() + 20);
+            run.awaitRound(run.roundsSoFar() + 20);
             int rounds = run.endSoon();
             run.assertEndsWhole(rounds, AGENTS);
             assertThat(run.sha256()).isEqualTo(Oracle.sha256(configuration));

@@ -23,6 +23,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.quorumsgd.cli.JobProcess;
 import org.quorumsgd.cli.RunFiles;
+import org.quorumsgd.driver.ExitCode;
 import org.quorumsgd.run.AgentsTable;
 import org.quorumsgd.run.QuorumHash;
 import org.quorumsgd.run.RoundsTable;
@@ -32,38 +33,34 @@ import org.quorumsgd.run.RunStatus;
 /** One training run under {@code spark-submit} that faults befall: how far it is, its processes, and whether it ends whole. */
 final class FaultyRun implements AutoCloseable {
     private static final String CLUSTER = "local-cluster[2,1,1024]";
-    private static final String ID = "run";
+
     private static final Pattern TASK = Pattern.compile("\\(TID (\\d+)\\)");
 
     private final Path directory;
     private final Path configuration;
     private final List<String> prefix;
     private final List<String> sparkOptions;
-    private final String out;
-    private final Path seenAt;
+    private final Storage storage;
     private final List<ProcessHandle> orphans = new ArrayList<>();
     private JobProcess job;
 
     private FaultyRun(
-            Path directory,
-            Path configuration,
-            List<String> prefix,
-            List<String> sparkOptions,
-            String out,
-            Path seenAt) {
+            Path directory, Path configuration, List<String> prefix, List<String> sparkOptions, Storage storage) {
         this.directory = directory;
         this.configuration = configuration;
         this.prefix = prefix;
         this.sparkOptions = sparkOptions;
-        this.out = out;
-        this.seenAt = seenAt;
-        this.job = submit(List.of());
+        this.storage = storage;
+        this.job = submit(List.of(), List.of());
     }
 
     /** On two executors of one core each unless the options name another master. */
     static FaultyRun start(Path directory, Path configuration, String... sparkOptions) {
-        return new FaultyRun(
-                directory, configuration, List.of(), List.of(sparkOptions), directory.toString(), directory);
+        return start(new Storage.Disk(directory), directory, configuration, sparkOptions);
+    }
+
+    static FaultyRun start(Storage storage, Path directory, Path configuration, String... sparkOptions) {
+        return new FaultyRun(directory, configuration, List.of(), List.of(sparkOptions), storage);
     }
 
     /**
@@ -74,38 +71,45 @@ final class FaultyRun implements AutoCloseable {
      */
     static FaultyRun startBehind(
             List<String> prefix, String out, Path seenAt, Path directory, Path configuration, String... sparkOptions) {
-        return new FaultyRun(directory, configuration, prefix, List.of(sparkOptions), out, seenAt);
+        return new FaultyRun(directory, configuration, prefix, List.of(sparkOptions), new Storage.Disk(out, seenAt));
     }
 
     /** Goes on after the driver has ended. */
     void resume() {
-        job.close();
-        job = submit(List.of("--resume"));
+        resume(List.of());
     }
 
-    private JobProcess submit(List<String> trainOptions) {
+    private void resume(List<String> moreOptions) {
+        job.close();
+        job = submit(moreOptions, List.of("--resume"));
+    }
+
+    private JobProcess submit(List<String> moreOptions, List<String> trainOptions) {
         List<String> command = new ArrayList<>(prefix);
         // Spark says when tasks begin and end, and when a cut is written, at level info.
         command.addAll(List.of("env", "QUORUM_LOG_LEVEL=info"));
-        command.addAll(submission(directory, sparkOptions));
-        command.addAll(List.of("train", configuration.toString(), "--out", out, "--run-id", ID));
+        command.addAll(submission(moreOptions));
+        command.addAll(List.of("train", configuration.toString(), "--out", storage.out(), "--run-id", Storage.ID));
         command.addAll(trainOptions);
         return JobProcess.start(directory, command.toArray(String[]::new));
     }
 
     /** {@code spark-submit} up to the job's own arguments. */
-    private static List<String> submission(Path directory, List<String> sparkOptions) {
+    private List<String> submission(List<String> moreOptions) {
+        List<Path> classes = new ArrayList<>(storage.jars());
         // The test classes as a whole would bring a logging configuration along.
-        Path classes = copyOf(directory, FlakyFileSystem.class, HeldResults.class, Signals.class);
-        List<String> options = new ArrayList<>(JobProcess.localOptions(classes));
+        classes.add(copyOf(directory, FlakyFileSystem.class, HeldResults.class, ToldRounds.class, Signals.class));
+        List<String> options = new ArrayList<>(JobProcess.localOptions(classes.toArray(Path[]::new)));
         // How long a task waits for the executor that had its agent, also where that is gone: 30 s unless told
         // otherwise.
         options.addAll(List.of("--conf", "spark.locality.wait=1s"));
         // All that there are: the first job waits 30 s for cores that never come.
         options.addAll(List.of("--conf", "spark.cores.max=2"));
         options.addAll(List.of("--conf", "spark.extraListeners=" + HeldResults.class.getName()));
-        options.addAll(List.of("--conf", HeldResults.FOLDER + "=" + heldResults(directory)));
+        options.addAll(List.of("--conf", HeldResults.FOLDER + "=" + heldResults()));
+        storage.settings().forEach((key, value) -> options.addAll(List.of("--conf", key + "=" + value)));
         options.addAll(sparkOptions);
+        options.addAll(moreOptions);
         return JobProcess.submission(directory, CLUSTER, options);
     }
 
@@ -141,11 +145,15 @@ final class FaultyRun implements AutoCloseable {
     }
 
     RunFiles files() {
-        return new RunFiles(seenAt.resolve(ID));
+        return storage.files();
+    }
+
+    long roundsSoFar() {
+        return storage.roundsSoFar();
     }
 
     void awaitRound(long round) {
-        job.await("round " + round, () -> files().roundsSoFar() >= round);
+        job.await("round " + round, () -> roundsSoFar() >= round);
     }
 
     /** Waits until the driver knows at least so many executors; one that only starts would not be missed. */
@@ -175,10 +183,7 @@ final class FaultyRun implements AutoCloseable {
 
     /** See {@link HeldResults}. */
     Path heldResults() {
-        return heldResults(directory);
-    }
 
-    private static Path heldResults(Path directory) {
         return directory.resolve("held-results");
     }
 
@@ -192,15 +197,8 @@ final class FaultyRun implements AutoCloseable {
 
     /** Waits until a checkpoint has been made current. */
     void awaitCheckpoint() {
-        Set<String> before = checkpoints();
-        job.await("a checkpoint", () -> !before.containsAll(checkpoints()));
-    }
-
-    private Set<String> checkpoints() {
-        String[] names = seenAt.resolve(ID).resolve("checkpoints").toFile().list();
-        return Stream.of(names == null ? new String[0] : names)
-                .filter(name -> name.startsWith("round-"))
-                .collect(Collectors.toSet());
+        Set<String> before = storage.checkpoints();
+        job.await("a checkpoint", () -> !before.containsAll(storage.checkpoints()));
     }
 
     /** The log of an executor of this run's application. */
@@ -225,12 +223,26 @@ final class FaultyRun implements AutoCloseable {
         assertThat(job.exitCode()).isEqualTo(128 + 9);
     }
 
-    /** Lets a run without an end come to one: its driver is killed once more and goes on to a round near by, a multiple of 10, which is the result. */
+    /**
+     * Lets a run without an end come to one: it is interrupted, and goes on in one process to a round near by. What the faults have done to
+     * the agents is in the checkpoint between, and so in the result.
+     *
+     * @return that round, a multiple of 10
+     */
     int endSoon() throws IOException {
-        killDriver();
-        int rounds = ((int) files().roundsSoFar() / 10 + 2) * 10;
+        long afterFaults = roundsSoFar() + 2;
+        awaitRound(afterFaults);
+        orphans.addAll(job.executors());
+        Signals.send("TERM", job.pid());
+        assertThat(job.exitCode()).as(job::logs).isEqualTo(ExitCode.INTERRUPTED.code);
+        int rounds = ((int) roundsSoFar() / 10 + 2) * 10;
         Files.writeString(configuration, "\nrounds = " + rounds, StandardOpenOption.APPEND);
-        resume();
+        resume(List.of("--master", "local[2]"));
+        assertThat(job.exitCode()).as(job::logs).isZero();
+        assertThat(files().manifest().resumptions())
+                .as("no round that met a fault is done anew")
+                .last()
+                .matches(resumption -> resumption.afterRound() >= afterFaults);
         return rounds;
     }
 

@@ -86,7 +86,7 @@ final class HostCutOffIT {
             network.cutOff(3);
             TimeUnit.SECONDS.sleep(CUT_SECONDS);
             run.job().await("Spark has given it up", () -> run.logged("Lost executor") > 0);
-            run.awaitRound(run.files().roundsSoFar() + 20);
+            run.awaitRound(run.roundsSoFar() + 20);
             network.join(3);
             run.job()
                     .await(

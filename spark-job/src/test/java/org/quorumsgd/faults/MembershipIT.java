@@ -66,10 +66,10 @@ final class MembershipIT {
                         .await(
                                 "agents have moved",
                                 () -> agentsOfEachExecutor(run).contains(List.of(2L, 3L)));
-                run.awaitRound(run.files().roundsSoFar() + 10);
+                run.awaitRound(run.roundsSoFar() + 10);
                 first.close();
                 run.job().await("Spark has seen it leave", () -> run.logged("Lost executor") > 0);
-                run.awaitRound(run.files().roundsSoFar() + 10);
+                run.awaitRound(run.roundsSoFar() + 10);
                 assertThat(agentsOfEachExecutor(run))
                         .as("one alone, both, the other alone")
                         .containsExactly(List.of(5L), List.of(2L, 3L), List.of(5L));

@@ -11,9 +11,13 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.quorumsgd.cli.ObjectStore;
 import org.quorumsgd.cli.Oracle;
 
 /**
@@ -21,6 +25,7 @@ import org.quorumsgd.cli.Oracle;
  * whole, with the oracle's bits. {@code bin/quorum-soak} is the long version.
  */
 @Tag("long")
+@Timeout(value = 1, unit = TimeUnit.DAYS) // each wait has a limit of its own
 final class SoakIT {
     private static final int KILLS = Integer.getInteger("quorum.soak.kills", 5);
     private static final long SEED = Long.getLong("quorum.soak.seed", 1);
@@ -61,18 +66,29 @@ final class SoakIT {
 
     @Test
     void aRunThatIsKilledAgainAndAgainGivesTheBitsOfTheOracle() throws IOException {
+        soak(Storage.Disk::new);
+    }
+
+    @Test
+    void soDoesOneInAnObjectStore() throws IOException {
+        try (ObjectStore store = ObjectStore.start(directory)) {
+            soak(folder -> new Bucket(store, folder));
+        }
+    }
+
+    private void soak(Function<Path, Storage> storage) throws IOException {
         System.out.printf(Locale.ROOT, "soak: %d faults, quorum.soak.seed=%d%n", KILLS, SEED);
         int struck = 0;
         for (int run = 0; struck < KILLS; run++) {
             int kills = Math.min(MOST_KILLS_A_RUN, KILLS - struck);
-            oneRun(run, struck, kills);
+            oneRun(storage, run, struck, kills);
             struck += kills;
         }
         System.out.print(table());
     }
 
-    /** Without an end, until the faults are done; then a driver that is killed once more goes on to an end near by. */
-    private void oneRun(int number, int struckBefore, int kills) throws IOException {
+    /** Without an end, until the faults are done. */
+    private void oneRun(Function<Path, Storage> storage, int number, int struckBefore, int kills) throws IOException {
         Path folder = Files.createDirectory(directory.resolve("run-" + number));
         Path configuration = Files.writeString(folder.resolve("soak.conf"), """
                 seed = %d, agents = %d, batch-size = 8, rounds = 1000000
@@ -87,7 +103,7 @@ final class SoakIT {
                         random.nextInt(1, 9),
                         random.nextInt(3, 30),
                         random.nextInt(10, 60)));
-        try (FaultyRun run = FaultyRun.start(folder, configuration, OPTIONS)) {
+        try (FaultyRun run = FaultyRun.start(storage.apply(folder), folder, configuration, OPTIONS)) {
             run.awaitRound(1);
             for (int kill = 1; kill <= kills; kill++) {
                 strike(run, struckBefore + kill);
@@ -113,7 +129,7 @@ final class SoakIT {
             strike(run, number);
             return;
         }
-        long rounds = run.files().roundsSoFar();
+        long rounds = run.roundsSoFar();
         run.awaitRound(rounds + 2);
         double seconds = (System.nanoTime() - struck) * 1e-9;
         recoverySeconds

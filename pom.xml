@@ -24,12 +24,27 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
-    <spark.version>3.5.5</spark.version>
+    <!-- Spark and what it ships; spark-job/spark-4 has the same list. -->
+    <spark.version>3.5.9</spark.version>
+    <!-- The newest of 3.5 that could be had of this module; the embedded Spark alone uses it. -->
+    <spark.kubernetes.version>3.5.6</spark.kubernetes.version>
     <scala.binary.version>2.12</scala.binary.version>
     <scala.version>2.12.18</scala.version>
     <hadoop.version>3.3.4</hadoop.version>
     <jackson.version>2.15.2</jackson.version>
     <slf4j.version>2.0.7</slf4j.version>
+    <commons-codec.version>1.16.1</commons-codec.version>
+    <commons-io.version>2.16.1</commons-io.version>
+    <commons-collections4.version>4.4</commons-collections4.version>
+    <commons-compress.version>1.23.0</commons-compress.version>
+    <commons-lang3.version>3.12.0</commons-lang3.version>
+    <flatbuffers-java.version>1.12.0</flatbuffers-java.version>
+    <zstd-jni.version>1.5.5-4</zstd-jni.version>
+    <aircompressor.version>0.27</aircompressor.version>
+    <zookeeper.version>3.6.3</zookeeper.version>
+    <snappy-java.version>1.1.10.5</snappy-java.version>
+    <netlib.version>3.0.3</netlib.version>
+
     <dl4j.version>1.0.0-M2.1</dl4j.version>
     <!-- The Spark modules of Deeplearning4j ended one milestone before its core. -->
     <dl4j.spark.version>1.0.0-M2</dl4j.spark.version>
@@ -58,17 +73,7 @@
     <nullaway.version>0.14.3</nullaway.version>
     <palantir.format.version>2.103.0</palantir.format.version>
 
-    <!-- What Spark needs open on Java 17; its own launcher adds the same list to the JVMs it starts. -->
-    <jvm.opens>-XX:+IgnoreUnrecognizedVMOptions
-      --add-opens=java.base/java.lang=ALL-UNNAMED --add-opens=java.base/java.lang.invoke=ALL-UNNAMED
-      --add-opens=java.base/java.lang.reflect=ALL-UNNAMED --add-opens=java.base/java.io=ALL-UNNAMED
-      --add-opens=java.base/java.net=ALL-UNNAMED --add-opens=java.base/java.nio=ALL-UNNAMED
-      --add-opens=java.base/java.util=ALL-UNNAMED --add-opens=java.base/java.util.concurrent=ALL-UNNAMED
-      --add-opens=java.base/java.util.concurrent.atomic=ALL-UNNAMED
-      --add-opens=java.base/jdk.internal.ref=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED
-      --add-opens=java.base/sun.nio.cs=ALL-UNNAMED --add-opens=java.base/sun.security.action=ALL-UNNAMED
-      --add-opens=java.base/sun.util.calendar=ALL-UNNAMED
-      --add-opens=java.security.jgss/sun.security.krb5=ALL-UNNAMED -Djdk.reflect.useDirectMethodHandle=false</jvm.opens>
+    <jvm.opens>"@${maven.multiModuleProjectDirectory}/conf/jvm.options"</jvm.opens>
     <jvm.tests>-Xmx2g</jvm.tests>
   </properties>
 
@@ -114,27 +119,27 @@
       <dependency>
         <groupId>commons-codec</groupId>
         <artifactId>commons-codec</artifactId>
-        <version>1.16.1</version>
+        <version>${commons-codec.version}</version>
       </dependency>
       <dependency>
         <groupId>commons-io</groupId>
         <artifactId>commons-io</artifactId>
-        <version>2.16.1</version>
+        <version>${commons-io.version}</version>
       </dependency>
       <dependency>
         <groupId>org.apache.commons</groupId>
         <artifactId>commons-collections4</artifactId>
-        <version>4.4</version>
+        <version>${commons-collections4.version}</version>
       </dependency>
       <dependency>
         <groupId>org.apache.commons</groupId>
         <artifactId>commons-compress</artifactId>
-        <version>1.23.0</version>
+        <version>${commons-compress.version}</version>
       </dependency>
       <dependency>
         <groupId>org.apache.commons</groupId>
         <artifactId>commons-lang3</artifactId>
-        <version>3.12.0</version>
+        <version>${commons-lang3.version}</version>
       </dependency>
       <dependency>
         <groupId>org.apache.commons</groupId>
@@ -144,12 +149,12 @@
       <dependency>
         <groupId>com.google.flatbuffers</groupId>
         <artifactId>flatbuffers-java</artifactId>
-        <version>1.12.0</version>
+        <version>${flatbuffers-java.version}</version>
       </dependency>
       <dependency>
         <groupId>com.github.luben</groupId>
         <artifactId>zstd-jni</artifactId>
-        <version>1.5.5-4</version>
+        <version>${zstd-jni.version}</version>
       </dependency>
       <dependency>
         <groupId>com.google.code.findbugs</groupId>
@@ -159,12 +164,12 @@
       <dependency>
         <groupId>io.airlift</groupId>
         <artifactId>aircompressor</artifactId>
-        <version>0.27</version>
+        <version>${aircompressor.version}</version>
       </dependency>
       <dependency>
         <groupId>org.apache.zookeeper</groupId>
         <artifactId>zookeeper</artifactId>
-        <version>3.6.3</version>
+        <version>${zookeeper.version}</version>
       </dependency>
       <dependency>
         <groupId>org.apache.yetus</groupId>
@@ -174,7 +179,12 @@
       <dependency>
         <groupId>org.xerial.snappy</groupId>
         <artifactId>snappy-java</artifactId>
-        <version>1.1.10.5</version>
+        <version>${snappy-java.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.spark</groupId>
+        <artifactId>spark-core_${scala.binary.version}</artifactId>
+        <version>${spark.version}</version>
       </dependency>
       <dependency>
         <groupId>org.apache.spark</groupId>
@@ -184,17 +194,17 @@
       <dependency>
         <groupId>dev.ludovic.netlib</groupId>
         <artifactId>arpack</artifactId>
-        <version>3.0.3</version>
+        <version>${netlib.version}</version>
       </dependency>
       <dependency>
         <groupId>dev.ludovic.netlib</groupId>
         <artifactId>blas</artifactId>
-        <version>3.0.3</version>
+        <version>${netlib.version}</version>
       </dependency>
       <dependency>
         <groupId>dev.ludovic.netlib</groupId>
         <artifactId>lapack</artifactId>
-        <version>3.0.3</version>
+        <version>${netlib.version}</version>
       </dependency>
       <dependency>
         <groupId>org.apache.spark</groupId>
@@ -204,7 +214,7 @@
       <dependency>
         <groupId>org.apache.spark</groupId>
         <artifactId>spark-kubernetes_${scala.binary.version}</artifactId>
-        <version>${spark.version}</version>
+        <version>${spark.kubernetes.version}</version>
       </dependency>
       <dependency>
         <groupId>org.apache.spark</groupId>
@@ -281,6 +291,12 @@
 
   <profiles>
     <profile>
+      <id>spark4</id>
+      <modules>
+        <module>spark-job/spark-4</module>
+      </modules>
+    </profile>
+    <profile>
       <id>benchmarks</id>
       <modules>
         <module>benchmarks</module>
@@ -350,6 +366,11 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-shade-plugin</artifactId>
           <version>3.6.1</version>
+        </plugin>
+        <plugin>
+          <groupId>org.codehaus.mojo</groupId>
+          <artifactId>build-helper-maven-plugin</artifactId>
+          <version>3.6.0</version>
         </plugin>
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
@@ -497,6 +518,11 @@
         <version>3.11.0</version>
         <configuration>
           <java>
+            <includes>
+              <include>src/main/java/**/*.java</include>
+              <include>src/test/java/**/*.java</include>
+              <include>spark-3.5/**/*.java</include>
+            </includes>
             <palantirJavaFormat>
               <version>${palantir.format.version}</version>
               <style>PALANTIR</style>

@@ -276,6 +276,24 @@
     </resources>
     <plugins>
       <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>build-helper-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>what-differs</id>
+            <phase>generate-sources</phase>
+            <goals>
+              <goal>add-source</goal>
+            </goals>
+            <configuration>
+              <sources>
+                <source>spark-3.5/src/main/java</source>
+              </sources>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <groupId>io.github.git-commit-id</groupId>
         <artifactId>git-commit-id-maven-plugin</artifactId>
         <executions>
@@ -345,9 +363,6 @@
                     <!-- Stray copies inside ND4J's shaded libraries of what Spark ships. -->
                     <exclude>javax/annotation/**</exclude>
                     <exclude>com/google/thirdparty/**</exclude>
-                    <!-- Stray copies inside ND4J's shaded libraries of what Spark ships. -->
-                    <exclude>javax/annotation/**</exclude>
-                    <exclude>com/google/thirdparty/**</exclude>
                     <!-- Added as they are by the next step: deflating them again would take most of a minute. -->
                     <exclude>org/**/${native.platform}*/**</exclude>
                   </excludes>
@@ -386,6 +401,21 @@
                 <argument>${project.build.directory}/shaded/classes.jar</argument>
                 <argument>${native.platform}</argument>
                 <argument>${quorum.jar}</argument>
+              </arguments>
+            </configuration>
+          </execution>
+          <execution>
+            <id>name-of-its-spark</id>
+            <phase>package</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>ln</executable>
+              <arguments>
+                <argument>-sf</argument>
+                <argument>quorum.jar</argument>
+                <argument>${project.build.directory}/quorum-spark3.5_2.12.jar</argument>
               </arguments>
             </configuration>
           </execution>

@@ -7,7 +7,7 @@ metadata:
 spec:
   type: Java
   mode: cluster
-  sparkVersion: 3.5.5
+  sparkVersion: 3.5.9
   image: quorum:0.1.0
   mainClass: org.quorumsgd.cli.Quorum
   mainApplicationFile: local:///opt/quorum/lib/quorum.jar

@@ -8,7 +8,7 @@
   <baseDirectory>quorum-${project.version}</baseDirectory>
   <fileSets>
     <fileSet>
-      <directory>${project.basedir}/..</directory>
+      <directory>${maven.multiModuleProjectDirectory}</directory>
       <outputDirectory>.</outputDirectory>
       <includes>
         <include>bin/quorum</include>
@@ -19,7 +19,7 @@
       <fileMode>0755</fileMode>
     </fileSet>
     <fileSet>
-      <directory>${project.basedir}/..</directory>
+      <directory>${maven.multiModuleProjectDirectory}</directory>
       <outputDirectory>.</outputDirectory>
       <includes>
         <include>conf/**</include>
@@ -36,6 +36,7 @@
     <file>
       <source>${quorum.jar}</source>
       <outputDirectory>lib</outputDirectory>
+      <destName>quorum.jar</destName>
       <fileMode>0644</fileMode>
     </file>
   </files>

@@ -27,26 +27,27 @@ final class ArchitectureTest {
                     .consideringOnlyDependenciesInAnyPackage("org.quorumsgd..")
                     .ensureAllClassesAreContainedInArchitecture(),
             "page",
+            "compat",
             "drawing -> run",
             "report -> page drawing config run",
             "export -> drawing report config run",
             "nights -> report config run",
             "data -> random config",
             "learning -> agent vector random config data",
-            "table -> random config data learning",
+            "table -> compat random config data learning",
             "dl4j -> agent vector random config data learning run",
             "dl4j.spark -> agent config coupling ensemble optimise quorum random schedule vector dl4j engine",
             "torch -> agent vector random config data learning",
-            "engine -> agent asynchronous config coupling ensemble optimise simulate vector event",
+            "engine -> compat agent asynchronous config coupling ensemble optimise simulate vector event",
             "event -> run",
-            "ui -> event page run",
+            "ui -> compat event page run",
             "files -> agent asynchronous config coupling decentralized ensemble quorum run schedule vector export nights report",
             "tracking -> config run report files",
             "bench -> contender run",
-            "driver",
+            "driver -> compat",
             "experiment -> agent asynchronous config coupling decentralized ensemble measure optimise problem quorum random"
                     + " run schedule theory vector data learning table dl4j torch engine files score",
-            "score -> agent config data dl4j files learning random run table torch vector",
+            "score -> compat agent config data dl4j files learning random run table torch vector",
             "ml -> agent config driver files run score session",
             "preflight -> config experiment",
             "session -> agent asynchronous config coupling decentralized ensemble measure random run schedule vector engine event ui"
@@ -54,7 +55,7 @@ final class ArchitectureTest {
             "batch -> config run files nights report driver experiment session",
             "simulation -> config random run schedule simulate engine files driver session",
             "suite -> agent config contender ensemble measure run simulate vector bench dl4j torch engine experiment score session simulation ml random",
-            "cli -> config contender run data report export nights files bench driver experiment preflight session batch simulation"
+            "cli -> compat config contender run data report export nights files bench driver experiment preflight session batch simulation"
                     + " suite score");
 
     @ArchTest
@@ -86,6 +87,7 @@ final class ArchitectureTest {
             .resideOutsideOfPackages(
                     "..quorumsgd.engine..",
                     "..quorumsgd.table..",
+                    "..quorumsgd.compat..",
                     "..quorumsgd.event..",
                     "..quorumsgd.ui..",
                     "..quorumsgd.driver..",
@@ -104,12 +106,12 @@ final class ArchitectureTest {
             .resideInAnyPackage("org.apache.spark..", "org.deeplearning4j.spark..");
 
     @ArchTest
-    static final ArchRule onlyTheUiKnowsScalaXmlAndServlets = noClasses()
+    static final ArchRule onlyCompatKnowsScalaXmlAndServlets = noClasses()
             .that()
-            .resideOutsideOfPackage("..quorumsgd.ui..")
+            .resideOutsideOfPackage("..quorumsgd.compat..")
             .should()
             .dependOnClassesThat()
-            .resideInAnyPackage("scala.xml..", "javax.servlet..")
+            .resideInAnyPackage("scala.xml..", "javax.servlet..", "jakarta.servlet..")
             .because("Spark 4 renames both");
 
     @ArchTest
@@ -169,7 +171,9 @@ final class ArchitectureTest {
                 .toList();
         LayeredArchitecture rule = architecture;
         for (String name : rooms.stream().flatMap(List::stream).distinct().toList()) {
-            rule = rule.layer(name).definedBy("org.quorumsgd." + name);
+            // The training master is for Spark 3.5 alone.
+            rule = (name.equals("dl4j.spark") ? rule.optionalLayer(name) : rule.layer(name))
+                    .definedBy("org.quorumsgd." + name);
         }
         for (List<String> room : rooms) {
             String[] targets = room.subList(1, room.size()).toArray(String[]::new);

@@ -8,6 +8,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import org.apache.spark.SparkUserAppException;
+import org.quorumsgd.compat.SparkLine;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Secrets;
 import org.quorumsgd.driver.AsciiOutput;
@@ -40,6 +41,13 @@ import picocli.CommandLine.Command;
         },
         mixinStandardHelpOptions = true,
         versionProvider = Quorum.Version.class,
+        footer = {
+            "",
+            "bin/quorum also takes:",
+            "  --master URL     of Spark; this machine unless told",
+            "  --spark 3.5|4    which embedded Spark runs where SPARK_HOME names none",
+            "  -- OPTION...     for spark-submit"
+        },
         synopsisSubcommandLabel = "COMMAND")
 public final class Quorum {
     /** The version of this build. */
@@ -55,6 +63,9 @@ public final class Quorum {
 
     /** To be had on any Java and with any Spark. */
     private static final Set<String> HELP = Set.of("-h", "--help", "-V", "--version");
+
+    /** What Hadoop says of any file to somebody whom Kerberos does not know. */
+    private static final String NO_CREDENTIALS = "Client cannot authenticate via";
 
     private Quorum() {}
 
@@ -81,7 +92,7 @@ public final class Quorum {
             System.exit(code);
         }
         if (code != ExitCode.DONE.code) {
-            throw new SparkUserAppException(code);
+            throw SparkLine.exit(code);
         }
     }
 
@@ -119,7 +130,11 @@ public final class Quorum {
     /** What is printed of it, credentials masked. */
     static List<String> explanation(Exception exception) {
         if (exception instanceof InvalidInputException invalid) {
-            return invalid.problems();
+            return invalid.problems().stream()
+                    .map(line -> line.contains(NO_CREDENTIALS)
+                            ? line + "; get a ticket with kinit, or add -- --principal NAME --keytab FILE"
+                            : line)
+                    .toList();
         }
         if (exception instanceof UnwrittenException unwritten) {
             return List.of(Secrets.masked(String.valueOf(unwritten.getMessage())));

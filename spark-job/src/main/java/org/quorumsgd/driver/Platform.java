@@ -10,15 +10,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.apache.hadoop.security.UserGroupInformation;
+import org.apache.hadoop.util.VersionInfo;
+import org.apache.hadoop.util.VersionUtil;
 import org.bytedeco.javacpp.Loader;
+import org.quorumsgd.compat.SparkLine;
 
 /** What this process stands on: its Java, its Spark, its account and its temporary directory. */
 public final class Platform {
-    /** From this one on Hadoop cannot find out who its user is. */
-    private static final int FIRST_JAVA_TOO_NEW = 23;
+    /** From this one on, Hadoop before {@link #HADOOP_FOR_NEW_JAVA} cannot find out who its user is. */
+    private static final int NEW_JAVA = 23;
 
-    private static final String SPARK = "3.5";
-    private static final String SCALA = "2.12";
+    private static final String HADOOP_FOR_NEW_JAVA = "3.4.3";
     private static final String UNKNOWN = "?";
     private static final String LOGGER = "org.bytedeco.javacpp.logger";
     private static final String SNAPPY = "org.xerial.snappy.tempdir";
@@ -34,7 +36,8 @@ public final class Platform {
         List<String> problems = problems(
                 Runtime.version().feature(),
                 org.apache.spark.package$.MODULE$.SPARK_VERSION(),
-                scala.util.Properties.versionNumberString());
+                scala.util.Properties.versionNumberString(),
+                VersionInfo.getVersion());
         if (problems.isEmpty()) {
             nameTheUser();
             placeCodecs(problems);
@@ -42,15 +45,16 @@ public final class Platform {
         return problems;
     }
 
-    static List<String> problems(int java, String spark, String scala) {
+    static List<String> problems(int java, String spark, String scala, String hadoop) {
         List<String> problems = new ArrayList<>();
-        if (java >= FIRST_JAVA_TOO_NEW) {
+        if (java >= NEW_JAVA && VersionUtil.compareVersions(hadoop, HADOOP_FOR_NEW_JAVA) < 0) {
             problems.add("Invalid JAVA_HOME: " + System.getProperty("java.home") + " is Java " + java
-                    + " (expected Java 17)");
+                    + " (expected Java 17 or 21 for the Hadoop " + hadoop + " of this Spark)");
         }
-        if (!spark.startsWith(SPARK + ".") || !scala.startsWith(SCALA + ".")) {
+        if (!spark.startsWith(SparkLine.SPARK + ".") || !scala.startsWith(SparkLine.SCALA + ".")) {
             problems.add("Invalid SPARK_HOME: Spark " + spark + " built for Scala " + scala + " (expected Spark "
-                    + SPARK + " built for Scala " + SCALA + ")");
+                    + SparkLine.SPARK + " built for Scala " + SparkLine.SCALA
+                    + " for this jar; Quorum has one for Spark 3.5 with Scala 2.12 and one for Spark 4)");
         }
         return problems;
     }

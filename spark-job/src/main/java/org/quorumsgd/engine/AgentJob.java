@@ -13,11 +13,11 @@ import org.apache.spark.FutureAction;
 import org.apache.spark.api.java.JavaRDD;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.api.java.function.Function;
+import org.quorumsgd.compat.Seqs;
 import org.quorumsgd.event.AgentsLate;
 import scala.Function1;
 import scala.Function2;
 import scala.collection.Iterator;
-import scala.collection.JavaConverters;
 import scala.concurrent.Await;
 import scala.concurrent.duration.Duration;
 import scala.runtime.AbstractFunction0;
@@ -73,12 +73,7 @@ final class AgentJob<R> implements AgentAnswers<R> {
                 new KeepResult<>(new AtomicReferenceArray<>(asked.size()), new AtomicLong(submitted), answered);
         List<Object> partitions = new ArrayList<>(asked);
         FutureAction<BoxedUnit> action = context.sc()
-                .submitJob(
-                        agents.rdd(),
-                        new OnTheOneElement<>(function),
-                        JavaConverters.asScalaBuffer(partitions).toSeq(),
-                        kept,
-                        new Nothing());
+                .submitJob(agents.rdd(), new OnTheOneElement<>(function), Seqs.of(partitions), kept, new Nothing());
         return new AgentJob<>(context, asked, kept, action, submitted);
     }
 

@@ -1,5 +1,6 @@
 package org.quorumsgd.engine;
 
+import java.util.List;
 import java.util.Optional;
 import org.apache.spark.OneToOneDependency;
 import org.apache.spark.Partition;
@@ -8,9 +9,9 @@ import org.apache.spark.api.java.JavaRDD;
 import org.apache.spark.rdd.RDD;
 import org.apache.spark.scheduler.ExecutorCacheTaskLocation;
 import org.jspecify.annotations.Nullable;
+import org.quorumsgd.compat.Seqs;
 import scala.collection.Iterator;
-import scala.collection.JavaConverters;
-import scala.collection.Seq;
+import scala.collection.immutable.Seq;
 import scala.reflect.ClassTag;
 
 /** The agents as they are, to be worked on where a {@link Placement} wants them. */
@@ -21,7 +22,7 @@ final class PlacedAgents<T> extends RDD<T> {
     private final transient @Nullable Placement placement;
 
     private PlacedAgents(RDD<T> agents, Placement placement, ClassTag<T> tag) {
-        super(agents.context(), oneToOne(agents), tag);
+        super(agents.context(), Seqs.of(List.of(new OneToOneDependency<>(agents))), tag);
         this.placement = placement;
     }
 
@@ -30,12 +31,6 @@ final class PlacedAgents<T> extends RDD<T> {
         return agents.context().isLocal()
                 ? agents
                 : JavaRDD.fromRDD(new PlacedAgents<>(agents.rdd(), placement, agents.classTag()), agents.classTag());
-    }
-
-    private static Seq<org.apache.spark.Dependency<?>> oneToOne(RDD<?> agents) {
-        return JavaConverters.asScalaBuffer(
-                        java.util.List.<org.apache.spark.Dependency<?>>of(new OneToOneDependency<>(agents)))
-                .toSeq();
     }
 
     @Override
@@ -51,9 +46,7 @@ final class PlacedAgents<T> extends RDD<T> {
     @Override
     public Seq<String> getPreferredLocations(Partition agent) {
         Optional<Placement.Executor> home = placement == null ? Optional.empty() : placement.home(agent.index());
-        return JavaConverters.asScalaBuffer(
-                        home.map(PlacedAgents::location).stream().toList())
-                .toSeq();
+        return Seqs.of(home.map(PlacedAgents::location).stream().toList());
     }
 
     private static String location(Placement.Executor executor) {

@@ -4,7 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.apache.spark.SparkConf;
-import org.apache.spark.sql.SparkSession$;
+import org.quorumsgd.compat.SparkLine;
 
 /** What the engine asks of Spark wherever the user has not said otherwise. */
 public final class SparkDefaults {
@@ -67,7 +67,7 @@ public final class SparkDefaults {
         // A time without a zone is the same number on every machine.
         conf.setIfMissing("spark.sql.session.timeZone", "UTC");
         // Where there is a metastore its tables are meant, as in Spark's own shells.
-        if (ClassLoader.getSystemResource("hive-site.xml") != null && SparkSession$.MODULE$.hiveClassesArePresent()) {
+        if (ClassLoader.getSystemResource("hive-site.xml") != null && SparkLine.hasHive()) {
             conf.setIfMissing("spark.sql.catalogImplementation", "hive");
         }
         return conf;

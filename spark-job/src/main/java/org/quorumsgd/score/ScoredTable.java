@@ -12,8 +12,8 @@ import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
 import org.quorumsgd.agent.EvaluationSums;
+import org.quorumsgd.compat.Seqs;
 import org.quorumsgd.config.Problems;
-import scala.collection.mutable.WrappedArray;
 
 /** A table with what a model says of its rows: {@code prediction} and, of a classifier, {@code probability}, one for each class. */
 public final class ScoredTable {
@@ -109,7 +109,7 @@ public final class ScoredTable {
         return outputs -> {
             int best = EvaluationSums.mostProbable(outputs);
             Object prediction = best < 0 ? null : numbered ? (Object) best : classes.get(best);
-            return new Object[] {prediction, WrappedArray.make(outputs)};
+            return new Object[] {prediction, Seqs.wrapping(outputs)};
         };
     }
 

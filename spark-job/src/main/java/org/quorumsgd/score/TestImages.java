@@ -11,11 +11,11 @@ import org.apache.spark.sql.RowFactory;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructType;
+import org.quorumsgd.compat.Seqs;
 import org.quorumsgd.data.AgentImages;
 import org.quorumsgd.data.ImageSamples;
 import org.quorumsgd.data.PixelType;
 import org.quorumsgd.data.RowConsumer;
-import scala.collection.mutable.WrappedArray;
 
 /** The test images of a run as a table: a partition is what an agent judges models by, in its order, so that judging them gives the run's own bits. */
 public final class TestImages {
@@ -52,7 +52,7 @@ public final class TestImages {
 
             @Override
             public void floats(int position, int label, float[] pixels) {
-                rows.add(RowFactory.create(numbers[position], classes.get(label), WrappedArray.make(pixels)));
+                rows.add(RowFactory.create(numbers[position], classes.get(label), Seqs.wrapping(pixels)));
             }
         });
         return rows;

@@ -18,8 +18,9 @@ import org.apache.spark.sql.catalyst.expressions.GenericInternalRow;
 import org.apache.spark.sql.functions;
 import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructType;
+import org.quorumsgd.compat.Seqs;
+import org.quorumsgd.compat.SparkLine;
 import org.quorumsgd.data.HadoopFiles;
-import scala.collection.mutable.WrappedArray;
 
 /** Sends every row to its agent, by its hash, and has the agents' rows written in the order of their hashes: one shuffle of the table. */
 record TableDealer(RecordCoder coder, RowHash hash, RowSplit split) implements java.io.Serializable {
@@ -57,8 +58,7 @@ record TableDealer(RecordCoder coder, RowHash hash, RowSplit split) implements j
                 .toJavaRDD()
                 .mapPartitions(this::records)
                 .rdd();
-        return selected.sparkSession()
-                .internalCreateDataFrame(records, DEALT, false)
+        return SparkLine.table(selected.sparkSession(), records, DEALT)
                 .repartition(agents, functions.col("hash"))
                 .sortWithinPartitions("hash", "record");
     }
@@ -81,7 +81,7 @@ record TableDealer(RecordCoder coder, RowHash hash, RowSplit split) implements j
         float[] numbers = new float[values.remaining() - 2]; // behind label and weight
         values.position(2).get(numbers);
         Object named = classes.isEmpty() ? (Object) label : classes.get((int) label);
-        return RowFactory.create(named, WrappedArray.make(numbers));
+        return RowFactory.create(named, Seqs.wrapping(numbers));
     }
 
     private Iterator<InternalRow> records(Iterator<InternalRow> rows) {

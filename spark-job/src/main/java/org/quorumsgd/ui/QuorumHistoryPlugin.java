@@ -1,14 +1,13 @@
 package org.quorumsgd.ui;
 
-import java.util.ArrayList;
 import java.util.List;
 import org.apache.spark.SparkConf;
 import org.apache.spark.scheduler.SparkListener;
 import org.apache.spark.status.AppHistoryServerPlugin;
 import org.apache.spark.status.ElementTrackingStore;
 import org.apache.spark.ui.SparkUI;
-import scala.collection.JavaConverters;
-import scala.collection.Seq;
+import org.quorumsgd.compat.Seqs;
+import scala.collection.immutable.Seq;
 
 /** Puts the tab into the History Server, which finds this class by its service file. */
 public final class QuorumHistoryPlugin implements AppHistoryServerPlugin {
@@ -22,8 +21,7 @@ public final class QuorumHistoryPlugin implements AppHistoryServerPlugin {
 
     @Override
     public Seq<SparkListener> createListeners(SparkConf conf, ElementTrackingStore store) {
-        return JavaConverters.asScalaBuffer(new ArrayList<SparkListener>(List.of(new RunListener(store))))
-                .toSeq();
+        return Seqs.of(List.of(new RunListener(store)));
     }
 
     @Override

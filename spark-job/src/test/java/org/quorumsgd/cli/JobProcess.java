@@ -17,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.quorumsgd.compat.SparkLine;
 import org.quorumsgd.driver.ExitCode;
 
 /** A process started from the repository or its embedded Spark; neither it nor its children outlive the test. */
@@ -55,6 +56,7 @@ public final class JobProcess implements AutoCloseable {
             Map<String, String> environment = builder.environment();
             List.of("SPARK_HOME", "SPARK_CONF_DIR", "LOG4J_CONFIGURATION_FILE", "OMP_NUM_THREADS")
                     .forEach(environment::remove);
+            environment.put("QUORUM_SPARK", SparkLine.SPARK);
             environment.put("SPARK_LOCAL_IP", "127.0.0.1");
             environment.put("SPARK_DRIVER_MEMORY", "1g");
             environment.put("SPARK_SUBMIT_OPTS", LIGHT_JVM);

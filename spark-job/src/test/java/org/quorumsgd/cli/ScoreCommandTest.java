@@ -211,7 +211,7 @@ final class ScoreCommandTest {
 
     /** Tables of the embedded Spark are forgotten when a command ends. */
     @Test
-    void aWordIsAPathWhereTheCatalogWouldForgetIt() {
+    void aWordIsAPathWhereTheCatalogWouldForgetIt() throws IOException {
         try (SparkSession spark = session()) {
             assertThat(new Table("scores").isPath(spark)).isTrue();
             spark.range(1).createOrReplaceTempView("known");
@@ -222,7 +222,7 @@ final class ScoreCommandTest {
         }
     }
 
-    private String customers(String file, int rows) {
+    private String customers(String file, int rows) throws IOException {
         try (SparkSession spark = session()) {
             Customers.of(spark, rows, 1).write().parquet(path(file));
         }
@@ -255,7 +255,7 @@ final class ScoreCommandTest {
     }
 
     /** Checks what the command says and what it writes. */
-    private List<Row> scoreOwnTestData(Summary summary) {
+    private List<Row> scoreOwnTestData(Summary summary) throws IOException {
         assertThat(score("--keep", "row,label,image", "--to", path("scores")).out())
                 .containsAll(verdict(summary));
         try (SparkSession spark = session()) {

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.quorumsgd.compat.SparkLine;
 
 /** The classes of Spark and of the job as {@code bin/share-classes} has laid them out: processes that map them start with half the processor time. */
 final class SharedClasses {
@@ -29,7 +30,7 @@ final class SharedClasses {
         try {
             // Does nothing where the archive is as new as the jar.
             Process made = new ProcessBuilder(
-                            JobProcess.REPOSITORY.resolve("bin/share-classes").toString())
+                            JobProcess.REPOSITORY.resolve("bin/share-classes").toString(), SparkLine.SPARK)
                     .inheritIO()
                     .start();
             assertThat(made.waitFor()).isZero();

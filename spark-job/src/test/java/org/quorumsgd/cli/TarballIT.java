@@ -65,7 +65,7 @@ final class TarballIT {
             run.endsWith(ExitCode.INVALID_INPUT);
             assertThat(run.err())
                     .containsExactly(
-                            "Invalid SPARK_HOME: none (expected the home of a Spark 3.5 built for Scala 2.12)");
+                            "Invalid SPARK_HOME: none (expected the home of a Spark 3.5 built for Scala 2.12, or of a Spark 4)");
         }
     }
 

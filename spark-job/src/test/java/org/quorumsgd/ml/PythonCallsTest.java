@@ -2,6 +2,7 @@ package org.quorumsgd.ml;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 import org.apache.spark.ml.linalg.VectorUDT;
@@ -21,7 +22,7 @@ final class PythonCallsTest {
     private final Gateway gateway = new Gateway(null);
 
     @Test
-    void aClassifierIsSetFittedAndApplied() {
+    void aClassifierIsSetFittedAndApplied() throws IOException {
         gateway.startup();
         try (SparkSession spark = SparkSession.builder()
                 .master("local[2]")

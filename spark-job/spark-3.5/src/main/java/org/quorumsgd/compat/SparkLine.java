@@ -1,0 +1,34 @@
+package org.quorumsgd.compat;
+
+import org.apache.spark.SparkUserAppException;
+import org.apache.spark.rdd.RDD;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Row;
+import org.apache.spark.sql.SparkSession;
+import org.apache.spark.sql.SparkSession$;
+import org.apache.spark.sql.catalyst.InternalRow;
+import org.apache.spark.sql.types.StructType;
+
+/** The releases of Spark that this jar is for, and calls that others do not have. */
+public final class SparkLine {
+    /** What their versions begin with. */
+    public static final String SPARK = "3.5";
+
+    public static final String SCALA = "2.12";
+
+    private SparkLine() {}
+
+    /** Thrown out of main, makes spark-submit in client mode end with the code. */
+    public static SparkUserAppException exit(int code) {
+        return new SparkUserAppException(code);
+    }
+
+    public static boolean hasHive() {
+        return SparkSession$.MODULE$.hiveClassesArePresent();
+    }
+
+    /** Of rows that are in Spark's own form already. */
+    public static Dataset<Row> table(SparkSession session, RDD<InternalRow> rows, StructType schema) {
+        return session.internalCreateDataFrame(rows, schema, false);
+    }
+}

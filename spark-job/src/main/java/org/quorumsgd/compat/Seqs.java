@@ -1,0 +1,18 @@
+package org.quorumsgd.compat;
+
+import java.util.List;
+import scala.collection.JavaConverters;
+
+/** What Spark calls a Seq is another type in Scala 2.13 than in 2.12; these are both. */
+public final class Seqs {
+    private Seqs() {}
+
+    public static <T> scala.collection.immutable.Seq<T> of(List<T> elements) {
+        return JavaConverters.asScalaBuffer(elements).toList();
+    }
+
+    /** As a row holds an array; not copied. */
+    public static scala.collection.Seq<Object> wrapping(float[] numbers) {
+        return scala.Predef.wrapFloatArray(numbers);
+    }
+}

@@ -1,5 +1,7 @@
 package org.quorumsgd.cli;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -8,8 +10,10 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.hadoop.conf.Configuration;
@@ -17,6 +21,7 @@ import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.yarn.api.records.ApplicationReport;
 import org.apache.hadoop.yarn.client.api.YarnClient;
 import org.apache.hadoop.yarn.exceptions.YarnException;
+import org.quorumsgd.driver.ExitCode;
 
 /** HDFS and YARN of two nodes with two GPUs each, which nobody has, on this machine in a process of their own. */
 final class YarnCluster implements AutoCloseable {
@@ -40,14 +45,26 @@ final class YarnCluster implements AutoCloseable {
     }
 
     static YarnCluster start(Path directory) throws IOException {
+        return start(directory, List.of());
+    }
+
+    /** One that asks for Kerberos, and so shows this process its containers and their logs only; see MiniCluster for the credentials. */
+    static YarnCluster withKerberos(Path directory, Duration tokens) throws IOException {
+        return start(directory, List.of(Long.toString(tokens.toSeconds())));
+    }
+
+    private static YarnCluster start(Path directory, List<String> arguments) throws IOException {
         List<String> command = new ArrayList<>(List.of("env", "-C", directory.toString()));
         command.add(Path.of(System.getProperty("java.home"), "bin/java").toString());
         command.addAll(List.of("-Xmx600m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
         command.addAll(List.of("--add-opens=java.base/java.lang=ALL-UNNAMED", "-cp"));
-        command.add(System.getProperty("quorum.minicluster") + "/*:" + JobProcess.sparkHome(directory) + "/jars/*");
+        // With the Hadoop of Spark 3.5, whichever Spark submits. Nodes fetch files by the settings on their class path.
+        command.add(Files.createDirectory(directory.resolve("conf")) + ":" + System.getProperty("quorum.minicluster")
+                + "/*:" + JobProcess.REPOSITORY + "/spark-job/embedded-spark/target/spark-home/jars/*");
         command.add(
                 Path.of("src/test/cluster/MiniCluster.java").toAbsolutePath().toString());
         command.add(directory.toString());
+        command.addAll(arguments);
         JobProcess process = JobProcess.start(directory, command.toArray(String[]::new));
         try {
             process.await("HDFS and YARN", () -> Files.exists(directory.resolve("conf/core-site.xml")));
@@ -56,6 +73,33 @@ final class YarnCluster implements AutoCloseable {
             process.close();
             throw e;
         }
+    }
+
+    /** Of a job with two small executors. */
+    List<String> sparkOptions() {
+        List<String> options = new ArrayList<>(JobProcess.sparkOptions());
+        Map<String, String> yarn = Map.of(
+                "spark.yarn.jars", "local:" + JobProcess.sparkHome(directory) + "/jars/*",
+                "spark.executor.instances", "2",
+                "spark.executor.memoryOverhead", "512m",
+                "spark.driver.memory", "1g",
+                "spark.yarn.am.memory", "512m",
+                "spark.yarn.am.extraJavaOptions", JobProcess.LIGHT_JVM,
+                "spark.yarn.maxAppAttempts", "1",
+                "spark.yarn.report.interval", "500ms",
+                "spark.yarn.scheduler.heartbeat.interval-ms", "300");
+        yarn.forEach((key, value) -> options.addAll(List.of("--conf", key + "=" + value)));
+        JobProcess.choiceOfKernels()
+                .forEach((variable, value) ->
+                        options.addAll(List.of("--conf", "spark.yarn.appMasterEnv." + variable + "=" + value)));
+        return options;
+    }
+
+    void endsWith(JobProcess job, ExitCode expected) {
+        int code = job.exitCode();
+        assertThat(code)
+                .as(() -> "exit code\n" + job.logs() + "\n" + containerLogs())
+                .isEqualTo(expected.code);
     }
 
     /** A HADOOP_CONF_DIR. */

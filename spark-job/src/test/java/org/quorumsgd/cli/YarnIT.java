@@ -72,7 +72,7 @@ final class YarnIT {
         Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rw-r--r--"));
 
         try (JobProcess job = submit("client", onGpus(script), train(configuration.toString(), "gpus"))) {
-            endsWith(job, ExitCode.DONE);
+            cluster.endsWith(job, ExitCode.DONE);
         }
 
         assertThat(sha256("gpus")).isEqualTo(Oracle.sha256(configuration));
@@ -102,13 +102,13 @@ final class YarnIT {
             job.await(
                     "another executor",
                     () -> cluster.executors().stream().anyMatch(executor -> !executors.contains(executor)));
-            endsWith(job, ExitCode.DONE);
+            cluster.endsWith(job, ExitCode.DONE);
         }
         assertThat(sha256("killed")).isEqualTo(Oracle.sha256(configuration));
 
         // Nothing is left to do: no executor is asked for, and the application succeeds all the same.
         try (JobProcess again = quorum(List.of(), train(configuration.toString(), "killed", "--resume"))) {
-            endsWith(again, ExitCode.DONE);
+            cluster.endsWith(again, ExitCode.DONE);
         }
     }
 
@@ -120,15 +120,15 @@ final class YarnIT {
 
         try (JobProcess here = submit("client", ONE_EXECUTOR, train(diverging.toString(), "client-3"));
                 JobProcess there = quorum(ONE_EXECUTOR, train(diverging.toString(), "cluster-3"))) {
-            endsWith(here, ExitCode.DIVERGED);
-            endsWith(there, ExitCode.DIVERGED);
+            cluster.endsWith(here, ExitCode.DIVERGED);
+            cluster.endsWith(there, ExitCode.DIVERGED);
         }
         assertThat(cluster.copyOf("/runs/cluster-3").manifest().status()).isEqualTo(RunStatus.DIVERGED);
 
         try (JobProcess here = submit("client", List.of(), train(noData.toString(), "client-2"));
                 JobProcess there = quorum(List.of(), train(noData.toString(), "cluster-2"))) {
-            endsWith(here, ExitCode.INVALID_INPUT);
-            endsWith(there, ExitCode.INVALID_INPUT);
+            cluster.endsWith(here, ExitCode.INVALID_INPUT);
+            cluster.endsWith(there, ExitCode.INVALID_INPUT);
             assertThat(there.err()).anyMatch(line -> line.startsWith("Invalid data directory: "));
         }
         assertThat(cluster.exists("/runs/cluster-2"))
@@ -137,7 +137,7 @@ final class YarnIT {
 
         int before = applications();
         try (JobProcess job = quorum(List.of(), train(invalid.toString(), "invalid"))) {
-            endsWith(job, ExitCode.INVALID_INPUT);
+            cluster.endsWith(job, ExitCode.INVALID_INPUT);
             assertThat(job.err())
                     .containsExactly(
                             "Unknown key coupling.gian in " + invalid + " (did you mean coupling.gain?)",
@@ -152,7 +152,7 @@ final class YarnIT {
         try (JobProcess job = quorum(ONE_EXECUTOR, train(configuration.toString(), "cluster-4"))) {
             job.await("round 3", () -> cluster.roundsSoFar("/runs/cluster-4") >= 3);
             cluster.drivers().forEach(driver -> job.signal("TERM", driver));
-            endsWith(job, ExitCode.INTERRUPTED);
+            cluster.endsWith(job, ExitCode.INTERRUPTED);
         }
         assertThat(cluster.copyOf("/runs/cluster-4").manifest().status()).isEqualTo(RunStatus.INTERRUPTED);
         assertThat(cluster.exists("/runs/cluster-4/checkpoints")).isTrue();
@@ -166,7 +166,7 @@ final class YarnIT {
                 "cluster",
                 List.of("--name", "quorum plain", "--files", configuration.toString()),
                 train("plain.conf", "plain"))) {
-            endsWith(job, ExitCode.FAILED);
+            cluster.endsWith(job, ExitCode.FAILED);
         }
         assertThat(application("plain").getDiagnostics().lines())
                 .satisfiesExactly(
@@ -178,20 +178,13 @@ final class YarnIT {
         return SHORT + "data { format = idx, path = \"" + cluster.uri("/missing") + "\" }";
     }
 
-    private static void endsWith(JobProcess job, ExitCode expected) {
-        int code = job.exitCode();
-        assertThat(code)
-                .as(() -> "exit code\n" + job.logs() + "\n" + cluster.containerLogs())
-                .isEqualTo(expected.code);
-    }
-
     /** With {@code bin/quorum}, in cluster mode as conf/yarn has it. */
     private static JobProcess quorum(List<String> options, List<String> job) {
         List<String> command = new ArrayList<>(environment());
         command.add(JobProcess.REPOSITORY.resolve("bin/quorum").toString());
         command.addAll(job);
         command.addAll(List.of("--", "--properties-file", properties("cpu")));
-        command.addAll(sparkOptions());
+        command.addAll(cluster.sparkOptions());
         command.addAll(options);
         return JobProcess.start(directory, command.toArray(String[]::new));
     }
@@ -201,7 +194,7 @@ final class YarnIT {
         List<String> command = new ArrayList<>(environment());
         command.add(JobProcess.sparkHome(directory).resolve("bin/spark-submit").toString());
         command.addAll(List.of("--class", "org.quorumsgd.cli.Quorum", "--master", "yarn", "--deploy-mode", mode));
-        command.addAll(sparkOptions());
+        command.addAll(cluster.sparkOptions());
         command.addAll(options);
         command.add(cluster.uri(JAR));
         command.addAll(job);
@@ -225,25 +218,6 @@ final class YarnIT {
         return List.of("env", "HADOOP_CONF_DIR=" + cluster.conf(), "QUORUM_JAR=" + cluster.uri(JAR));
     }
 
-    private static List<String> sparkOptions() {
-        List<String> options = new ArrayList<>(JobProcess.sparkOptions());
-        Map<String, String> yarn = Map.of(
-                "spark.yarn.jars", "local:" + JobProcess.sparkHome(directory) + "/jars/*",
-                "spark.executor.instances", "2",
-                "spark.executor.memoryOverhead", "512m",
-                "spark.driver.memory", "1g",
-                "spark.yarn.am.memory", "512m",
-                "spark.yarn.am.extraJavaOptions", JobProcess.LIGHT_JVM,
-                "spark.yarn.maxAppAttempts", "1",
-                "spark.yarn.report.interval", "500ms",
-                "spark.yarn.scheduler.heartbeat.interval-ms", "300");
-        yarn.forEach((key, value) -> options.addAll(List.of("--conf", key + "=" + value)));
-        JobProcess.choiceOfKernels()
-                .forEach((variable, value) ->
-                        options.addAll(List.of("--conf", "spark.yarn.appMasterEnv." + variable + "=" + value)));
-        return options;
-    }
-
     private static List<String> train(String configuration, String id, String... more) {
         List<String> job = new ArrayList<>(List.of("train", configuration));
         job.addAll(List.of("--out", cluster.uri("/runs"), "--run-id", id));
@@ -257,7 +231,6 @@ final class YarnIT {
         return Files.writeString(file, configuration);
     }
 
-    /** The digits of the jar as files of MNIST's format; the test images are those trained on. */
     private static String sha256(String id) throws IOException {
         return Objects.requireNonNull(cluster.copyOf("/runs/" + id).summary().quorumSha256());
     }

@@ -39,7 +39,7 @@
     <!-- Which tests run here too; bin/test chooses fewer. -->
     <spark4.tests>*Test</spark4.tests>
     <spark4.its>*IT</spark4.its>
-    <jvm.tests>-Xmx2g -XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000
+    <jvm.tests>-Xmx2g -XX:+UseParallelGC -XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000
       -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000</jvm.tests>
   </properties>
 

@@ -92,7 +92,9 @@ final class Archives {
                     FileUtils.copyToFile(entries, target);
                 }
             }
-        } catch (ArchiveException | CompressorException e) {
+        } catch (ArchiveException e) { // not both in one: their common class is another in each Spark's version
+            throw new IOException(e.getMessage(), e);
+        } catch (CompressorException e) {
             throw new IOException(e.getMessage(), e);
         }
     }

@@ -61,6 +61,7 @@ public final class EventLogs implements Closeable {
                 return conf;
             }
             conf.set("spark.eventLog.dir", directory.toString());
+            conf.setIfMissing("spark.eventLog.rolling.enabled", "false"); // one file, on Spark 4 too, can get a name
             beside = true;
         }
         return conf.set(ENABLED, "true").setIfMissing("spark.eventLog.compress", "true");

@@ -12,6 +12,7 @@ import org.apache.hadoop.fs.Path;
 import org.apache.spark.SparkConf;
 import org.apache.spark.deploy.SparkHadoopUtil;
 import org.apache.spark.util.Utils;
+import org.quorumsgd.compat.SparkLine;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Problems;
 import org.slf4j.Logger;
@@ -64,7 +65,7 @@ public final class DriverHost {
 
     /** Spark makes folders below each of them and needs one that lets it. */
     private static void checkLocalDirectories(SparkConf conf, Problems problems) {
-        String[] directories = Utils.getConfiguredLocalDirs(conf);
+        String[] directories = SparkLine.localDirectories(conf);
         if (Stream.of(directories).noneMatch(DriverHost::canHoldFolders)) {
             String setting = conf.getenv(LOCAL_VARIABLE) != null
                     ? LOCAL_VARIABLE
@@ -117,7 +118,7 @@ public final class DriverHost {
     /** Spark looks for a port as often as it is told to and then gives up the application. */
     private static void fitUiPort(SparkConf conf) {
         int first = conf.getInt(UI_PORT, 4040);
-        int tries = Utils.portMaxRetries(conf);
+        int tries = SparkLine.portRetries(conf);
         if (first != 0
                 && conf.getBoolean("spark.ui.enabled", true)
                 && IntStream.rangeClosed(0, tries)

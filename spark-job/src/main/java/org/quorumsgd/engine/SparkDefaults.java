@@ -66,6 +66,8 @@ public final class SparkDefaults {
     public static SparkConf forTables(SparkConf conf) {
         // A time without a zone is the same number on every machine.
         conf.setIfMissing("spark.sql.session.timeZone", "UTC");
+        // The 31st of February is a missing value on Spark 4 too, and a query gives the rows that it gives on 3.5.
+        conf.setIfMissing("spark.sql.ansi.enabled", "false");
         // Where there is a metastore its tables are meant, as in Spark's own shells.
         if (ClassLoader.getSystemResource("hive-site.xml") != null && SparkLine.hasHive()) {
             conf.setIfMissing("spark.sql.catalogImplementation", "hive");

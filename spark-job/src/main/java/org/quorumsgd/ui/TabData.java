@@ -33,7 +33,9 @@ final class TabData implements WebResource {
     }
 
     @Override
-    public Answer get(String path, Map<String, String[]> parameters) throws IOException {
+    public Answer get(String asked, Map<String, String[]> parameters) throws IOException {
+        // The History Server of Spark 4.3 adds a slash to the request that makes it load an application.
+        String path = asked.replaceFirst("/$", "");
         if (isFile(path)) {
             return file(path.substring(1));
         }

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.apache.spark.SparkConf;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
@@ -23,6 +24,7 @@ import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.data.HadoopFiles;
 import org.quorumsgd.data.TablePreparation;
+import org.quorumsgd.engine.SparkDefaults;
 
 /** One small table, saved as people, Windows and spreadsheets save it. */
 final class TextFilesTest {
@@ -51,6 +53,7 @@ final class TextFilesTest {
     @BeforeAll
     static void open() {
         session = SparkSession.builder()
+                .config(SparkDefaults.forTables(new SparkConf()))
                 .master("local[1]")
                 .config("spark.ui.enabled", "false")
                 .config("spark.driver.host", "127.0.0.1")
@@ -92,6 +95,12 @@ final class TextFilesTest {
                 .contains("\"since\":\"2021-03-14T00:00:00"); // a time, not text
         assertThat(rows("array.json", "[" + String.join(",\n", ROWS) + "]", utf8))
                 .isEqualTo(rows("again.jsonl", String.join("\n", ROWS), utf8));
+    }
+
+    @Test
+    void aDayThatItsMonthDoesNotHaveIsMissing() throws IOException {
+        assertThat(rows("days.csv", "day,rent\n28.02.2021,1\n31.02.2021,2\n", StandardCharsets.UTF_8))
+                .endsWith("{\"rent\":2}");
     }
 
     @Test

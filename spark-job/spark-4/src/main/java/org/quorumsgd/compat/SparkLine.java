@@ -1,5 +1,12 @@
 package org.quorumsgd.compat;
 
+import org.apache.spark.storage.BlockId;
+import org.apache.spark.storage.BlockManager;
+import org.apache.spark.util.Utils;
+import org.apache.spark.util.io.ChunkedByteBuffer;
+import org.apache.spark.storage.StorageLevel;
+import scala.reflect.ClassTag$;
+import org.apache.spark.SparkConf;
 import org.apache.spark.SparkUserAppException;
 import org.apache.spark.rdd.RDD;
 import org.apache.spark.sql.Dataset;
@@ -8,6 +15,7 @@ import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.classic.SparkSession$;
 import org.apache.spark.sql.types.StructType;
+import org.apache.spark.util.Utils$;
 
 /** The releases of Spark that this jar is for, and calls that others do not have. */
 public final class SparkLine {
@@ -20,8 +28,7 @@ public final class SparkLine {
 
     /** Thrown out of main, makes spark-submit in client mode end with the code. */
     public static SparkUserAppException exit(int code) {
-        return (SparkUserAppException)
-                DefaultArguments.call(org.apache.spark.SparkUserAppException$.MODULE$, "apply", code);
+        return (SparkUserAppException) ByName.call(org.apache.spark.SparkUserAppException$.MODULE$, "apply", code);
     }
 
     public static boolean hasHive() {
@@ -32,4 +39,17 @@ public final class SparkLine {
     public static Dataset<Row> table(SparkSession session, RDD<InternalRow> rows, StructType schema) {
         return ((org.apache.spark.sql.classic.SparkSession) session).internalCreateDataFrame(rows, schema, false);
     }
+
+    public static String[] localDirectories(SparkConf conf) {
+        return (String[]) ByName.call(Utils$.MODULE$, "getConfiguredLocalDirs", conf);
+    }
+
+    public static int portRetries(SparkConf conf) {
+        return (int) ByName.call(Utils$.MODULE$, "portMaxRetries", conf);
+    }
+
+/** Without telling the driver. */
+public static void putOnDisk(BlockManager blocks, BlockId block, ChunkedByteBuffer bytes) {
+ByName.call(blocks, "putBytes", block, bytes, StorageLevel.DISK_ONLY(), false);
+}
 }

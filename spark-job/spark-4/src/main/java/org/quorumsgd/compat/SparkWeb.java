@@ -29,7 +29,7 @@ public final class SparkWeb {
             public Seq<Node> render(HttpServletRequest request) {
                 Node content = new Unparsed(html.apply(UIUtils.prependBaseUri(request, tab.basePath(), "")));
                 Function0<Seq<Node>> nodes = () -> Seqs.of(List.of(content));
-                return (Seq<Node>) DefaultArguments.call(
+                return (Seq<Node>) ByName.call(
                         org.apache.spark.ui.UIUtils$.MODULE$, "headerSparkPage", request, title, nodes, tab);
             }
         });

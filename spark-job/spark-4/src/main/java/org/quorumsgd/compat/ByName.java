@@ -1,12 +1,15 @@
 package org.quorumsgd.compat;
 
+import scala.reflect.ClassTag;
+import java.lang.reflect.InvocationTargetException;
+import scala.reflect.ClassTag$;
 import java.lang.reflect.Method;
 import java.util.Arrays;
 import java.util.stream.Stream;
 
-/** Releases of Spark 4 add parameters with defaults to methods, which Scala's compiler fills in and Java's does not. */
-final class DefaultArguments {
-    private DefaultArguments() {}
+/** Calls methods whose signatures differ among the releases of Spark 4: by a parameter's type, or by more of them, with defaults. */
+final class ByName {
+    private ByName() {}
 
     /** Calls the one method of a name of a Scala object, with the defaults of this release behind the arguments given. */
     static Object call(Object object, String name, Object... given) {
@@ -18,10 +21,12 @@ final class DefaultArguments {
         Object[] arguments = Arrays.copyOf(given, method.getParameterCount());
         try {
             for (int i = given.length; i < arguments.length; i++) {
-                arguments[i] = type.getMethod(name + "$default$" + (i + 1)).invoke(object);
+                arguments[i] = method.getParameterTypes()[i] == ClassTag.class ? ClassTag$.MODULE$.Any() : type.getMethod(name + "$default$" + (i + 1)).invoke(object);
             }
             return method.invoke(object, arguments);
-        } catch (ReflectiveOperationException e) {
+        } catch (InvocationTargetException e) {
+throw new IllegalStateException(e.getCause());
+} catch (ReflectiveOperationException e) {
             throw new LinkageError("Could not call " + method, e);
         }
     }

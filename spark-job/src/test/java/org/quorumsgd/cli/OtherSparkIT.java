@@ -1,0 +1,66 @@
+package org.quorumsgd.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.quorumsgd.driver.ExitCode;
+
+/** Spark 3.5 and Spark 4 side by side; runs in spark-job/spark-4, when both are built. */
+final class OtherSparkIT {
+    private static final String QUORUM =
+            JobProcess.REPOSITORY.resolve("bin/quorum").toString();
+    private static final Path DIGITS = JobProcess.REPOSITORY.resolve("conf/digits.conf");
+    private static final String HOME_OF_4 = "SPARK_HOME=" + JobProcess.SPARK_HOME;
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void aRunOfTheDigitsPassesToAndFroAndEndsWithTheBitsOfTheOracle() {
+        RunFiles run = new RunFiles(directory.resolve("digits"));
+        for (String spark : List.of("4", "3.5")) {
+            long before = run.roundsSoFar();
+            try (JobProcess job = train("SPARK_HOME=", "--spark", spark)) {
+                job.await("rounds", () -> run.roundsSoFar() > before + 20);
+                job.signal("TERM");
+                job.endsWith(ExitCode.INTERRUPTED);
+            }
+            assertThat(run.manifest().versions().get("spark")).startsWith(spark + ".");
+        }
+
+        try (JobProcess job = train(HOME_OF_4)) {
+            job.endsWith(ExitCode.DONE);
+        }
+
+        assertThat(run.manifest().versions().get("spark")).startsWith("4.");
+        assertThat(run.manifest().resumptions()).hasSize(2).allMatch(each -> each.afterRound() > 20);
+        assertThat(run.summary().quorumSha256()).isEqualTo(Oracle.sha256(DIGITS));
+    }
+
+    @Test
+    void aChoiceThatCannotBeHadIsOneLine() {
+        try (JobProcess unknown = train("SPARK_HOME=", "--spark", "3.4");
+                JobProcess other = train(HOME_OF_4, "--spark", "3.5")) {
+            unknown.endsWith(ExitCode.INVALID_INPUT);
+            other.endsWith(ExitCode.INVALID_INPUT);
+            assertThat(unknown.err()).containsExactly("Invalid --spark: 3.4 (expected 3.5 or 4)");
+            assertThat(other.err())
+                    .singleElement()
+                    .asString()
+                    .startsWith("Invalid --spark: 3.5 (")
+                    .contains(" is Spark 4.");
+        }
+    }
+
+    private JobProcess train(String home, String... options) {
+        List<String> command =
+                new ArrayList<>(List.of("env", "QUORUM_SPARK=", home, QUORUM, "train", DIGITS.toString()));
+        command.addAll(List.of("--out", directory.toString(), "--run-id", "digits", "--resume"));
+        command.addAll(List.of(options));
+        return JobProcess.start(directory, command.toArray(String[]::new));
+    }
+}

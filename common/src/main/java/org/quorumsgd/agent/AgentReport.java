@@ -9,7 +9,7 @@ import org.quorumsgd.vector.HeapVector;
  * What an agent tells the driver at the end of a round.
  *
  * @param agent index i
- * @param position x^i, shape (n,)
+ * @param position x^i, shape (n,); of length 0 where it stays on the executors
  * @param velocity v^i, shape (n,); of length 0 where the driver needs none
  * @param statistics running statistics of the agent's model, shape (m,)
  * @param trainLoss mean minibatch loss over the local steps; NaN before the first round
@@ -63,6 +63,11 @@ public record AgentReport(
     /** The report of an agent that lives elsewhere now. */
     public AgentReport at(Place now) {
         return with(position, velocity, statistics, updateNorm, now, staleness);
+    }
+
+    /** The report of an agent whose position stays where it is. */
+    public AgentReport withoutPosition() {
+        return with(new float[0], velocity, statistics, updateNorm, place, staleness);
     }
 
     /** The report without what is as long as the model. */

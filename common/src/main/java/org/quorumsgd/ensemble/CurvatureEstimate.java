@@ -12,6 +12,7 @@ import org.quorumsgd.measure.Lanczos;
 import org.quorumsgd.random.Purpose;
 import org.quorumsgd.random.RandomStreams;
 import org.quorumsgd.vector.HeapVector;
+import org.quorumsgd.vector.VectorStore;
 
 /**
  * What the bounds need to know of a loss that is not given by a formula, measured where agent 0 stands.
@@ -32,7 +33,8 @@ public record CurvatureEstimate(Lanczos.Extremes hessian, GradientNoise noise) {
      * direction v is (grad f(x + e v) - grad f(x - e v)) / 2e.
      */
     public static CurvatureEstimate of(Ensemble ensemble, QuorumLoop loop, RandomStreams streams, int steps) {
-        Model model = loop.reports().get(0).model();
+        Model first = loop.models().get(0);
+        Model model = new Model(VectorStore.HEAP.hold(first.parameters()), first.statistics());
         int n = model.parameters().length();
         double length = DIFFERENCE * (1 + model.parameters().norm());
         Lanczos.Extremes extremes = Lanczos.extremes(

@@ -5,6 +5,7 @@ import org.quorumsgd.coupling.Judgement;
 import org.quorumsgd.quorum.QuorumState;
 import org.quorumsgd.schedule.Plateau;
 import org.quorumsgd.vector.Vector;
+import org.quorumsgd.vector.VectorStore;
 
 /**
  * All that the driver carries from round to round beside the agents themselves; immutable.
@@ -24,5 +25,12 @@ public record LoopState(
         implements TrainingState {
     public LoopState {
         plateaus = List.copyOf(plateaus);
+    }
+
+    /** The same with vectors of a store. */
+    LoopState in(VectorStore store) {
+        QuorumState held =
+                new QuorumState(store.hold(quorum.quorum()), store.hold(quorum.rate()), store.hold(quorum.squares()));
+        return new LoopState(rounds, held, store.hold(average), averaged, plateaus, judgement);
     }
 }

@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
-import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.AgentReport;
@@ -15,13 +14,13 @@ import org.quorumsgd.agent.Model;
 import org.quorumsgd.agent.RoundPlan;
 import org.quorumsgd.agent.Split;
 import org.quorumsgd.coupling.Judgement;
-import org.quorumsgd.measure.CentreOfMass;
-import org.quorumsgd.measure.Synchronization;
 import org.quorumsgd.measure.UpdateAlignment;
+import org.quorumsgd.quorum.QuorumDynamics;
 import org.quorumsgd.quorum.QuorumState;
 import org.quorumsgd.schedule.Period;
 import org.quorumsgd.schedule.Plateau;
 import org.quorumsgd.vector.HeapVector;
+import org.quorumsgd.vector.SliceFunction;
 import org.quorumsgd.vector.Vector;
 
 /**
@@ -40,11 +39,10 @@ public final class QuorumLoop implements TrainingLoop {
 
     private long step;
     private LoopState state;
-    /** k^j of the round to come, and the agents' mean with these weights. */
+    /** k^j of the round to come. */
     private double[] gains;
 
-    private Vector weightedCentre;
-    private Vector centre;
+    private CommonVectors common;
     private final ReportedModel reported;
 
     /** Places the agents; q_0 is their centre. */
@@ -71,20 +69,34 @@ public final class QuorumLoop implements TrainingLoop {
         this.period = period;
         this.reports = ensemble.start();
         this.agents = reports.size();
-        this.centre = mean(AgentReport::position);
+
         this.step = resumed == null ? 0 : period.steps(resumed.rounds());
         Judgement judgement = resumed == null ? judgementAtStart() : resumed.judgement();
         this.gains = rules.gains().at(step, agents, judgement);
-        this.weightedCentre = weightedCentre(gains, centre);
-        this.state = resumed == null ? start(judgement) : resumed;
+        CommonVectors atRest = CommonVectors.of(ensemble.store()
+                .map("centre at the start", agentVectors(), atRest(gains, rules.dynamics(), rules.reporting()))
+                .vectors());
+        this.state = resumed == null
+                ? new LoopState(
+                        0,
+                        atRest.quorum(),
+                        atRest.average(),
+                        1,
+                        Collections.nCopies(agents, Plateau.State.START),
+                        judgement)
+                : resumed.in(ensemble.store());
+        this.common = atRest.with(state.quorum(), state.average());
         this.reported = new ReportedModel(
                 ensemble, rules.reporting(), new Reporting.Average(state.average(), state.averaged()), reports);
     }
 
-    private LoopState start(Judgement judgement) {
-        QuorumState quorum = rules.dynamics().start(weightedCentre);
-        return new LoopState(
-                0, quorum, reportedSource(quorum), 1, Collections.nCopies(agents, Plateau.State.START), judgement);
+    private static SliceFunction atRest(double[] gains, QuorumDynamics dynamics, Reporting reporting) {
+        return (begin, agents) -> {
+            CommonVectors means = CommonVectors.means(agents, gains);
+            QuorumState quorum = dynamics.start(means.weightedCentre());
+            Vector average = reporting.sourceOf(quorum.quorum(), means.centre());
+            return new SliceFunction.Result(means.with(quorum, average).list(), List.of());
+        };
     }
 
     private Judgement judgementAtStart() {
@@ -117,7 +129,7 @@ public final class QuorumLoop implements TrainingLoop {
                 exchange ? commonRate * rules.velocityGain() : 0,
                 factors,
                 exchange && rules.dynamics().agentsBeginAtQuorum());
-        CommonSignal signal = signal();
+        CommonSignal signal = new CommonSignal(quorum(), common.velocity());
         reports = List.of();
         List<AgentReport> next = ensemble.round(plan, signal);
         next.forEach(report -> DivergedException.refuse(state.rounds(), report));
@@ -130,23 +142,19 @@ public final class QuorumLoop implements TrainingLoop {
             List<AgentReport> next, List<Double> learningRates, double[] felt, double beta, double lastRate) {
         reports = next;
         long nextStep = step + period.at(state.rounds());
-        Vector nextCentre = mean(AgentReport::position);
+
         List<EvaluationSums> verdicts = rules.judging().isDue(step, nextStep) ? judgeAgents() : List.of();
         Judgement judgement = verdicts.isEmpty() ? state.judgement() : judgement(verdicts, nextStep);
         double[] nextGains = rules.gains().at(nextStep, agents, judgement);
-        Vector nextWeightedCentre = weightedCentre(nextGains, nextCentre);
-        boolean moves = rules.dynamics()
-                .movesAfter(period.exchangesBefore(state.rounds()), period.exchangesBefore(state.rounds() + 1));
-        QuorumState quorum = moves
-                ? rules.dynamics().next(state.quorum(), weightedCentre, nextWeightedCentre, beta, lastRate)
-                : state.quorum();
-        if (!Double.isFinite(quorum.quorum().norm())) {
+        QuorumStep.Taken taken = new QuorumStep(
+                        nextGains, dynamics(), beta, lastRate, rules.reporting(), state.averaged(), nextStep)
+                .take(ensemble.store(), agentVectors(), common);
+        if (!Double.isFinite(taken.quorumNorm())) {
             reports = List.of();
             throw new DivergedException(
                     "Diverged in round " + (state.rounds() + 1) + ": the quorum variable is not finite");
         }
-        Synchronization synchronization = Synchronization.of(
-                next.stream().map(AgentReport::positionVector).toList(), nextCentre, quorum.quorum());
+
         RoundRecord record = new RoundRecord(
                 state.rounds(),
                 nextStep,
@@ -155,21 +163,43 @@ public final class QuorumLoop implements TrainingLoop {
                 Arrays.stream(felt).boxed().toList(),
                 meanOf(next, AgentReport::trainLoss),
                 meanOf(next, AgentReport::gradientNorm),
-                synchronization,
-                nextCentre,
-                updateCosine(next, nextCentre),
+                taken.synchronization(),
+                taken.vectors().centre(),
+                UpdateAlignment.cosine(
+                        next.stream().mapToDouble(AgentReport::updateNorm).toArray(), taken.centreMove()),
                 next,
                 verdicts,
                 null);
         step = nextStep;
-        centre = nextCentre;
         gains = nextGains;
-        weightedCentre = nextWeightedCentre;
-        reported.next(reportedSource(quorum), next, step);
-        Reporting.Average average = reported.average();
+        common = taken.vectors();
+        keepBesideItsOwn(List.of());
+        long averaged = rules.reporting().nextCount(state.averaged(), step);
+        reported.next(new Reporting.Average(common.average(), averaged), next);
         state = new LoopState(
-                state.rounds() + 1, quorum, average.vector(), average.count(), plateaus(verdicts), judgement);
+                state.rounds() + 1, common.quorum(), common.average(), averaged, plateaus(verdicts), judgement);
         return record;
+    }
+
+    /** Of the round that ends; null where the quorum variable does not move after it. */
+    private @Nullable QuorumDynamics dynamics() {
+        if (!rules.dynamics()
+                .movesAfter(period.exchangesBefore(state.rounds()), period.exchangesBefore(state.rounds() + 1))) {
+            return null;
+        }
+        Vector centre = common.weightedCentre();
+        Vector quorum = quorum();
+        // Not slice by slice: the order of this sum decides the bits of the run.
+        return rules.dynamics()
+                .byCoordinate(() ->
+                        ensemble.store().whole("lag of the quorum", () -> Math.sqrt(centre.squaredDistance(quorum))));
+    }
+
+    /** Frees what else lies in the store. */
+    void keepBesideItsOwn(List<Vector> others) {
+        List<Vector> needed = new ArrayList<>(common.list());
+        needed.addAll(others);
+        ensemble.store().keepOnly(needed);
     }
 
     private List<Plateau.State> plateaus(List<EvaluationSums> verdicts) {
@@ -191,35 +221,24 @@ public final class QuorumLoop implements TrainingLoop {
                 : factors.stream().map(factor -> common * factor).toList();
     }
 
-    private CommonSignal signal() {
-        return rules.velocityGain() == 0
-                ? CommonSignal.of(quorum())
-                : new CommonSignal(quorum(), mean(AgentReport::velocity));
+    /** Positions, then velocities. */
+    private List<Vector> agentVectors() {
+        List<Vector> vectors = new ArrayList<>(2 * agents);
+        reports.forEach(report -> vectors.add(ensemble.position(report)));
+        reports.forEach(report -> vectors.add(ensemble.velocity(report)));
+        return vectors;
     }
 
-    private Vector weightedCentre(double[] weights, Vector plainCentre) {
-        for (double weight : weights) {
-            if (weight != weights[0]) {
-                return CentreOfMass.weighted(
-                        reports.stream().map(AgentReport::position).toList(), weights);
-            }
-        }
-        return plainCentre;
-    }
-
-    private Vector reportedSource(QuorumState quorum) {
-        return switch (rules.reporting().source()) {
-            case QUORUM -> quorum.quorum();
-            case CENTRE -> centre;
-        };
+    /** Each agent's own. */
+    List<Model> models() {
+        return reports.stream()
+                .map(report -> new Model(ensemble.position(report), HeapVector.owning(report.statistics())))
+                .toList();
     }
 
     private List<EvaluationSums> judgeAgents() {
         return ModelEvaluation.of(
-                ensemble,
-                "evaluation of each agent on the validation split",
-                Split.VALIDATION,
-                reports.stream().map(AgentReport::model).toList());
+                ensemble, "evaluation of each agent on the validation split", Split.VALIDATION, models());
     }
 
     private Judgement judgement(List<EvaluationSums> verdicts) {
@@ -256,7 +275,7 @@ public final class QuorumLoop implements TrainingLoop {
 
     /** xbar, shape (n,). */
     public Vector centre() {
-        return centre;
+        return common.centre();
     }
 
     /** q, shape (n,), which the agents feel in the next round. */
@@ -279,16 +298,6 @@ public final class QuorumLoop implements TrainingLoop {
     /** The agents' last reports, in agent order; none after a divergence. */
     public List<AgentReport> reports() {
         return reports;
-    }
-
-    private double updateCosine(List<AgentReport> next, Vector nextCentre) {
-        return UpdateAlignment.cosine(
-                next.stream().mapToDouble(AgentReport::updateNorm).toArray(),
-                Math.sqrt(nextCentre.squaredDistance(centre)));
-    }
-
-    private HeapVector mean(Function<AgentReport, float[]> vector) {
-        return CentreOfMass.of(reports.stream().map(vector).toList());
     }
 
     private static double mean(double[] values) {

@@ -32,7 +32,12 @@ public final class ReportedModel {
      * @param step local step with which the round ends
      */
     public void next(Vector source, List<AgentReport> reports, long step) {
-        average = reporting.next(average, source, step);
+        next(reporting.next(average, source, step), reports);
+    }
+
+    /** The same where the average has been moved already. */
+    void next(Reporting.Average moved, List<AgentReport> reports) {
+        average = moved;
         statistics = statistics(reports);
         model = null;
     }

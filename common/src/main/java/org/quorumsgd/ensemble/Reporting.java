@@ -1,5 +1,6 @@
 package org.quorumsgd.ensemble;
 
+import java.io.Serializable;
 import org.quorumsgd.agent.Model;
 import org.quorumsgd.agent.Recalibration;
 import org.quorumsgd.measure.CentreOfMass;
@@ -13,7 +14,8 @@ import org.quorumsgd.vector.Vector;
  * @param source the vector that is reported, or averaged
  * @param fromStep the average begins with the value of this local step
  */
-public record Reporting(Source source, Averaging averaging, long fromStep, Statistics statistics) {
+public record Reporting(Source source, Averaging averaging, long fromStep, Statistics statistics)
+        implements Serializable {
     /** Quorum variable and running statistics as they are. */
     public static final Reporting QUORUM =
             new Reporting(Source.QUORUM, new NoAveraging(), 0, Statistics.MEAN_OF_AGENTS);
@@ -41,9 +43,21 @@ public record Reporting(Source source, Averaging averaging, long fromStep, Stati
 
     /** The reported vector after a round that ends with this local step, given the newest value of the source. */
     public Average next(Average average, Vector source, long step) {
-        return step > fromStep
-                ? new Average(averaging.next(average.vector, source, average.count), average.count + 1)
-                : new Average(source, 1);
+        return new Average(
+                step > fromStep ? averaging.next(average.vector, source, average.count) : source,
+                nextCount(average.count, step));
+    }
+
+    /** How many values the average holds after such a round. */
+    long nextCount(long count, long step) {
+        return step > fromStep ? count + 1 : 1;
+    }
+
+    Vector sourceOf(Vector quorum, Vector centre) {
+        return switch (source) {
+            case QUORUM -> quorum;
+            case CENTRE -> centre;
+        };
     }
 
     /**

@@ -1,9 +1,11 @@
 package org.quorumsgd.measure;
 
-import java.util.Arrays;
+import java.util.ArrayList;
 import java.util.List;
 import org.quorumsgd.agent.ParameterBlock;
+import org.quorumsgd.vector.ExactSum;
 import org.quorumsgd.vector.HeapVector;
+import org.quorumsgd.vector.Slices;
 import org.quorumsgd.vector.Vector;
 
 /** The spread, block by block of the parameter vector: which layers the agents disagree about. */
@@ -12,22 +14,34 @@ public final class BlockSpread {
 
     /** (1/p) sum_i |x^i - xbar|^2 over the coordinates of each block, in the blocks' order; the sum is the whole spread. */
     public static double[] of(List<HeapVector> positions, Vector centre, List<ParameterBlock> blocks) {
-        double[] spread = new double[blocks.size()];
-        positions.parallelStream()
-                .map(position -> squares(position, centre, blocks))
-                .toList()
-                .forEach(squares -> Arrays.setAll(spread, b -> spread[b] + squares[b] / positions.size()));
-        return spread;
+        return sums(0, positions, centre, blocks).stream()
+                .mapToDouble(ExactSum::value)
+                .toArray();
     }
 
-    private static double[] squares(HeapVector position, Vector centre, List<ParameterBlock> blocks) {
-        double[] squares = new double[blocks.size()];
-        int begin = 0;
-        for (int b = 0; b < squares.length; b++) {
-            int end = begin + blocks.get(b).length();
-            squares[b] = position.squaredDistance(centre, begin, end);
-            begin = end;
+    /** The same of slices, which add up; {@code first} is their first coordinate. */
+    public static List<ExactSum> sums(
+            int first, List<HeapVector> positions, Vector centre, List<ParameterBlock> blocks) {
+        List<ExactSum> sums = new ArrayList<>();
+        int next = -first;
+        for (ParameterBlock block : blocks) {
+            int from = next;
+            int to = from + block.length();
+            sums.add(Slices.sum(
+                    centre.length(),
+                    (begin, end) -> over(Math.max(from, begin), Math.min(to, end), positions, centre)));
+            next = to;
         }
-        return squares;
+        return sums;
+    }
+
+    private static double over(int begin, int end, List<HeapVector> positions, Vector centre) {
+        double spread = 0;
+        for (double square : Threads.over(positions, end - begin)
+                .map(x -> x.squaredDistance(centre, begin, end))
+                .toList()) {
+            spread += square / positions.size();
+        }
+        return spread;
     }
 }

@@ -37,7 +37,18 @@ public final class CentreOfMass {
         double[] sums = new double[width];
         // A sum begun at -0.0 keeps a mean of negative zeros negative, so one agent's centre is that agent to the bit.
         Arrays.fill(sums, -0.0);
-        for (float[] position : positions) {
+        int i = 0;
+        // Four at a time, from left to right: the same additions, with a quarter of the sums' loads and stores.
+        for (; i + 4 <= positions.size(); i += 4) {
+            float[] a = positions.get(i);
+            float[] b = positions.get(i + 1);
+            float[] c = positions.get(i + 2);
+            float[] d = positions.get(i + 3);
+            for (int j = 0; j < width; j++) {
+                sums[j] = sums[j] + a[begin + j] + b[begin + j] + c[begin + j] + d[begin + j];
+            }
+        }
+        for (float[] position : positions.subList(i, positions.size())) {
             for (int j = 0; j < width; j++) {
                 sums[j] += position[begin + j];
             }

@@ -1,9 +1,16 @@
 package org.quorumsgd.measure;
 
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
+import org.quorumsgd.vector.ExactSum;
 import org.quorumsgd.vector.HeapVector;
+import org.quorumsgd.vector.SliceFunction;
+import org.quorumsgd.vector.Slices;
+import org.quorumsgd.vector.Vector;
+import org.quorumsgd.vector.VectorStore;
 
 /**
  * How far the two agents that are farthest apart are from each other.
@@ -31,35 +38,61 @@ public final class PairwiseDistance {
 
     /** max over i, j of |x^i - x^j|; 0 for one agent. Spread over all processors. */
     public static double maximum(List<HeapVector> positions) {
-        double[] rough = roughSquares(positions);
-        double largest = 0;
-        for (double square : rough) {
-            largest = Math.max(largest, square);
+        return maximum(VectorStore.HEAP, List.copyOf(positions), firstLook(positions));
+    }
+
+    /** Squared distances of all pairs, rough unless these are few; of slices they add up. */
+    public static List<ExactSum> firstLook(List<HeapVector> positions) {
+        return pair(positions.size(), 0) < WORTH_LOOKING
+                ? squares(positions, pairs(positions.size(), pair -> true))
+                : Arrays.stream(roughSquares(positions)).mapToObj(ExactSum::of).toList();
+    }
+
+    /** The same, after the {@link #firstLook} at all coordinates. */
+    public static double maximum(VectorStore store, List<Vector> positions, List<ExactSum> firstLook) {
+        double largest = largest(firstLook);
+        if (firstLook.size() < WORTH_LOOKING) {
+            return Math.sqrt(largest);
         }
         boolean sure = largest > SMALLEST_SURE && Double.isFinite(largest);
         double ruledOut = sure ? largest * (1 - 2 * RELATIVE_ERROR) : 0;
-        return Math.sqrt(IntStream.range(0, positions.size())
-                .parallel()
-                .mapToDouble(i -> largestSquareBefore(i, positions, rough, ruledOut))
-                .max()
-                .orElse(0));
+        List<int[]> left = pairs(positions.size(), pair -> !(firstLook.get(pair).value() < ruledOut));
+        // Only agents of these pairs are read again.
+        List<Integer> agents =
+                left.stream().flatMapToInt(Arrays::stream).distinct().boxed().toList();
+        left.forEach(two -> Arrays.setAll(two, each -> agents.indexOf(two[each])));
+        SliceFunction measure = (begin, slices) -> SliceFunction.Result.of(squares(slices, left));
+        return Math.sqrt(largest(store.map(
+                        "the farthest agents",
+                        agents.stream().map(positions::get).toList(),
+                        measure)
+                .sums()));
     }
 
-    private static double largestSquareBefore(int i, List<HeapVector> positions, double[] rough, double ruledOut) {
-        double largest = 0;
-        for (int j = 0; j < i; j++) {
-            if (!(rough[pair(i, j)] < ruledOut)) {
-                largest = Math.max(largest, positions.get(i).squaredDistance(positions.get(j)));
+    private static double largest(List<ExactSum> squares) {
+        return squares.stream().mapToDouble(ExactSum::value).max().orElse(0);
+    }
+
+    private static List<int[]> pairs(int agents, IntPredicate wanted) {
+        List<int[]> pairs = new ArrayList<>();
+        for (int i = 0; i < agents; i++) {
+            for (int j = 0; j < i; j++) {
+                if (wanted.test(pair(i, j))) {
+                    pairs.add(new int[] {i, j});
+                }
             }
         }
-        return largest;
+        return pairs;
+    }
+
+    private static List<ExactSum> squares(List<? extends Vector> x, List<int[]> pairs) {
+        return Threads.over(pairs, x.get(0).length())
+                .map(two -> Slices.squaredDistance(x.get(two[0]), x.get(two[1])))
+                .toList();
     }
 
     private static double[] roughSquares(List<HeapVector> positions) {
         int pairs = pair(positions.size(), 0);
-        if (pairs < WORTH_LOOKING) {
-            return new double[pairs];
-        }
         float[][] x = positions.stream().map(HeapVector::hostValues).toArray(float[][]::new);
         int n = x[0].length;
         return IntStream.range(0, (n + CHUNK - 1) / CHUNK)

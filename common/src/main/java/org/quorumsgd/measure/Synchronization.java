@@ -1,7 +1,10 @@
 package org.quorumsgd.measure;
 
+import java.util.ArrayList;
 import java.util.List;
+import org.quorumsgd.vector.ExactSum;
 import org.quorumsgd.vector.HeapVector;
+import org.quorumsgd.vector.Slices;
 import org.quorumsgd.vector.Vector;
 
 /**
@@ -18,16 +21,31 @@ public record Synchronization(double spread, double centreNorm, double centreQuo
     }
 
     public static Synchronization of(List<HeapVector> positions, Vector centre, Vector quorum) {
-        List<Double> squares =
-                positions.parallelStream().map(x -> x.squaredDistance(centre)).toList();
+        return of(squares(positions, centre, quorum));
+    }
+
+    /** |xbar|^2, |xbar - q|^2, then each |x^i - xbar|^2; of slices they add up. */
+    public static List<ExactSum> squares(List<? extends Vector> positions, Vector centre, Vector quorum) {
+        List<ExactSum> squares =
+                new ArrayList<>(List.of(Slices.squaredNorm(centre), Slices.squaredDistance(centre, quorum)));
+        squares.addAll(Threads.over(positions, centre.length())
+                .map(x -> Slices.squaredDistance(x, centre))
+                .toList());
+        return squares;
+    }
+
+    /** From the {@link #squares} of all coordinates. */
+    public static Synchronization of(List<ExactSum> squares) {
+        List<Double> distances = new ArrayList<>();
         double sum = 0;
-        for (double square : squares) {
-            sum += square;
+        for (ExactSum square : squares.subList(2, squares.size())) {
+            sum += square.value();
+            distances.add(Math.sqrt(square.value()));
         }
         return new Synchronization(
-                sum / positions.size(),
-                centre.norm(),
-                Math.sqrt(centre.squaredDistance(quorum)),
-                squares.stream().map(Math::sqrt).toList());
+                sum / distances.size(),
+                Math.sqrt(squares.get(0).value()),
+                Math.sqrt(squares.get(1).value()),
+                distances);
     }
 }

@@ -1,9 +1,10 @@
 package org.quorumsgd.quorum;
 
+import java.io.Serializable;
 import org.quorumsgd.vector.Vector;
 
 /** An average over the rounds that is reported and never fed back to the agents. */
-public interface Averaging {
+public interface Averaging extends Serializable {
     /**
      * The average after one more round; the arguments stay as they are.
      *

@@ -1,12 +1,14 @@
 package org.quorumsgd.quorum;
 
+import java.io.Serializable;
+import java.util.function.DoubleSupplier;
 import org.quorumsgd.vector.Vector;
 
 /**
  * How the quorum variable moves from one round to the next: q' = g(q, centre), any filter of the centre (Boffi &amp; Slotine 2020,
  * sec. 6 and App. A).
  */
-public interface QuorumDynamics {
+public interface QuorumDynamics extends Serializable {
     /** The state before the first round: the quorum variable at the centre, at rest. */
     default QuorumState start(Vector centre) {
         return QuorumState.of(centre);
@@ -38,4 +40,13 @@ public interface QuorumDynamics {
      * @param agentsLearningRate eta of its last step, the smallest of all agents
      */
     QuorumState next(QuorumState state, Vector centre, Vector nextCentre, double beta, double agentsLearningRate);
+
+    /**
+     * Dynamics that take the next step of these coordinate by coordinate, and so can take it slice by slice.
+     *
+     * @param lag |c_r - q_r|, computed when asked for
+     */
+    default QuorumDynamics byCoordinate(DoubleSupplier lag) {
+        return this;
+    }
 }

@@ -1,5 +1,6 @@
 package org.quorumsgd.quorum;
 
+import java.util.function.DoubleSupplier;
 import org.quorumsgd.vector.Vector;
 
 /**
@@ -12,9 +13,16 @@ public record SaturatingFilter(double largestStep) implements QuorumDynamics {
     @Override
     public QuorumState next(
             QuorumState state, Vector centre, Vector nextCentre, double beta, double agentsLearningRate) {
-        double wanted = beta * Math.sqrt(centre.squaredDistance(state.quorum())) / largestStep;
-        Vector next = state.quorum().copy();
-        next.moveTowards(centre, (float) (beta / Math.sqrt(1 + wanted * wanted)));
-        return QuorumState.of(next);
+        return byCoordinate(() -> Math.sqrt(centre.squaredDistance(state.quorum())))
+                .next(state, centre, nextCentre, beta, agentsLearningRate);
+    }
+
+    @Override
+    public QuorumDynamics byCoordinate(DoubleSupplier lag) {
+        double norm = lag.getAsDouble();
+        return (state, centre, nextCentre, beta, rate) -> {
+            double wanted = beta * norm / largestStep;
+            return new LowPassFilter().next(state, centre, nextCentre, beta / Math.sqrt(1 + wanted * wanted), rate);
+        };
     }
 }

@@ -29,8 +29,13 @@ public final class Npy {
 
     /** Writes the vector; neither flushes nor closes. */
     public static void write(OutputStream out, float[] vector) throws IOException {
-        writeHeader(out, vector.length + ",");
+        beginVector(out, vector.length);
         append(out, vector);
+    }
+
+    /** Begins a vector; {@link #append} calls with so many numbers in all have to follow. */
+    public static void beginVector(OutputStream out, int length) throws IOException {
+        writeHeader(out, length + ",");
     }
 
     /** Begins a matrix of shape (rows, columns); as many {@link #append} calls with a row each have to follow. */
@@ -65,6 +70,11 @@ public final class Npy {
      * @throws InvalidInputException for any other version, type, order or shape, and for missing or surplus bytes
      */
     public static float[] read(String file, InputStream in) throws IOException {
+        return readData(file, in, readLength(file, in));
+    }
+
+    /** Reads the header alone, with the same refusals, and tells n. */
+    public static int readLength(String file, InputStream in) throws IOException {
         byte[] prefix = in.readNBytes(PREFIX);
         if (prefix.length < PREFIX || !Arrays.equals(prefix, 0, MAGIC.length, MAGIC, 0, MAGIC.length)) {
             throw invalid(file, "the first bytes", "a NumPy .npy file of version 1.0");
@@ -74,8 +84,7 @@ public final class Npy {
         if (header.length < headerLength) {
             throw invalid(file, header.length + " bytes of header", headerLength + " bytes");
         }
-        int length = length(file, new String(header, StandardCharsets.ISO_8859_1));
-        return readData(file, in, length);
+        return length(file, new String(header, StandardCharsets.ISO_8859_1));
     }
 
     private static int length(String file, String header) {

@@ -1,5 +1,7 @@
 package org.quorumsgd.bench;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Supplier;
 import org.quorumsgd.contender.Contender;
 
@@ -11,4 +13,15 @@ import org.quorumsgd.contender.Contender;
  * @param amount that it runs in each repetition, after a quarter of it unmeasured where it was warmed up
  * @param start makes it; should not wait until it is ready, so that several get ready at a time
  */
-public record Entrant(String name, String unit, int warmUp, int amount, Supplier<Contender> start) {}
+public record Entrant(String name, String unit, int warmUp, int amount, Supplier<Contender> start) {
+    /** One contender for several entrants, started when it is first asked for. */
+    public static Supplier<Contender> shared(Supplier<Contender> start) {
+        List<Contender> started = new ArrayList<>();
+        return () -> {
+            if (started.isEmpty()) {
+                started.add(start.get());
+            }
+            return started.get(0);
+        };
+    }
+}

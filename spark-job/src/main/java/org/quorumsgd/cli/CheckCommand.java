@@ -130,7 +130,7 @@ final class CheckCommand implements Callable<Integer> {
         experiment.workload().preflight().forEach(this::row);
         MemoryPreflight.of(experiment).rows().forEach(this::row);
         GrantedCompute.of(new SparkConf()).rows().forEach(this::row);
-        row("agents", ChosenPlacement.of(configuration, new SparkConf()).text());
+        row("agents", ChosenPlacement.of(experiment, new SparkConf()).text());
         row("device", experiment.workload().device());
         double agentBytes = experiment.workload().agentMemory().nativeBytes();
         GpuMemory.ofThisMachine().forEach(gpu -> row("GPU " + gpu.index() + " here", gpu.text(agentBytes)));

@@ -12,6 +12,7 @@ import org.quorumsgd.suite.ContenderKind;
 import org.quorumsgd.suite.DriverContender;
 import org.quorumsgd.suite.EmptyJobContender;
 import org.quorumsgd.suite.EstimatorContender;
+import org.quorumsgd.suite.ExchangeContender;
 import org.quorumsgd.suite.JobContender;
 import org.quorumsgd.suite.ScoringContender;
 import org.quorumsgd.suite.SimulationJobContender;
@@ -44,6 +45,7 @@ final class ContenderCommand implements Callable<Integer> {
             case JOB -> new JobContender(configuration, JobContender.Measure.IMAGES_PER_SECOND);
             case OVERHEAD -> new JobContender(configuration, JobContender.Measure.OVERHEAD_MILLIS);
             case ROUND -> new JobContender(configuration, JobContender.Measure.ROUND_MILLIS);
+            case EXCHANGE -> new ExchangeContender();
             case HEAP -> new JobContender(configuration, JobContender.Measure.HEAP_VECTORS);
             case STORAGE -> new JobContender(configuration, JobContender.Measure.STORAGE_VECTORS);
             case EMPTY_JOB -> new EmptyJobContender(configuration);

@@ -78,6 +78,7 @@ public record Dl4jNetwork(
 
     /** Writes a model in Deeplearning4j's own format, to be read back by its {@code ModelSerializer}. */
     public void writeModel(OutputStream out, Vector parameters, Vector statistics) throws IOException {
+        Dl4jAcceleration.enable();
         MultiLayerNetwork model = new MultiLayerNetwork(configuration());
         model.init();
         ParameterLayout layout = ParameterLayout.of(model);

@@ -145,7 +145,7 @@ final class DeadlineWatch {
      * @param enough how many reports are; {@link #ALL}
      * @return whether all that were asked have reported
      */
-    boolean round(long number, AgentAnswers<AgentReport> job, int enough) {
+    boolean round(long number, AgentWork job, int enough) {
         round = number;
         long begin = System.nanoTime();
         boolean complete = await("round " + number, job, begin, deadline.seconds(), enough);

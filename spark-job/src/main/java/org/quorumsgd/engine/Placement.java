@@ -65,6 +65,11 @@ final class Placement {
         return home;
     }
 
+    /** Of all executors together. */
+    int slots() {
+        return living.get().stream().mapToInt(Executor::slots).sum();
+    }
+
     /** Remembers where the agents are. */
     synchronized void seen(List<AgentReport> reports) {
         reports.forEach(report -> homes[report.agent()] = report.place().executor());

@@ -17,6 +17,7 @@ import org.quorumsgd.agent.RoundResult;
 import org.quorumsgd.agent.Scores;
 import org.quorumsgd.simulate.Simulation;
 import org.quorumsgd.simulate.SimulationResult;
+import org.quorumsgd.vector.ExactSum;
 import org.quorumsgd.vector.HeapVector;
 import org.quorumsgd.vector.Vector;
 
@@ -59,6 +60,7 @@ public final class QuorumKryoRegistrator implements KryoRegistrator {
         kryo.register(Place.class);
         kryo.register(PlacedResult.class);
         kryo.register(Scores.class);
+        kryo.register(ExactSum.class);
     }
 
     private static Serializer<?> recordSerializer(Kryo kryo, Class<?> type) {

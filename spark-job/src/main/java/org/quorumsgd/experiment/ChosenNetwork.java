@@ -259,9 +259,10 @@ public record ChosenNetwork(
             all.put("preset", configuration.value(Keys.MODEL_PRESET).label());
             all.put("input", input.extents().toString());
             all.putAll(metadata);
+            String layers = json;
             files.put(
                     RunDirectory.STATE_DICT,
-                    (out, parameters, statistics) -> StateDict.write(out, json, all, parameters, statistics));
+                    (out, parameters, statistics) -> StateDict.write(out, layers, all, parameters, statistics));
         }
         return files;
     }

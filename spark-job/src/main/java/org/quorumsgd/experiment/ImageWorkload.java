@@ -19,6 +19,7 @@ import org.quorumsgd.data.DataSettings;
 import org.quorumsgd.data.DealtImages;
 import org.quorumsgd.data.ImageDataSet;
 import org.quorumsgd.data.ImageDataSets;
+import org.quorumsgd.data.ImageShape;
 import org.quorumsgd.data.Normalisation;
 import org.quorumsgd.dl4j.OnnxModel;
 import org.quorumsgd.learning.CrossEntropy;
@@ -178,8 +179,11 @@ public record ImageWorkload(Configuration configuration, AgentImages images, Dat
         sha256.putAll(network.sha256());
         Map<String, LoadedWorkload.ModelWriter> files =
                 new LinkedHashMap<>(network.modelFiles(metadata(scan.normalisation())));
+        String json = network.json();
+        ImageShape input = network.input();
+        Normalisation normalisation = scan.normalisation();
         files.putAll(network.onnxFiles((out, parameters, statistics) ->
-                OnnxModel.write(out, network.json(), network.input(), scan.normalisation(), parameters, statistics)));
+                OnnxModel.write(out, json, input, normalisation, parameters, statistics)));
         byte[] card = card(scan.normalisation()).toJson();
         files.put(ModelCard.NAME, (out, parameters, statistics) -> out.write(card));
         return new LoadedWorkload(problem(scan.normalisation()), sha256, files, Optional.empty());

@@ -2,11 +2,13 @@ package org.quorumsgd.experiment;
 
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.Serializable;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.quorumsgd.agent.EvaluationSums;
 import org.quorumsgd.agent.Problem;
 import org.quorumsgd.ensemble.RoundRecord;
@@ -24,14 +26,14 @@ public record LoadedWorkload(
         Problem problem,
         Map<String, String> dataSha256,
         Map<String, ModelWriter> modelFiles,
-        Optional<Comparison> comparison,
+        Optional<Supplier<Comparison>> comparison,
         Function<EvaluationSums, Map<String, Double>> measures) {
     /** Judged by loss and errors alone. */
     LoadedWorkload(
             Problem problem,
             Map<String, String> dataSha256,
             Map<String, ModelWriter> modelFiles,
-            Optional<Comparison> comparison) {
+            Optional<Supplier<Comparison>> comparison) {
         this(problem, dataSha256, modelFiles, comparison, sums -> Map.of());
     }
 
@@ -42,7 +44,7 @@ public record LoadedWorkload(
 
     /** Writes parameters and running statistics as a model file. */
     @FunctionalInterface
-    public interface ModelWriter {
+    public interface ModelWriter extends Serializable {
         void write(OutputStream out, Vector parameters, Vector statistics) throws IOException;
     }
 

@@ -13,4 +13,9 @@ public record MemoryEstimate(double heapBytes, double nativeBytes) {
     static MemoryEstimate of(int parameters, double heldBytes, double nativeBytes) {
         return new MemoryEstimate((double) VECTORS * Float.BYTES * parameters + heldBytes, nativeBytes);
     }
+
+    /** The mean over agents of which a share rests, with no vectors on the heap but the backend's. */
+    public MemoryEstimate onDisk(int parameters, double share) {
+        return new MemoryEstimate(heapBytes - share * (VECTORS - 2) * Float.BYTES * parameters, nativeBytes);
+    }
 }

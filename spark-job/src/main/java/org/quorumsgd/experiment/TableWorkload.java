@@ -142,8 +142,9 @@ record TableWorkload(
         Map<String, LoadedWorkload.ModelWriter> files = new LinkedHashMap<>(network.modelFiles(Map.of()));
         files.put(TablePreparation.NAME, (out, parameters, statistics) -> out.write(preparation));
         TablePreparation prepared = dealt.table().preparation();
-        files.putAll(network.onnxFiles((out, parameters, statistics) ->
-                OnnxModel.write(out, network.json(), prepared, parameters, statistics)));
+        String json = network.json();
+        files.putAll(network.onnxFiles(
+                (out, parameters, statistics) -> OnnxModel.write(out, json, prepared, parameters, statistics)));
         byte[] card = ModelCard.ofTable(
                         network.modelFile(),
                         table.features(),

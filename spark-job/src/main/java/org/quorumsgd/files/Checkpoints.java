@@ -20,13 +20,12 @@ import org.apache.hadoop.fs.Path;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.ensemble.TrainingState;
 import org.quorumsgd.run.CheckpointState;
-import org.quorumsgd.run.Npy;
 import org.quorumsgd.run.QuorumHash;
 import org.quorumsgd.run.Row;
 import org.quorumsgd.run.TableReader;
 import org.quorumsgd.run.TableSchema;
 import org.quorumsgd.run.TableWriter;
-import org.quorumsgd.vector.HeapVector;
+import org.quorumsgd.vector.Slices;
 import org.quorumsgd.vector.Vector;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -90,7 +89,8 @@ public final class Checkpoints {
         Path path = new Path(begun);
         Map<String, String> vectors = new TreeMap<>(agentVectors);
         for (Map.Entry<String, Vector> vector : StateFormat.vectors(state).entrySet()) {
-            vectors.put(vector.getKey(), write(path, vector.getKey(), vector.getValue()));
+            vectors.put(
+                    vector.getKey(), VectorFile.write(fileSystem, new Path(path, vector.getKey()), vector.getValue()));
         }
         CheckpointState written = StateFormat.write(state, steps, experimentSha256, vectors, rows);
         byte[] json = written.toJson();
@@ -191,9 +191,14 @@ public final class Checkpoints {
                 throw InvalidInputException.of("Invalid vector in " + stateFile + ": " + entry.getKey()
                         + " (expected the name of a .npy file beside it)");
             }
-            float[] vector = intact(new Path(path, entry.getKey()), entry.getValue());
+            VectorFile vector = VectorFile.open(fileSystem, new Path(path, entry.getKey()));
+            requireSha256(vector.file(), vector.sha256(), entry.getValue());
             if (StateFormat.isOfDriver(state, entry.getKey())) {
-                ofDriver.put(entry.getKey(), HeapVector.owning(vector));
+                // A loop of rounds takes long vectors into its store itself.
+                boolean stays = state.asynchronous() == null
+                        && state.decentralized() == null
+                        && vector.length() > Slices.LENGTH;
+                ofDriver.put(entry.getKey(), stays ? vector : vector.copy());
             }
         }
         return new Checkpoint(
@@ -232,19 +237,6 @@ public final class Checkpoints {
             throw InvalidInputException.of("Invalid " + stateFile + ": no " + name + " (expected one)");
         }
         return vector;
-    }
-
-    private String write(Path directory, String name, Vector vector) throws IOException {
-        AtomicFile.write(fileSystem, new Path(directory, name), out -> Npy.write(out, vector.hostValues()));
-        return QuorumHash.sha256(vector.hostValues());
-    }
-
-    private float[] intact(Path file, String expected) throws IOException {
-        try (InputStream in = fileSystem.open(file)) {
-            float[] vector = Npy.read(file.toString(), in);
-            requireSha256(file, QuorumHash.sha256(vector), expected);
-            return vector;
-        }
     }
 
     private static void requireSha256(Path file, String actual, String expected) {

@@ -5,11 +5,14 @@ import java.util.regex.Pattern;
 import org.apache.spark.SparkConf;
 import org.apache.spark.SparkContext$;
 import org.quorumsgd.config.AgentPlacement;
+import org.quorumsgd.config.ClockName;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.DataFormat;
 import org.quorumsgd.config.DeadlineAction;
 import org.quorumsgd.config.Keys;
+import org.quorumsgd.config.ProblemName;
 import org.quorumsgd.config.Problems;
+import org.quorumsgd.experiment.ByteSizes;
 import org.quorumsgd.experiment.Experiment;
 
 /**
@@ -23,7 +26,8 @@ public record ChosenPlacement(Place place, String reason, boolean possible) impl
     public enum Place {
         DRIVER("in the driver, no Spark job a round"),
         ONE_TASK("in one task, with the whole run"),
-        TASKS("in tasks, a Spark job a round");
+        TASKS("in tasks, a Spark job a round"),
+        SHARDS("in tasks, their vectors in slices on the executors");
 
         private final String text;
 
@@ -40,9 +44,35 @@ public record ChosenPlacement(Place place, String reason, boolean possible) impl
 
     private static final Pattern ONE_JVM = Pattern.compile("local(\\[[^],]*])?");
 
+    /** Bytes of all positions from which on slices are faster than the way through the driver (docs/performance.md). */
+    private static final long LARGE_ROUND = 256L << 20;
+
+    public static ChosenPlacement of(Experiment experiment, SparkConf conf) {
+        Configuration configuration = experiment.configuration();
+        ChosenPlacement anySize = of(configuration, conf);
+        if (anySize.place != Place.TASKS
+                || configuration.value(Keys.PLACEMENT) != AgentPlacement.AUTO
+                || !obstacleToShards(configuration).isEmpty()) {
+            return anySize;
+        }
+        if (!MemoryPreflight.driverHoldsAllAgents(experiment)) {
+            return new ChosenPlacement(Place.SHARDS, "the driver has no room for them", true);
+        }
+        long bytes = (long) Float.BYTES * experiment.workload().parameters() * experiment.agents();
+        // The quadratic is run to be compared with theory, coordinate by coordinate.
+        return bytes >= LARGE_ROUND && configuration.value(Keys.PROBLEM) != ProblemName.QUADRATIC
+                ? new ChosenPlacement(Place.SHARDS, ByteSizes.text(bytes) + " a round would go to the driver", true)
+                : anySize;
+    }
+
+    /** As far as it does not depend on the size of the model. */
     public static ChosenPlacement of(Configuration configuration, SparkConf conf) {
         AgentPlacement asked = configuration.value(Keys.PLACEMENT);
         String wish = Keys.PLACEMENT.name() + " = " + asked.label();
+        if (asked == AgentPlacement.SHARDED) {
+            String obstacle = obstacleToShards(configuration);
+            return new ChosenPlacement(Place.SHARDS, obstacle.isEmpty() ? wish : obstacle, obstacle.isEmpty());
+        }
         if (asked == AgentPlacement.SPREAD) {
             return new ChosenPlacement(Place.TASKS, wish, true);
         }
@@ -66,7 +96,7 @@ public record ChosenPlacement(Place place, String reason, boolean possible) impl
      * @param shared whether executors and driver certainly see the same output directory
      */
     public static ChosenPlacement ofBatch(Experiment experiment, SparkConf conf, boolean shared) {
-        ChosenPlacement alone = of(experiment.configuration(), conf);
+        ChosenPlacement alone = of(experiment, conf);
         boolean auto = experiment.configuration().value(Keys.PLACEMENT) == AgentPlacement.AUTO;
         String master = conf.get("spark.master", "local[*]");
         return auto
@@ -77,6 +107,12 @@ public record ChosenPlacement(Place place, String reason, boolean possible) impl
                         && MemoryPreflight.fitsEveryCore(experiment, conf)
                 ? new ChosenPlacement(Place.ONE_TASK, "a round is shorter than the job that it would need", true)
                 : alone;
+    }
+
+    private static String obstacleToShards(Configuration configuration) {
+        return configuration.value(Keys.CLOCK) != ClockName.NONE
+                ? "agents on a clock commit to the driver"
+                : obstacle(configuration, true);
     }
 
     private static String obstacle(Configuration configuration, boolean oneJvm) {
@@ -99,13 +135,14 @@ public record ChosenPlacement(Place place, String reason, boolean possible) impl
                         SparkContext$.MODULE$.numDriverCores(conf.get("spark.master", "local[*]")),
                         MemoryPreflight.of(experiment).runsThatFit());
             case ONE_TASK -> MOST_TASKS;
-            case TASKS -> 1;
+            case TASKS, SHARDS -> 1;
         };
     }
 
     public void check(Problems problems) {
         if (!possible) {
-            problems.invalid(Keys.PLACEMENT.name(), AgentPlacement.PACKED.label(), "auto or spread, because " + reason);
+            AgentPlacement asked = place == Place.SHARDS ? AgentPlacement.SHARDED : AgentPlacement.PACKED;
+            problems.invalid(Keys.PLACEMENT.name(), asked.label(), "auto or spread, because " + reason);
         }
     }
 

@@ -1,11 +1,13 @@
 package org.quorumsgd.preflight;
 
+import org.apache.spark.SparkContext;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.apache.spark.SparkConf;
+import org.apache.spark.SparkContext$;
 import org.quorumsgd.config.Algorithm;
 import org.quorumsgd.config.ClockName;
 import org.quorumsgd.config.Configuration;
@@ -40,10 +42,30 @@ public record MemoryPreflight(
     }
 
     static MemoryPreflight of(Experiment experiment, SparkConf conf, double driverHeapBytes) {
-        Configuration configuration = experiment.configuration();
         GrantedMemory granted = GrantedMemory.of(conf, driverHeapBytes, experiment.agents());
-        boolean oneTask = ChosenPlacement.of(configuration, conf).place() == ChosenPlacement.Place.ONE_TASK;
-        return of(experiment, oneTask ? granted.together(experiment.agents()) : granted);
+        return switch (ChosenPlacement.of(experiment, conf).place()) {
+            case DRIVER, TASKS -> of(experiment, granted);
+            case ONE_TASK -> of(experiment, granted.together(experiment.agents()));
+            case SHARDS ->
+                sharded(
+                        experiment,
+                        granted,
+                        granted.local()
+                                ? SparkContext$.MODULE$.numDriverCores(conf.get("spark.master", "local[*]"))
+                                : GrantedCompute.tasksAtATime(conf));
+        };
+    }
+
+    /** The driver holds no vector, and only agents that are at work have theirs on the heap. */
+    private static MemoryPreflight sharded(Experiment experiment, GrantedMemory granted, int atWork) {
+        int parameters = experiment.workload().parameters();
+        double resting = Math.max(0, 1 - (double) atWork / granted.agents());
+        return new MemoryPreflight(
+                experiment.agents(),
+                (double) parameters * Float.BYTES,
+                0,
+                experiment.workload().agentMemory().onDisk(parameters, resting),
+                granted);
     }
 
     private static MemoryPreflight of(Experiment experiment, GrantedMemory granted) {
@@ -131,7 +153,11 @@ public record MemoryPreflight(
     /** For {@code check}, name to value. */
     public Map<String, String> rows() {
         Map<String, String> rows = new LinkedHashMap<>();
-        rows.put("driver heap", "at least " + ByteSizes.text((long) driverBytes()) + " beside Spark's own");
+        rows.put(
+                "driver heap",
+                driverVectors == 0
+                        ? "Spark's own"
+                        : "at least " + ByteSizes.text((long) driverBytes()) + " beside Spark's own");
         rows.put("agent heap", "at least " + ByteSizes.text((long) agent.heapBytes()));
         if (agent.nativeBytes() > 0) {
             rows.put(
@@ -155,6 +181,13 @@ public record MemoryPreflight(
                     "stops at " + ByteSizes.text((long) granted.containerBytes()) + " resident, the container's size");
         }
         return rows;
+    }
+
+    /** Whether this JVM, as the driver, has room for the whole vectors of all agents, by the same estimates as the warnings. */
+    public static boolean driverHoldsAllAgents(Experiment experiment) {
+        double bytes =
+                (double) Float.BYTES * experiment.workload().parameters() * driverVectors(experiment.configuration());
+        return bytes + SPARK_BYTES <= Runtime.getRuntime().maxMemory();
     }
 
     /** Whether an executor has room for a whole run like this on each of its cores, by the same estimates as the warnings. */

@@ -17,9 +17,11 @@ import org.quorumsgd.preflight.ChosenPlacement;
 public interface Ensembles {
     /** Those of an experiment in a Spark application: in its driver where that has the cores, otherwise in tasks. */
     static Ensembles of(JavaSparkContext context, JobLabels labels, Experiment experiment) {
-        return ChosenPlacement.of(experiment.configuration(), context.getConf()).place() == ChosenPlacement.Place.DRIVER
-                ? new PackedEnsembles(context.sc().listenerBus()::post, labels, experiment)
-                : new SparkEnsembles(context, labels, experiment);
+        return switch (ChosenPlacement.of(experiment, context.getConf()).place()) {
+            case DRIVER -> new PackedEnsembles(context.sc().listenerBus()::post, labels, experiment);
+            case SHARDS -> new ShardedEnsembles(context, labels, experiment);
+            case TASKS, ONE_TASK -> new SparkEnsembles(context, labels, experiment);
+        };
     }
 
     /** Agents that go round together. */

@@ -5,16 +5,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.quorumsgd.agent.ParameterBlock;
 import org.quorumsgd.agent.Problem;
 import org.quorumsgd.asynchronous.Committed;
 import org.quorumsgd.asynchronous.RecordedOrder;
 import org.quorumsgd.ensemble.CurvatureEstimate;
 import org.quorumsgd.ensemble.GradientMeasures;
+import org.quorumsgd.ensemble.RoundRecord;
 import org.quorumsgd.ensemble.TrainingLoop;
 import org.quorumsgd.experiment.Experiment;
 import org.quorumsgd.files.Checkpoint;
 import org.quorumsgd.measure.ImplicitMomentum;
 import org.quorumsgd.random.RandomStreams;
+import org.quorumsgd.vector.VectorStore;
 
 /** A way in which the agents of a run exchange: their ensemble, the loop over them, and what this way alone can tell or has to keep. */
 public interface Exchange extends AutoCloseable {
@@ -38,6 +41,16 @@ public interface Exchange extends AutoCloseable {
     }
 
     TrainingLoop loop();
+
+    /** Where the loop's vectors lie. */
+    default VectorStore store() {
+        return VectorStore.HEAP;
+    }
+
+    /** Of the last round. */
+    default RoundDetail detail(RoundRecord record, List<ParameterBlock> blocks) {
+        return RoundDetail.of(record, blocks);
+    }
 
     /** Lets agents that keep their states write them into a checkpoint; answers with the files and their hashes. */
     default Map<String, String> saveAgents(String checkpoint) throws IOException {

@@ -77,7 +77,7 @@ public record PlannedRun(
             checkLength(manifest, experiment, problems);
         }
         problems.throwIfAny();
-        ChosenPlacement placement = ChosenPlacement.of(configuration, new SparkConf());
+        ChosenPlacement placement = ChosenPlacement.of(experiment, new SparkConf());
         return new PlannedRun(experiment, hadoop, output, id, resumed, replayed, TO_THE_END, placement);
     }
 

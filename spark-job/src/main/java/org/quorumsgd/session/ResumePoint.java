@@ -34,6 +34,7 @@ import org.quorumsgd.run.Resumption;
 record ResumePoint(Optional<Checkpoint> checkpoint, Instant begun, List<Resumption> resumptions, long lateReports) {
 
     private static final String SAME = "as in the run to resume";
+    private static final int MOST_RETURNS = 8;
 
     static ResumePoint beginning(Instant now) {
         return new ResumePoint(Optional.empty(), now, List.of(), 0);
@@ -53,6 +54,14 @@ record ResumePoint(Optional<Checkpoint> checkpoint, Instant begun, List<Resumpti
     static String experimentSha256(Configuration configuration, Map<String, String> dataSha256) {
         String text = configuration.roundSha256() + "\n" + String.join("\n", dataSha256.values());
         return QuorumHash.sha256(text.getBytes(StandardCharsets.US_ASCII));
+    }
+
+    /** Whether a run that loses its slices goes on by itself; not one that never gets to its next checkpoint. */
+    boolean mayBeReturnedTo() {
+        return resumptions.stream()
+                        .filter(each -> each.afterRound() == rounds())
+                        .count()
+                < MOST_RETURNS;
     }
 
     /** Rounds done before. */

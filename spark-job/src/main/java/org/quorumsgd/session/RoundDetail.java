@@ -1,13 +1,17 @@
 package org.quorumsgd.session;
 
-import java.util.Arrays;
+import java.util.ArrayList;
 import java.util.List;
 import org.quorumsgd.agent.AgentReport;
 import org.quorumsgd.agent.ParameterBlock;
 import org.quorumsgd.ensemble.RoundRecord;
 import org.quorumsgd.measure.BlockSpread;
 import org.quorumsgd.measure.PairwiseDistance;
+import org.quorumsgd.vector.ExactSum;
 import org.quorumsgd.vector.HeapVector;
+import org.quorumsgd.vector.SliceFunction;
+import org.quorumsgd.vector.Vector;
+import org.quorumsgd.vector.VectorStore;
 
 /**
  * Measures of a round that cost passes over all parameters and are therefore taken for logged rounds only.
@@ -19,13 +23,33 @@ import org.quorumsgd.vector.HeapVector;
 public record RoundDetail(double pairwiseMaximum, List<ParameterBlock> blocks, List<Double> blockSpread) {
 
     public static RoundDetail of(RoundRecord record, List<ParameterBlock> blocks) {
-        List<HeapVector> positions =
-                record.reports().stream().map(AgentReport::positionVector).toList();
+        return of(
+                VectorStore.HEAP,
+                record.reports().stream()
+                        .<Vector>map(AgentReport::positionVector)
+                        .toList(),
+                record.centre(),
+                blocks);
+    }
+
+    /** The same wherever the vectors lie. */
+    public static RoundDetail of(
+            VectorStore store, List<Vector> positions, Vector centre, List<ParameterBlock> blocks) {
+        List<Vector> inputs = new ArrayList<>(List.of(centre));
+        inputs.addAll(positions);
+        SliceFunction both = (begin, slices) -> {
+            List<HeapVector> x = slices.stream()
+                    .skip(1)
+                    .map(slice -> HeapVector.owning(slice.hostValues()))
+                    .toList();
+            List<ExactSum> sums = new ArrayList<>(BlockSpread.sums(begin, x, slices.get(0), blocks));
+            sums.addAll(PairwiseDistance.firstLook(x));
+            return SliceFunction.Result.of(sums);
+        };
+        List<ExactSum> sums = store.map("distances", inputs, both).sums();
         return new RoundDetail(
-                PairwiseDistance.maximum(positions),
+                PairwiseDistance.maximum(store, positions, sums.subList(blocks.size(), sums.size())),
                 blocks,
-                Arrays.stream(BlockSpread.of(positions, record.centre(), blocks))
-                        .boxed()
-                        .toList());
+                sums.stream().limit(blocks.size()).map(ExactSum::value).toList());
     }
 }

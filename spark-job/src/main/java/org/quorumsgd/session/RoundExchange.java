@@ -1,10 +1,12 @@
 package org.quorumsgd.session;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.quorumsgd.agent.AgentRules;
+import org.quorumsgd.agent.ParameterBlock;
 import org.quorumsgd.agent.Problem;
 import org.quorumsgd.ensemble.CurvatureEstimate;
 import org.quorumsgd.ensemble.Ensemble;
@@ -12,11 +14,13 @@ import org.quorumsgd.ensemble.GradientMeasures;
 import org.quorumsgd.ensemble.LoopState;
 import org.quorumsgd.ensemble.QuorumLoop;
 import org.quorumsgd.ensemble.QuorumRules;
+import org.quorumsgd.ensemble.RoundRecord;
 import org.quorumsgd.experiment.Experiment;
 import org.quorumsgd.files.Checkpoint;
 import org.quorumsgd.files.UnwrittenException;
 import org.quorumsgd.random.RandomStreams;
 import org.quorumsgd.schedule.Period;
+import org.quorumsgd.vector.VectorStore;
 
 /** All agents together, once a round. They keep their states where they live. */
 final class RoundExchange implements Exchange {
@@ -41,6 +45,17 @@ final class RoundExchange implements Exchange {
     @Override
     public QuorumLoop loop() {
         return loop;
+    }
+
+    @Override
+    public VectorStore store() {
+        return ensemble.store();
+    }
+
+    @Override
+    public RoundDetail detail(RoundRecord record, List<ParameterBlock> blocks) {
+        return RoundDetail.of(
+                store(), record.reports().stream().map(ensemble::position).toList(), record.centre(), blocks);
     }
 
     @Override

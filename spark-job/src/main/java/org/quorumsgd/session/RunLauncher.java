@@ -22,6 +22,7 @@ import org.quorumsgd.driver.Interruption;
 import org.quorumsgd.driver.YarnDriver;
 import org.quorumsgd.engine.DriverHost;
 import org.quorumsgd.engine.KryoRequirement;
+import org.quorumsgd.engine.ShardsLostException;
 import org.quorumsgd.engine.SparkDefaults;
 import org.quorumsgd.experiment.Experiment;
 import org.quorumsgd.experiment.LoadedWorkload;
@@ -37,6 +38,8 @@ import org.quorumsgd.run.RunStatus;
 import org.quorumsgd.run.Summary;
 import org.quorumsgd.tracking.MlflowTracking;
 import org.quorumsgd.ui.QuorumPlugin;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Does runs in one Spark context, one after another or several at a time, each called from a thread of its own.
@@ -44,6 +47,7 @@ import org.quorumsgd.ui.QuorumPlugin;
  * @param scratch what the runs share and nobody needs after them; whoever made it closes it
  */
 public record RunLauncher(JavaSparkContext context, Interruption interruption, RunConsole console, Scratch scratch) {
+    private static final Logger LOG = LoggerFactory.getLogger(RunLauncher.class);
     private static final String MAIN_CLASS = "org.quorumsgd.cli.Quorum";
 
     /**
@@ -192,6 +196,14 @@ public record RunLauncher(JavaSparkContext context, Interruption interruption, R
         if (run.resumed()) {
             directory.clearUnfinished();
         }
-        return new TrainingSession(home, run, loaded, directory, checkpoints, from, console).run(interruption);
+        try {
+            return new TrainingSession(home, run, loaded, directory, checkpoints, from, console).run(interruption);
+        } catch (ShardsLostException lost) {
+            if (!from.mayBeReturnedTo()) {
+                throw lost;
+            }
+            LOG.warn("{} goes back to its newest checkpoint. {}", run.id(), lost.getMessage());
+            return launch(home, run.begun(), loaded, Instant.now(), interruption, console);
+        }
     }
 }

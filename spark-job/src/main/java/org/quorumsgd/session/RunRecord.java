@@ -17,12 +17,13 @@ import org.quorumsgd.ensemble.TrainingLoop;
 import org.quorumsgd.experiment.Experiment;
 import org.quorumsgd.experiment.LoadedWorkload;
 import org.quorumsgd.files.RunDirectory;
+import org.quorumsgd.files.UnwrittenException;
 import org.quorumsgd.measure.ImplicitMomentum;
 import org.quorumsgd.run.Manifest;
-import org.quorumsgd.run.QuorumHash;
 import org.quorumsgd.run.RunStatus;
 import org.quorumsgd.run.StalenessHistogram;
 import org.quorumsgd.run.Summary;
+import org.quorumsgd.vector.VectorStore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -90,15 +91,13 @@ final class RunRecord {
     }
 
     /** Writes the model that is reported, in all its forms. */
-    void trained(Model reported) throws IOException {
-        float[] quorum = reported.parameters().hostValues();
-        directory.write(quorum);
-        quorumSha256 = QuorumHash.sha256(quorum);
-        for (Map.Entry<String, LoadedWorkload.ModelWriter> file :
-                loaded.modelFiles().entrySet()) {
-            LoadedWorkload.ModelWriter writer = file.getValue();
-            directory.write(file.getKey(), out -> writer.write(out, reported.parameters(), reported.statistics()));
+    void trained(Model reported, VectorStore store) throws IOException {
+        SaveModel.Saved saved =
+                store.whole("the model's files", new SaveModel(directory, loaded.modelFiles(), reported));
+        if (!saved.failure().isEmpty()) {
+            throw new UnwrittenException(saved.failure());
         }
+        quorumSha256 = saved.sha256();
     }
 
     void end(TrainingRun.Outcome outcome, TrainingLoop loop) throws IOException {

@@ -136,7 +136,7 @@ final class TrainingRun {
                 length,
                 judged ? validation : EvaluationSums.ZERO,
                 judged ? test : EvaluationSums.ZERO,
-                logged ? RoundDetail.of(record, blocks) : null,
+                logged ? exchange.detail(record, blocks) : null,
                 gradients);
         roundSeconds += seconds;
         slowestAgentSeconds += round.slowestAgentSeconds();

@@ -2,11 +2,13 @@ package org.quorumsgd.session;
 
 import java.io.IOException;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.driver.ExitCode;
 import org.quorumsgd.driver.Interruption;
 import org.quorumsgd.engine.JobLabels;
+import org.quorumsgd.engine.ShardsLostException;
 import org.quorumsgd.ensemble.CurvatureEstimate;
 import org.quorumsgd.ensemble.TrainingLoop;
 import org.quorumsgd.experiment.Experiment;
@@ -15,10 +17,12 @@ import org.quorumsgd.experiment.LoadedWorkload;
 import org.quorumsgd.files.Checkpoints;
 import org.quorumsgd.files.ReportWriter;
 import org.quorumsgd.files.RunDirectory;
+import org.quorumsgd.preflight.MemoryPreflight;
 import org.quorumsgd.random.RandomStreams;
 import org.quorumsgd.run.Forecast;
 import org.quorumsgd.run.Row;
 import org.quorumsgd.run.RunStatus;
+import org.quorumsgd.vector.VectorStore;
 
 /** One training run inside a Spark context, from its first job to its last file. */
 final class TrainingSession {
@@ -32,6 +36,9 @@ final class TrainingSession {
     private final PlannedRun plan;
     private final ResumePoint from;
     private final RunConsole console;
+
+    /** It follows every coordinate, so not in a sharded run. */
+    private Optional<LoadedWorkload.Comparison> theory = Optional.empty();
 
     TrainingSession(
             Home home,
@@ -66,8 +73,10 @@ final class TrainingSession {
         try {
             return train(interruption);
         } catch (Throwable e) { // Spark's exceptions are checked but not declared, and no memory left is an Error
-            record.fail(e);
-            home.track(directory);
+            if (!(e instanceof ShardsLostException && from.mayBeReturnedTo())) {
+                record.fail(e);
+                home.track(directory);
+            }
             throw e;
         } finally {
             directory.clearLineage();
@@ -82,6 +91,9 @@ final class TrainingSession {
                 inSpark,
                 from.checkpoint(),
                 plan.replay().map(Replay::order))) {
+            if (exchange.store() == VectorStore.HEAP) {
+                theory = loaded.comparison().map(Supplier::get);
+            }
             forecast(exchange);
             TrainingRun.Outcome outcome = train(exchange, interruption);
             record.fitted(exchange.implicitMomentum());
@@ -100,7 +112,7 @@ final class TrainingSession {
             directory.clearCheckpoints(); // last: see RunLauncher.finish
         }
         console.println(record.closingText(outcome));
-        loaded.comparison().ifPresent(comparison -> console.println(comparison.text()));
+        theory.ifPresent(comparison -> console.println(comparison.text()));
         return exitCode(outcome);
     }
 
@@ -116,6 +128,10 @@ final class TrainingSession {
             return;
         }
         if (steps == 0) {
+            return;
+        }
+        if (exchange.store() != VectorStore.HEAP && !MemoryPreflight.driverHoldsAllAgents(experiment)) {
+            console.println("No forecast: it needs whole vectors of all agents, for which the driver has no room");
             return;
         }
         RandomStreams streams = new RandomStreams(configuration.value(Keys.SEED));
@@ -149,7 +165,7 @@ final class TrainingSession {
                     interruption,
                     tables.wallSecondsBefore());
             TrainingRun.Outcome outcome = training.run(round -> {
-                loaded.comparison().ifPresent(comparison -> comparison.completed(round.record(), loop.quorum()));
+                theory.ifPresent(comparison -> comparison.completed(round.record(), loop.quorum()));
                 record.completed(round.record());
                 tables.completed(round.record(), exchange.commits());
                 RoundDetail detail = round.detail();
@@ -167,7 +183,8 @@ final class TrainingSession {
                 checkpoint.save(tables);
             }
             record.counted(tables.staleness());
-            record.trained(exchange.loop().reported()); // before the tables end, for nothing there may cost the model
+            record.trained(
+                    loop.reported(), exchange.store()); // before the tables end, for nothing there may cost the model
             return outcome;
         }
     }

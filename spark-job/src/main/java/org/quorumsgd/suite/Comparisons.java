@@ -14,6 +14,7 @@ import org.quorumsgd.bench.Entrant;
 import org.quorumsgd.bench.EvaluationShare;
 import org.quorumsgd.bench.Launcher;
 import org.quorumsgd.bench.StartToFirstRound;
+import org.quorumsgd.config.AgentPlacement;
 
 /**
  * Everything that {@code bench} compares, and what each is to reach.
@@ -42,10 +43,11 @@ public record Comparisons(Launcher launcher, boolean quick, int repetitions, Lis
             "machine",
             "simulation",
             "score",
-            "tables");
+            "tables",
+            "exchange");
 
     private static final List<String> LEFT_OUT_WHEN_QUICK =
-            List.of("long-rounds", "memory", "evaluation", "machine", "simulation", "score", "tables");
+            List.of("long-rounds", "memory", "evaluation", "machine", "simulation", "score", "tables", "exchange");
 
     /** What is compared when the user does not choose. */
     public List<String> names() {
@@ -68,6 +70,7 @@ public record Comparisons(Launcher launcher, boolean quick, int repetitions, Lis
             case "simulation" -> new SimulationComparison(launcher, quick).of(repetitions(3, 7));
             case "score" -> new ScoringComparison(launcher, quick).of(repetitions(3, 7));
             case "tables" -> new TableComparison(launcher).of(repetitions(1, 3));
+            case "exchange" -> new ExchangeComparison(launcher).of(repetitions(1, 3));
             default -> throw new IllegalArgumentException(name);
         };
     }
@@ -272,10 +275,14 @@ public record Comparisons(Launcher launcher, boolean quick, int repetitions, Lis
     }
 
     private static List<String> quadratic(int agents, int parameters) {
+        return quadratic(agents, parameters, AgentPlacement.SPREAD);
+    }
+
+    static List<String> quadratic(int agents, int parameters, AgentPlacement placement) {
         return List.of(
                 "name=bench",
                 "problem=quadratic",
-                "placement=spread",
+                "placement=" + placement.label(),
                 "agents=" + agents,
                 "quadratic.dimension=" + parameters,
                 "learning-rate.initial=0.01");

@@ -11,6 +11,8 @@ public enum ContenderKind {
     OVERHEAD,
     /** Milliseconds of a round. */
     ROUND,
+    /** Milliseconds of a round beyond the agents' steps, at several sizes. */
+    EXCHANGE,
     /** Live heap of the driver beyond Spark's own, in parameter vectors. */
     HEAP,
     /** Blocks in the storage of the driver's Spark, in parameter vectors. */

@@ -2,6 +2,10 @@ package org.quorumsgd.suite;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.ml.Pipeline;
 import org.apache.spark.ml.PipelineStage;
@@ -15,6 +19,7 @@ import org.apache.spark.ml.feature.StandardScaler;
 import org.apache.spark.ml.feature.StringIndexer;
 import org.apache.spark.ml.feature.VectorAssembler;
 import org.apache.spark.ml.linalg.Vector;
+import org.apache.spark.ml.param.ParamMap;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
@@ -62,9 +67,32 @@ public final class EstimatorContender implements Contender {
                 new MultilayerPerceptronClassifier().setLayers(new int[] {features, HIDDEN[0], HIDDEN[1], 2});
             case LOGISTIC_REGRESSION -> new LogisticRegression();
             case BOOSTED_TREES -> new GBTClassifier();
-            case QUORUM -> quorum(configuration);
+            case QUORUM -> tuned(quorum(configuration), training);
             default -> throw new IllegalArgumentException(kind.name());
         };
+    }
+
+    /** With the minibatch and learning rate that err least on a fifth of the training rows, trained on the rest. */
+    private static QuorumClassifier tuned(QuorumClassifier quorum, Dataset<Row> training) {
+        Dataset<Row>[] parts = training.randomSplit(new double[] {0.8, 0.2}, 2);
+        NavigableMap<Double, QuorumClassifier> byError = new TreeMap<>();
+        for (int batch : List.of(64, 128, 256, 512)) {
+            for (double rate : List.of(0.03, 0.1)) {
+                QuorumClassifier candidate = quorum.copy(ParamMap.empty())
+                        .option(Keys.BATCH_SIZE.name(), batch)
+                        .option(Keys.LEARNING_RATE_INITIAL.name(), rate);
+                byError.putIfAbsent(percentWrong(candidate.fit(parts[0]).transform(parts[1])), candidate);
+            }
+        }
+        return byError.firstEntry().getValue();
+    }
+
+    private static double percentWrong(Dataset<Row> predicted) {
+        return 100
+                * (1
+                        - new MulticlassClassificationEvaluator()
+                                .setMetricName("accuracy")
+                                .evaluate(predicted));
     }
 
     private static QuorumClassifier quorum(Configuration configuration) {
@@ -104,7 +132,11 @@ public final class EstimatorContender implements Contender {
 
     @Override
     public String description() {
-        return estimator.getClass().getSimpleName() + " on " + training.count() + " rows; " + context.master();
+        String chosen = Stream.of(Keys.BATCH_SIZE.name(), Keys.LEARNING_RATE_INITIAL.name())
+                .filter(estimator::hasParam)
+                .map(key -> "; " + key + " = " + estimator.getOrDefault(estimator.getParam(key)))
+                .collect(Collectors.joining());
+        return estimator.getClass().getSimpleName() + " on " + training.count() + " rows; " + context.master() + chosen;
     }
 
     @Override
@@ -115,11 +147,7 @@ public final class EstimatorContender implements Contender {
     @Override
     public double run(int amount) {
         if (amount == JUDGE && model != null) {
-            return 100
-                    * (1
-                            - new MulticlassClassificationEvaluator()
-                                    .setMetricName("accuracy")
-                                    .evaluate(model.transform(test)));
+            return percentWrong(model.transform(test));
         }
         if (estimator instanceof QuorumClassifier quorum) {
             quorum.option(Keys.EPOCHS.name(), (double) amount);

@@ -64,7 +64,11 @@ public final class JobContender implements Contender {
     }
 
     static JavaSparkContext openContext(String name) {
-        SparkConf conf = SparkDefaults.apply(new SparkConf().setAppName("quorum bench " + name));
+        return openContext(name, new SparkConf());
+    }
+
+    static JavaSparkContext openContext(String name, SparkConf given) {
+        SparkConf conf = SparkDefaults.apply(given.setAppName("quorum bench " + name));
         JavaSparkContext context = new JavaSparkContext(conf);
         if (!context.isLocal()) {
             // One that Spark deletes when this JVM ends.

@@ -22,7 +22,7 @@ record TableComparison(Launcher launcher) {
     private static final List<String> QUORUM = List.of(
             "agents=2",
             "coupling.period=10",
-            "learning-rate.initial=0.1",
+            "epochs=" + EPOCHS_TO_ITS_ERROR,
             "optimiser.name=nesterov",
             "theory.lanczos-steps=0",
             "probe.every-epochs=0",
@@ -60,14 +60,7 @@ record TableComparison(Launcher launcher) {
         return new Comparison("tables", "classifiers on a made-up table of incomes", repetitions, entrants, claims);
     }
 
-    /** Started when it is first asked for. */
     private Supplier<Contender> process(ContenderKind kind) {
-        List<Contender> started = new ArrayList<>();
-        return () -> {
-            if (started.isEmpty()) {
-                started.add(launcher.job(kind.name(), "local[2]", kind.arguments(QUORUM)));
-            }
-            return started.get(0);
-        };
+        return Entrant.shared(() -> launcher.job(kind.name(), "local[2]", kind.arguments(QUORUM)));
     }
 }

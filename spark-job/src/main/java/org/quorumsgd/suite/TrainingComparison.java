@@ -87,12 +87,10 @@ public final class TrainingComparison {
                 launcher, false, List.of("algorithm=diloco", "coupling.period=" + LONG_ROUND, "batch-size=64"));
         Entrant job = new Entrant(
                 "Spark job, two executor JVMs",
-                "images/s",
-                2,
-                1,
+                "images/s", 4, 2,
                 () -> launcher.jobOnExecutors(
                         "long rounds", "local-cluster[2,1,2048]", ContenderKind.JOB.arguments(training.settings)));
-        Entrant bare = training.bare(LONG_ROUND);
+        Entrant bare = training.bare(2 * LONG_ROUND);
         return new Comparison(
                 "long-rounds",
                 "DiLoCo in rounds of " + LONG_ROUND + " steps, minibatch " + training.batchSize + ", " + training.agents

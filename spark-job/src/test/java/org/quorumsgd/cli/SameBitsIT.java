@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.quorumsgd.driver.ExitCode;
 import org.quorumsgd.run.AgentsTable;
 import org.quorumsgd.torch.Scripts;
+import org.quorumsgd.vector.Slices;
 
 /** One configuration and seed give one quorum, wherever the agents live and whatever happens to them there. */
 final class SameBitsIT {
@@ -166,6 +168,26 @@ final class SameBitsIT {
                 .collect(Collectors.groupingBy(
                         row -> Objects.requireNonNull(row.text(AgentsTable.EXECUTOR)), Collectors.counting()));
         assertThat(agentsIn.values()).as("%s", agentsIn).containsExactly(2L, 2L);
+    }
+
+    /** An executor writes the model then, and the tables' numbers are made of slices. */
+    @Test
+    void aShardedRunLeavesTheFilesOfAnyOther() throws IOException {
+        String wide = TORCH
+                + "rounds = 8, agents = 3, model { channels = [4, 6, 64], fully-connected = 8000 }, theory.lanczos-steps = 2\n";
+        try (JobProcess job =
+                submit("local-cluster[2,2,1024]", train(write(wide + "placement = sharded"), "sharded"))) {
+            job.endsWith(ExitCode.DONE);
+        }
+        assertThat(InProcess.run(train(write(wide), "whole")).exitCode()).isZero();
+
+        assertThat(run("sharded").quorum().length).isGreaterThan(Slices.LENGTH);
+        assertThat(run("sharded").names()).isEqualTo(run("whole").names());
+        for (String file : List.of("quorum.npy", "quorum.safetensors", "model.onnx", "layers.csv", "theory.json")) {
+            assertThat(Arrays.mismatch(run("sharded").bytes(file), run("whole").bytes(file)))
+                    .as(file)
+                    .isNegative();
+        }
     }
 
     @Test

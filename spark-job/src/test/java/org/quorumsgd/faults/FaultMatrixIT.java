@@ -111,6 +111,40 @@ final class FaultMatrixIT {
         }
     }
 
+    /** Two slices, in encrypted blocks. The run begins and ends with whole vectors, so that checkpoints pass both ways. */
+    @Test
+    void anExecutorThatHoldsSlicesKilled() throws IOException {
+        String wide = COMMON
+                + "model { preset = mlp, hidden = [700, 700], dropout = 0.3 }, algorithm = easgd, checkpoint.every-rounds = 5\n";
+        Path configuration = write(wide, WITHOUT_END, "placement = spread");
+        try (FaultyRun run = FaultyRun.start(
+                directory,
+                configuration,
+                "--conf",
+                "spark.io.encryption.enabled=true",
+                "--conf",
+                "spark.shuffle.io.retryWait=200ms")) {
+            run.awaitCheckpoint();
+            write(wide, WITHOUT_END, "placement = sharded");
+            new KilledDriver().strike(run, random);
+            run.awaitCheckpoint();
+            long done = run.roundsSoFar();
+            new KilledExecutors(1).strike(run, random);
+            run.job().await("the loss is noticed", () -> run.logged("goes back to its newest checkpoint") > 0);
+            run.awaitCheckpoint();
+            write(wide, WITHOUT_END, "placement = packed");
+
+            int rounds = run.endSoon();
+
+            run.assertEndsWhole(rounds, AGENTS);
+            assertThat(run.files().manifest().resumptions())
+                    .hasSize(3)
+                    .element(1)
+                    .matches(back -> back.afterRound() >= done - 5);
+            assertThat(run.sha256()).isEqualTo(Oracle.sha256(configuration));
+        }
+    }
+
     @Test
     void anExecutorKilledWhileItsResultIsFetched() throws IOException {
         Path configuration = write(LARGE, WITHOUT_END);

@@ -40,13 +40,32 @@ final class ChosenPlacementTest {
                         + " quorum-fraction leaves late tasks behind)");
     }
 
+    @Test
+    void soIsWhatCannotBeSharded() {
+        assertThat(problems(chosen("yarn", "placement=sharded", "clock=virtual")))
+                .containsExactly(
+                        "Invalid placement: sharded (expected auto or spread, because agents on a clock commit to the driver)");
+    }
+
+    /** 1.1 million parameters. */
+    @ParameterizedTest
+    @CsvSource({"yarn, 4, TASKS", "yarn, 64, SHARDS", "local[2], 64, DRIVER"})
+    void onAClusterLargeRoundsAreSharded(String master, int agents, ChosenPlacement.Place place) {
+        Configuration configuration = ConfigurationLoader.fromText(
+                "model { preset = mlp, hidden = [1024, 1024] }, batch-size = 1", "test", List.of("agents=" + agents));
+        Experiment experiment = Experiment.prepare(configuration, new org.apache.hadoop.conf.Configuration(false));
+
+        assertThat(ChosenPlacement.of(experiment, conf(master)).place()).isEqualTo(place);
+    }
+
     /** 4 agents with minibatches of 1: a round multiplies 4 times for each coordinate. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
                     yarn                    | true  | 1000      | ONE_TASK
                     yarn                    | false | 1000      | TASKS
                     local-cluster[2,1,1024] | false | 1000      | ONE_TASK
-                    yarn                    | true  | 100000000 | TASKS
+                    yarn                    | true  | 10000000  | TASKS
+            yarn                    | true  | 100000000 | SHARDS
                     local[2]                | true  | 1000      | DRIVER
                     """)
     void onAClusterSmallRunsOfABatchAreOneTask(

@@ -1,0 +1,68 @@
+package org.quorumsgd.ensemble;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.quorumsgd.measure.Synchronization;
+import org.quorumsgd.quorum.QuorumDynamics;
+import org.quorumsgd.quorum.QuorumState;
+import org.quorumsgd.vector.ExactSum;
+import org.quorumsgd.vector.SliceFunction;
+import org.quorumsgd.vector.Slices;
+import org.quorumsgd.vector.Vector;
+import org.quorumsgd.vector.VectorStore;
+
+/**
+ * All that a round does with long vectors once the agents have stepped: centres, quorum variable, average, distances.
+ *
+ * @param gains of the round to come
+ * @param dynamics that go {@link QuorumDynamics#byCoordinate by coordinate}; null where the quorum variable rests
+ * @param beta see {@link QuorumDynamics#next}
+ * @param averaged how many values the average holds so far
+ * @param step local step with which the round ends
+ */
+@SuppressWarnings("ArrayRecordComponent") // no one compares steps
+record QuorumStep(
+        double[] gains,
+        @Nullable QuorumDynamics dynamics,
+        double beta,
+        double agentsLearningRate,
+        Reporting reporting,
+        long averaged,
+        long step)
+        implements SliceFunction {
+
+    /** @param centreMove |xbar' - xbar| */
+    record Taken(CommonVectors vectors, double quorumNorm, double centreMove, Synchronization synchronization) {}
+
+    /** @param agents p positions, then p velocities */
+    Taken take(VectorStore store, List<Vector> agents, CommonVectors before) {
+        List<Vector> inputs = new ArrayList<>(agents);
+        inputs.addAll(before.list());
+        Result result = store.map("exchange", inputs, this);
+        return new Taken(
+                CommonVectors.of(result.vectors()),
+                Math.sqrt(result.sum(0)),
+                Math.sqrt(result.sum(1)),
+                Synchronization.of(result.sums().subList(2, result.sums().size())));
+    }
+
+    @Override
+    public Result apply(int begin, List<Vector> inputs) {
+        int agents = gains.length;
+        CommonVectors before = CommonVectors.of(inputs.subList(2 * agents, inputs.size()));
+        CommonVectors means = CommonVectors.means(inputs.subList(0, 2 * agents), gains);
+        QuorumState quorum = dynamics == null
+                ? before.quorum()
+                : dynamics.next(
+                        before.quorum(), before.weightedCentre(), means.weightedCentre(), beta, agentsLearningRate);
+        Vector source = reporting.sourceOf(quorum.quorum(), means.centre());
+        Reporting.Average average = reporting.next(new Reporting.Average(before.average(), averaged), source, step);
+
+        List<ExactSum> sums = new ArrayList<>();
+        sums.add(Slices.squaredNorm(quorum.quorum()));
+        sums.add(Slices.squaredDistance(means.centre(), before.centre()));
+        sums.addAll(Synchronization.squares(inputs.subList(0, agents), means.centre(), quorum.quorum()));
+        return new Result(means.with(quorum, average.vector()).list(), sums);
+    }
+}

@@ -1,0 +1,85 @@
+package org.quorumsgd.vector;
+
+/** A vector that lies elsewhere and cannot be written. Whoever asks for all its values has them fetched; its copies are on the heap. */
+public interface StoredVector extends Vector {
+    /** The values of one of its {@link Slices}, in a new array. */
+    float[] slice(int slice);
+
+    @Override
+    default Vector copy() {
+        float[] values = new float[length()];
+        for (int slice = 0; slice < Slices.count(length()); slice++) {
+            System.arraycopy(slice(slice), 0, values, slice * Slices.LENGTH, Slices.length(length(), slice));
+        }
+        return HeapVector.owning(values);
+    }
+
+    @Override
+    default float[] hostValues() {
+        return copy().hostValues();
+    }
+
+    @Override
+    default Vector zeros() {
+        return HeapVector.zeros(length());
+    }
+
+    @Override
+    default double dot(Vector x) {
+        return HeapVector.owning(hostValues()).dot(x);
+    }
+
+    @Override
+    default double squaredDistance(Vector x) {
+        return HeapVector.owning(hostValues()).squaredDistance(x);
+    }
+
+    @Override
+    default void assign(float[] values) {
+        throw readOnly();
+    }
+
+    @Override
+    default void assign(Vector x) {
+        throw readOnly();
+    }
+
+    @Override
+    default void scale(float a) {
+        throw readOnly();
+    }
+
+    @Override
+    default void scale(float a, int begin, int end) {
+        throw readOnly();
+    }
+
+    @Override
+    default void axpy(float a, Vector x) {
+        throw readOnly();
+    }
+
+    @Override
+    default void axpby(float a, Vector x, float b) {
+        throw readOnly();
+    }
+
+    @Override
+    default void addSquares(float a, Vector x, float b) {
+        throw readOnly();
+    }
+
+    @Override
+    default void addOverRoots(float a, Vector x, Vector squares, float epsilon) {
+        throw readOnly();
+    }
+
+    @Override
+    default void moveTowards(Vector target, float a) {
+        throw readOnly();
+    }
+
+    private static UnsupportedOperationException readOnly() {
+        return new UnsupportedOperationException("A stored vector cannot be written; its copy can");
+    }
+}

@@ -1,0 +1,46 @@
+package org.quorumsgd.vector;
+
+import java.io.Serializable;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.Supplier;
+
+/** Where the long vectors of a run lie, and so where work on them is done. {@code what} is the work in words, for people who watch. */
+public interface VectorStore {
+    /** Whole, in this JVM. */
+    VectorStore HEAP = new VectorStore() {
+        @Override
+        public SliceFunction.Result map(String what, List<Vector> inputs, SliceFunction function) {
+            return function.apply(0, inputs);
+        }
+
+        @Override
+        public <R> R whole(String what, WholeWork<R> work) {
+            return work.get();
+        }
+
+        @Override
+        public Vector hold(Vector vector) {
+            return vector instanceof StoredVector ? vector.copy() : vector;
+        }
+
+        @Override
+        public void keepOnly(Collection<Vector> needed) {}
+    };
+
+    /** Work that needs all values of the vectors that it refers to, and has a small result. */
+    @FunctionalInterface
+    interface WholeWork<R> extends Supplier<R>, Serializable {}
+
+    /** @param inputs of this store, shape (n,), or but for the first of length 0 */
+    SliceFunction.Result map(String what, List<Vector> inputs, SliceFunction function);
+
+    /** Does it where there is room for a few whole vectors. */
+    <R> R whole(String what, WholeWork<R> work);
+
+    /** A vector from elsewhere as one of this store. */
+    Vector hold(Vector vector);
+
+    /** Frees all others but the agents' own. */
+    void keepOnly(Collection<Vector> needed);
+}

@@ -1,0 +1,173 @@
+package org.quorumsgd.engine;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.spark.api.java.JavaSparkContext;
+import org.apache.spark.broadcast.Broadcast;
+import org.quorumsgd.agent.AgentQuestion;
+import org.quorumsgd.agent.AgentReport;
+import org.quorumsgd.agent.AgentRules;
+import org.quorumsgd.agent.AgentState;
+import org.quorumsgd.agent.CommonSignal;
+import org.quorumsgd.agent.GradientProbe;
+import org.quorumsgd.agent.Objective;
+import org.quorumsgd.agent.Problem;
+import org.quorumsgd.agent.RoundPlan;
+import org.quorumsgd.coupling.Coupled;
+import org.quorumsgd.ensemble.Ensemble;
+import org.quorumsgd.vector.HeapVector;
+import org.quorumsgd.vector.Vector;
+import org.quorumsgd.vector.VectorStore;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Agents whose vectors never come to the driver: they lie in a {@link ShardedStore}, and reports are numbers. There is no lineage;
+ * once an executor is lost, whatever needs its slices throws {@link ShardsLostException}.
+ */
+public final class ShardedEnsemble implements Ensemble {
+    private static final Logger LOG = LoggerFactory.getLogger(ShardedEnsemble.class);
+    private static final Vector NONE = HeapVector.zeros(0);
+
+    private final JavaSparkContext context;
+    private final int count;
+    private final int dimension;
+    private final Coupled coupled;
+    private final ShardJobs jobs;
+    private final ShardedStore store;
+    private ShardedAgents agents;
+
+    /** Prepares the agents; nothing runs yet. */
+    public ShardedEnsemble(
+            JavaSparkContext context,
+            JobLabels labels,
+            Problem problem,
+            int agents,
+            AgentRules rules,
+            Coupled coupled,
+            DeadlineRule deadline) {
+        this.context = context;
+        this.count = agents;
+        this.dimension = problem.dimension();
+        this.coupled = coupled;
+        this.jobs = new ShardJobs(context, labels, agents, deadline);
+        this.store = new ShardedStore(jobs);
+        this.agents = new ShardedAgents(labels.runId(), context.broadcast(problem), rules, List.of());
+    }
+
+    @Override
+    public List<AgentReport> start() {
+        ShardedAgents sent = agents;
+        List<Integer> groups = store.newGroups(ShardedAgents.VECTORS);
+        return moved(groups, jobs.run("start", count, agent -> sent.start(agent, groups)));
+    }
+
+    @Override
+    public List<AgentReport> round(RoundPlan plan, CommonSignal signal) {
+        ShardedAgents sent = agents;
+        List<Integer> groups = store.newGroups(ShardedAgents.VECTORS);
+        return moved(groups, jobs.round(plan.round(), agent -> sent.round(agent, plan, signal, groups)));
+    }
+
+    private List<AgentReport> moved(List<Integer> groups, List<ShardJobs.Done<ShardedAgents.Left>> done) {
+        agents = agents.at(done.stream()
+                .map(each -> state(each.answer(), each.holder(), groups))
+                .toList());
+        List<Vector> vectors = agents.states().stream()
+                .flatMap(state -> ShardedAgents.vectors(state).stream())
+                .toList();
+        store.agentsHave(vectors);
+        store.forgetUnused(groups, vectors);
+        List<AgentReport> reports =
+                done.stream().map(each -> each.answer().report()).toList();
+        jobs.seen(reports);
+        return reports;
+    }
+
+    private AgentState state(ShardedAgents.Left left, SliceBlocks.Holder holder, List<Integer> groups) {
+        int agent = left.report().agent();
+        List<Vector> vectors = new ArrayList<>(
+                agents.states().isEmpty()
+                        ? List.of(NONE, NONE, NONE)
+                        : ShardedAgents.vectors(agents.states().get(agent)));
+        for (int i = 0; i < vectors.size(); i++) {
+            if (left.renewed().get(i)) {
+                vectors.set(i, new ShardedVector(groups.get(i), agent, dimension, List.of(holder)));
+            }
+        }
+        return new AgentState(
+                agent,
+                left.step(),
+                vectors.get(0),
+                vectors.get(1),
+                vectors.get(2),
+                HeapVector.owning(left.report().statistics()));
+    }
+
+    @Override
+    public <R> List<R> ask(String what, AgentQuestion<R> question) {
+        return answers(what, question).stream().map(ShardJobs.Done::answer).toList();
+    }
+
+    private <R> List<ShardJobs.Done<R>> answers(String what, AgentQuestion<R> question) {
+        ShardedAgents sent = agents;
+        Broadcast<AgentQuestion<R>> asked = context.broadcast(question);
+        try {
+            return jobs.run(what, count, agent -> sent.answer(agent, asked.value()));
+        } finally {
+            asked.destroy();
+        }
+    }
+
+    @Override
+    public List<Probed> probe(String what, AgentQuestion<GradientProbe.Answer> question) {
+        int group = store.newGroups(1).get(0);
+        List<ShardJobs.Done<double[]>> losses = answers(what, new LeftProbe(question, group));
+        List<Probed> probed = new ArrayList<>();
+        for (ShardJobs.Done<double[]> done : losses) {
+            probed.add(new Probed(
+                    new ShardedVector(group, probed.size(), dimension, List.of(done.holder())), done.answer()));
+        }
+        return probed;
+    }
+
+    @Override
+    public VectorStore store() {
+        return store;
+    }
+
+    @Override
+    public Vector position(AgentReport report) {
+        return agents.states().get(report.agent()).position();
+    }
+
+    @Override
+    public Vector velocity(AgentReport report) {
+        return coupled == Coupled.POSITION
+                ? NONE
+                : agents.states().get(report.agent()).velocity();
+    }
+
+    @Override
+    public void close() {
+        String runId = agents.runId();
+        try {
+            agents.problem().destroy();
+jobs.run("end", count, agent -> ExecutorObjectives.close(runId));
+store.close();
+        } catch (Exception e) { // Spark's exceptions are checked but not declared
+            LOG.warn("Data, models and slices of {} stay on the executors: {}", runId, e.getMessage());
+        }
+    }
+
+    /** Leaves the gradient where it is made, and answers with the losses. */
+    private record LeftProbe(AgentQuestion<GradientProbe.Answer> question, int group)
+            implements AgentQuestion<double[]> {
+        @Override
+        public double[] answer(AgentState state, Objective objective) {
+            GradientProbe.Answer answer = question.answer(state, objective);
+            ShardedVector.leave(group, state.agent(), HeapVector.owning(answer.combination()));
+            return answer.losses();
+        }
+    }
+}

@@ -1,0 +1,103 @@
+package org.quorumsgd.engine;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.quorumsgd.vector.ExactSum;
+import org.quorumsgd.vector.HeapVector;
+import org.quorumsgd.vector.SliceFunction;
+import org.quorumsgd.vector.Slices;
+import org.quorumsgd.vector.Vector;
+import org.quorumsgd.vector.VectorStore;
+
+/** Vectors in slices on the executors. Work on them is a Spark job, of which the driver gets sums and where the new slices lie. */
+final class ShardedStore implements VectorStore {
+    /** That a function may give. */
+    private static final int MOST_VECTORS = 8;
+
+    private final ShardJobs jobs;
+
+    /** That may have blocks. */
+    private final Set<Integer> groups = new HashSet<>();
+
+    private Set<Integer> ofAgents = Set.of();
+
+    ShardedStore(ShardJobs jobs) {
+        this.jobs = jobs;
+    }
+
+    @Override
+    public SliceFunction.Result map(String what, List<Vector> inputs, SliceFunction function) {
+        int length = inputs.get(0).length();
+        int tasks = Math.min(jobs.atATime(), Slices.count(length));
+        List<Integer> fresh = newGroups(MOST_VECTORS);
+        List<ShardJobs.Done<SliceTask.Made>> done =
+                jobs.run(what, tasks, new SliceTask(List.copyOf(inputs), function, fresh, tasks));
+
+        List<SliceBlocks.Holder> holders =
+                done.stream().map(ShardJobs.Done::holder).toList();
+        List<Vector> all = new ArrayList<>(inputs);
+        for (int origin : done.get(0).answer().origins()) {
+            if (origin == all.size()) {
+                all.add(new ShardedVector(fresh.get(origin - inputs.size()), 0, length, holders));
+            } else {
+                all.add(origin == SliceTask.EMPTY ? HeapVector.zeros(0) : all.get(origin));
+            }
+        }
+        forgetUnused(fresh, all);
+        return new SliceFunction.Result(
+                all.subList(inputs.size(), all.size()),
+                done.stream().map(each -> each.answer().sums()).reduce(List.of(), ExactSum::plus));
+    }
+
+    @Override
+    public <R> R whole(String what, WholeWork<R> work) {
+        return jobs.run(what, 1, task -> work.get()).get(0).answer();
+    }
+
+    /** On the driver's disk, slice by slice. */
+    @Override
+    public Vector hold(Vector vector) {
+        return vector.length() == 0 ? vector : ShardedVector.leave(newGroups(1).get(0), 0, vector);
+    }
+
+    @Override
+    public void keepOnly(Collection<Vector> needed) {
+        Set<Integer> unneeded = new HashSet<>(groups);
+        unneeded.removeAll(ofAgents);
+        unneeded.removeAll(groupsOf(needed));
+        unneeded.forEach(jobs::free);
+        groups.removeAll(unneeded);
+    }
+
+    List<Integer> newGroups(int count) {
+        List<Integer> fresh = Stream.generate(jobs::newGroup).limit(count).toList();
+        groups.addAll(fresh);
+        return fresh;
+    }
+
+    /** Spares all executors the message that frees a group without blocks. */
+    void forgetUnused(List<Integer> fresh, Collection<Vector> made) {
+        Set<Integer> used = groupsOf(made);
+        groups.removeIf(group -> fresh.contains(group) && !used.contains(group));
+    }
+
+    void agentsHave(Collection<Vector> vectors) {
+        ofAgents = groupsOf(vectors);
+    }
+
+    void close() {
+        jobs.close(groups);
+    }
+
+    private static Set<Integer> groupsOf(Collection<Vector> vectors) {
+        return vectors.stream()
+                .filter(ShardedVector.class::isInstance)
+                .map(vector -> ((ShardedVector) vector).group())
+                .collect(Collectors.toSet());
+    }
+}

@@ -1,0 +1,102 @@
+package org.quorumsgd.engine;
+
+import java.io.Serializable;
+import java.lang.ref.WeakReference;
+import java.nio.FloatBuffer;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.apache.spark.storage.RDDBlockId;
+import org.jspecify.annotations.Nullable;
+import org.quorumsgd.vector.HeapVector;
+import org.quorumsgd.vector.Slices;
+import org.quorumsgd.vector.StoredVector;
+import org.quorumsgd.vector.Vector;
+
+/** Says where the slices of a vector lie; it travels in their place, and any JVM of the application can read them. */
+final class ShardedVector implements StoredVector, Serializable {
+    private static final long serialVersionUID = 1L;
+
+    private final int group;
+    private final int member;
+    private final int length;
+    private final List<SliceBlocks.Holder> holders;
+
+    private transient @Nullable WeakReference<float[]> fetched;
+
+    /**
+     * @param group of vectors of one length that are freed together
+     * @param member which of these it is
+     * @param holders take the slices in turn
+     */
+    ShardedVector(int group, int member, int length, List<SliceBlocks.Holder> holders) {
+        this.group = group;
+        this.member = member;
+        this.length = length;
+        this.holders = holders;
+    }
+
+    /** Leaves all slices of a vector in this JVM. */
+    static ShardedVector leave(int group, int member, Vector vector) {
+        ShardedVector left = new ShardedVector(group, member, vector.length(), List.of(SliceBlocks.Holder.here()));
+        for (int slice = 0; slice < Slices.count(left.length); slice++) {
+            FloatBuffer values = vector instanceof StoredVector stored
+                    ? FloatBuffer.wrap(stored.slice(slice))
+                    : left.part(vector.hostValues(), slice);
+            SliceBlocks.write(left.block(slice), values);
+        }
+        return left;
+    }
+
+    /** Leaves one slice of the only member of a group in this JVM. */
+    static void leaveSlice(int group, int slice, float[] values) {
+        SliceBlocks.write(new RDDBlockId(group, slice), FloatBuffer.wrap(values));
+    }
+
+    int group() {
+        return group;
+    }
+
+    @Override
+    public int length() {
+        return length;
+    }
+
+    @Override
+    public float[] slice(int slice) {
+        float[] values = new float[Slices.length(length, slice)];
+        SliceBlocks.read(List.of(wanted(slice, FloatBuffer.wrap(values))));
+        return values;
+    }
+
+    /** From all holders at once. */
+    @Override
+    public Vector copy() {
+        float[] values = new float[length];
+        SliceBlocks.read(IntStream.range(0, Slices.count(length))
+                .mapToObj(slice -> wanted(slice, part(values, slice)))
+                .toList());
+        return HeapVector.owning(values);
+    }
+
+    @Override
+    public float[] hostValues() {
+        float[] values = fetched == null ? null : fetched.get();
+        if (values == null) {
+            values = copy().hostValues();
+            fetched = new WeakReference<>(values);
+        }
+        return values;
+    }
+
+    SliceBlocks.Wanted wanted(int slice, FloatBuffer into) {
+        return new SliceBlocks.Wanted(holders.get(slice % holders.size()), block(slice), into);
+    }
+
+    private RDDBlockId block(int slice) {
+        return new RDDBlockId(group, member * Slices.count(length) + slice);
+    }
+
+    private FloatBuffer part(float[] values, int slice) {
+        return FloatBuffer.wrap(values, slice * Slices.LENGTH, Slices.length(length, slice));
+    }
+}

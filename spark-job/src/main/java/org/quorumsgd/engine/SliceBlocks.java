@@ -1,0 +1,166 @@
+package org.quorumsgd.engine;
+
+import scala.reflect.ClassTag;
+import org.quorumsgd.compat.SparkLine;
+import org.apache.spark.network.buffer.NioManagedBuffer;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.Serializable;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.FloatBuffer;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.stream.Collectors;
+import org.apache.spark.SparkEnv;
+import org.apache.spark.network.buffer.ManagedBuffer;
+import org.apache.spark.network.shuffle.BlockFetchingListener;
+import org.apache.spark.storage.BlockManager;
+import org.apache.spark.storage.BlockManagerId;
+import org.apache.spark.storage.RDDBlockId;
+import org.apache.spark.storage.StorageLevel;
+import org.apache.spark.util.io.ChunkedByteBuffer;
+import org.jspecify.annotations.Nullable;
+import org.quorumsgd.vector.Slices;
+import scala.reflect.ClassTag$;
+
+/**
+ * Slices as blocks of Spark's block manager: bare floats in its local directories, as a shuffle has its files, so that they take no
+ * heap. They are fetched from their holder by Spark's own transport, without a question to the driver.
+ */
+final class SliceBlocks {
+    /** Of a read, small enough for the processor's cache. */
+    private static final int CHUNK_BYTES = 1 << 16;
+
+    private static final ThreadLocal<ByteBuffer> OUTGOING = ThreadLocal.withInitial(
+            () -> ByteBuffer.allocateDirect(Slices.LENGTH * Float.BYTES).order(ByteOrder.LITTLE_ENDIAN));
+
+    /** A block manager. */
+    record Holder(String executor, String host, int port) implements Serializable {
+        static Holder here() {
+            BlockManagerId id = blocks().blockManagerId();
+            return new Holder(id.executorId(), id.host(), id.port());
+        }
+    }
+
+    /** @param into has room for exactly its values */
+    record Wanted(Holder holder, RDDBlockId block, FloatBuffer into) {}
+
+    private SliceBlocks() {}
+
+    static void write(RDDBlockId block, FloatBuffer values) {
+        ByteBuffer bytes = OUTGOING.get().clear().limit(values.remaining() * Float.BYTES);
+        bytes.asFloatBuffer().put(values);
+        SparkLine.putOnDisk(blocks(), block, new ChunkedByteBuffer(bytes));
+    }
+
+    /** The driver knows of no slice, and dynamic allocation would take their holder for idle: this leaves one block that it is told of. */
+    static synchronized void markHolder(int group) {
+        RDDBlockId mark = new RDDBlockId(group, 0);
+        if (blocks().getStatus(mark).isEmpty()) {
+            blocks().putBlockData(mark, new NioManagedBuffer(ByteBuffer.allocate(1)), StorageLevel.MEMORY_AND_DISK_SER(), ClassTag$.MODULE$.Byte());
+        }
+    }
+
+    /** @throws ShardsLostException where one is not to be had */
+    static void read(List<Wanted> slices) {
+        Map<Holder, List<Wanted>> byHolder =
+                slices.stream().collect(Collectors.groupingBy(Wanted::holder, HashMap::new, Collectors.toList()));
+        List<Wanted> own = Objects.requireNonNullElse(byHolder.remove(Holder.here()), List.of());
+        List<Fetch> fetches = byHolder.values().stream().map(Fetch::new).toList();
+        fetches.forEach(Fetch::begin);
+        own.forEach(SliceBlocks::readHere);
+        fetches.forEach(Fetch::await);
+    }
+
+    private static void readHere(Wanted slice) {
+        try {
+            ManagedBuffer data = blocks().getLocalBlockData(slice.block);
+            try {
+                decode(data, slice.into);
+            } finally {
+                data.release();
+            }
+        } catch (Exception e) { // Spark's exceptions are checked but not declared
+            throw lost(slice.holder, e);
+        }
+    }
+
+    private static void decode(ManagedBuffer data, FloatBuffer into) throws IOException {
+        ByteBuffer chunk = ByteBuffer.allocate(CHUNK_BYTES).order(ByteOrder.LITTLE_ENDIAN);
+        try (DataInputStream in = new DataInputStream(data.createInputStream())) {
+            while (into.hasRemaining()) {
+                chunk.limit(Math.min(CHUNK_BYTES, into.remaining() * Float.BYTES));
+                in.readFully(chunk.array(), 0, chunk.limit());
+                into.put(chunk.asFloatBuffer());
+            }
+        }
+    }
+
+    private static ShardsLostException lost(Holder holder, @Nullable Throwable cause) {
+        return new ShardsLostException("The slices of executor " + holder.executor + " on " + holder.host
+                + " are lost (" + String.valueOf(cause).lines().findFirst().orElse("") + ")");
+    }
+
+    private static BlockManager blocks() {
+        return SparkEnv.get().blockManager();
+    }
+
+    /** From one holder; each block goes to its place as it comes. */
+    private static final class Fetch implements BlockFetchingListener {
+        private final Holder holder;
+        private final Map<String, FloatBuffer> missing = new ConcurrentHashMap<>();
+        private final CompletableFuture<Holder> done = new CompletableFuture<>();
+
+        Fetch(List<Wanted> slices) {
+            this.holder = slices.get(0).holder;
+            slices.forEach(slice -> missing.put(slice.block.name(), slice.into));
+        }
+
+        void begin() {
+            blocks().blockTransferService()
+                    .fetchBlocks(
+                            holder.host,
+                            holder.port,
+                            holder.executor,
+                            missing.keySet().toArray(String[]::new),
+                            this,
+                            null);
+        }
+
+        @Override
+        public void onBlockFetchSuccess(String block, ManagedBuffer data) {
+            try {
+                decode(data, Objects.requireNonNull(missing.get(block), block));
+                missing.remove(block);
+                if (missing.isEmpty()) {
+                    done.complete(holder);
+                }
+            } catch (IOException | RuntimeException e) {
+                onBlockFetchFailure(block, e);
+            }
+        }
+
+        @Override
+        public void onBlockFetchFailure(String block, Throwable cause) {
+            done.completeExceptionally(cause);
+        }
+
+        void await() {
+            try {
+                done.get();
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new CancellationException("The task was cancelled");
+            } catch (ExecutionException e) {
+                throw lost(holder, e.getCause());
+            }
+        }
+    }
+}

@@ -1,0 +1,73 @@
+package org.quorumsgd.engine;
+
+import java.io.Serializable;
+import java.nio.FloatBuffer;
+import java.util.ArrayList;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.spark.api.java.function.Function;
+import org.quorumsgd.vector.ExactSum;
+import org.quorumsgd.vector.HeapVector;
+import org.quorumsgd.vector.SliceFunction;
+import org.quorumsgd.vector.Slices;
+import org.quorumsgd.vector.Vector;
+
+/**
+ * Applies a function to its share of the slices, one at a time, and leaves the new vectors' slices where it runs.
+ *
+ * @param inputs sharded, or of length 0
+ * @param groups for the vectors of the result, by their places in it
+ * @param tasks how many share the slices
+ */
+record SliceTask(List<Vector> inputs, SliceFunction function, List<Integer> groups, int tasks)
+        implements Function<Integer, SliceTask.Made> {
+    static final int EMPTY = -1;
+
+    /** @param origins of each vector of the result: where it first stands among the inputs followed by the result, or {@link #EMPTY} */
+    record Made(List<Integer> origins, List<ExactSum> sums) implements Serializable {}
+
+    @Override
+    public Made call(Integer task) {
+        Made made = new Made(List.of(), List.of());
+        Map<Vector, Vector> room = new IdentityHashMap<>();
+        for (int slice = task; slice < Slices.count(inputs.get(0).length()); slice += tasks) {
+            List<Vector> slices = read(slice, room);
+            SliceFunction.Result result = function.apply(slice * Slices.LENGTH, slices);
+            made = new Made(leave(slice, slices, result.vectors()), ExactSum.plus(made.sums, result.sums()));
+        }
+        return made;
+    }
+
+    /** @param room for a slice of each input, which the next one uses again */
+    private List<Vector> read(int slice, Map<Vector, Vector> room) {
+        int length = Slices.length(inputs.get(0).length(), slice);
+        room.values().removeIf(before -> before.length() != length);
+        for (Vector input : inputs) {
+            if (input.length() > 0) {
+                room.computeIfAbsent(input, first -> HeapVector.zeros(length));
+            }
+        }
+        List<SliceBlocks.Wanted> wanted = new ArrayList<>();
+        room.forEach((input, into) ->
+                wanted.add(((ShardedVector) input).wanted(slice, FloatBuffer.wrap(into.hostValues()))));
+        SliceBlocks.read(wanted);
+        return inputs.stream().map(input -> room.getOrDefault(input, input)).toList();
+    }
+
+    /** Writes those outputs that are new, and tells the origins of all. */
+    private List<Integer> leave(int slice, List<Vector> slices, List<Vector> outputs) {
+        Map<Vector, Integer> known = new IdentityHashMap<>();
+        for (int i = 0; i < slices.size(); i++) {
+            known.putIfAbsent(slices.get(i), i);
+        }
+        List<Integer> origins = new ArrayList<>();
+        for (Vector output : outputs) {
+            if (output.length() > 0 && known.putIfAbsent(output, slices.size() + origins.size()) == null) {
+                ShardedVector.leaveSlice(groups.get(origins.size()), slice, output.hostValues());
+            }
+            origins.add(known.getOrDefault(output, EMPTY));
+        }
+        return origins;
+    }
+}

@@ -1,0 +1,71 @@
+package org.quorumsgd.files;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
+import java.util.HexFormat;
+import org.apache.hadoop.fs.FSDataInputStream;
+import org.apache.hadoop.fs.FileSystem;
+import org.apache.hadoop.fs.Path;
+import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.run.Npy;
+import org.quorumsgd.run.QuorumHash;
+import org.quorumsgd.vector.Slices;
+import org.quorumsgd.vector.StoredVector;
+import org.quorumsgd.vector.Vector;
+
+/**
+ * A vector in a .npy file, which is written, checked and read without being in memory as a whole.
+ *
+ * @param offset of its values in the file, in bytes
+ * @param sha256 their {@link QuorumHash}
+ */
+record VectorFile(FileSystem fileSystem, Path file, long offset, int length, String sha256) implements StoredVector {
+
+    /** Answers with the vector's hash. */
+    static String write(FileSystem fileSystem, Path file, Vector vector) throws IOException {
+        MessageDigest digest = QuorumHash.sha256();
+        AtomicFile.write(fileSystem, file, out -> {
+            digest.reset(); // of an attempt that failed
+            Npy.beginVector(out, vector.length());
+            for (int slice = 0; slice < Slices.count(vector.length()); slice++) {
+                Npy.append(new DigestOutputStream(out, digest), Slices.of(vector, slice));
+            }
+        });
+        return HexFormat.of().formatHex(digest.digest());
+    }
+
+    /** @throws InvalidInputException where it is no vector, or not as long as it says */
+    static VectorFile open(FileSystem fileSystem, Path file) throws IOException {
+        try (FSDataInputStream in = fileSystem.open(file)) {
+            int length = Npy.readLength(file.toString(), in);
+            long offset = in.getPos();
+            MessageDigest digest = QuorumHash.sha256();
+            long bytes = in.transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), digest));
+            long expected = (long) length * Float.BYTES;
+            if (bytes != expected) {
+                throw InvalidInputException.of("Invalid " + file + ": " + bytes + " bytes of data (expected " + expected
+                        + " for shape (" + length + ",))");
+            }
+            return new VectorFile(
+                    fileSystem, file, offset, length, HexFormat.of().formatHex(digest.digest()));
+        }
+    }
+
+    @Override
+    public float[] slice(int slice) {
+        float[] values = new float[Slices.length(length, slice)];
+        byte[] bytes = new byte[values.length * Float.BYTES];
+        try (FSDataInputStream in = fileSystem.open(file)) {
+            in.readFully(offset + (long) slice * Slices.LENGTH * Float.BYTES, bytes);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN).asFloatBuffer().get(values);
+        return values;
+    }
+}

@@ -1,0 +1,59 @@
+package org.quorumsgd.session;
+
+import java.io.IOException;
+import java.io.Serializable;
+import java.io.UncheckedIOException;
+import java.util.Map;
+import org.apache.hadoop.fs.Path;
+import org.jspecify.annotations.Nullable;
+import org.quorumsgd.agent.Model;
+import org.quorumsgd.experiment.LoadedWorkload;
+import org.quorumsgd.files.RunDirectory;
+import org.quorumsgd.files.UnwrittenException;
+import org.quorumsgd.run.QuorumHash;
+import org.quorumsgd.vector.HeapVector;
+import org.quorumsgd.vector.Vector;
+import org.quorumsgd.vector.VectorStore;
+
+/** Writes the reported model in all its forms, here or in a task. A failure to write is an answer, as in {@link SaveAgent}. */
+final class SaveModel implements VectorStore.WholeWork<SaveModel.Saved> {
+    private static final long serialVersionUID = 1L;
+
+    /** @param failure why the files could not be written; empty where they were */
+    record Saved(String sha256, String failure) implements Serializable {}
+
+    /** A task opens it anew. */
+    private final transient @Nullable RunDirectory opened;
+
+    private final String path;
+    private final Map<String, LoadedWorkload.ModelWriter> files;
+    private final Model model;
+
+    SaveModel(RunDirectory directory, Map<String, LoadedWorkload.ModelWriter> files, Model model) {
+        this.opened = directory;
+        this.path = directory.path().toString();
+        this.files = files;
+        this.model = model;
+    }
+
+    @Override
+    public Saved get() {
+        try {
+            Path run = new Path(path);
+            RunDirectory directory = opened != null
+                    ? opened
+                    : RunDirectory.open(
+                            TaskHadoop.configuration(), run.getParent().toString(), run.getName());
+            Vector parameters = HeapVector.owning(model.parameters().hostValues());
+            directory.write(parameters.hostValues());
+            for (Map.Entry<String, LoadedWorkload.ModelWriter> file : files.entrySet()) {
+                directory.write(file.getKey(), out -> file.getValue().write(out, parameters, model.statistics()));
+            }
+            return new Saved(QuorumHash.sha256(parameters.hostValues()), "");
+        } catch (UnwrittenException e) {
+            return new Saved("", String.valueOf(e.getMessage()));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,25 @@
+package org.quorumsgd.session;
+
+import org.apache.spark.api.java.JavaSparkContext;
+import org.quorumsgd.agent.AgentRules;
+import org.quorumsgd.agent.Problem;
+import org.quorumsgd.asynchronous.AsynchronousEnsemble;
+import org.quorumsgd.coupling.Coupled;
+import org.quorumsgd.engine.JobLabels;
+import org.quorumsgd.engine.ShardedEnsemble;
+import org.quorumsgd.ensemble.Ensemble;
+import org.quorumsgd.experiment.Experiment;
+
+/** Agents whose vectors stay on the executors, as an experiment wants them. */
+record ShardedEnsembles(JavaSparkContext context, JobLabels labels, Experiment experiment) implements Ensembles {
+    @Override
+    public Ensemble together(Problem problem, AgentRules rules, Coupled coupled) {
+        return new ShardedEnsemble(
+                context, labels, problem, experiment.agents(), rules, coupled, experiment.deadline());
+    }
+
+    @Override
+    public AsynchronousEnsemble apart(Problem problem, AgentRules rules) {
+        throw new IllegalStateException("ChosenPlacement shards no agents that go in their own time");
+    }
+}

@@ -2,7 +2,7 @@ package org.quorumsgd.config;
 
 /** Where the agents of a run live. */
 public enum AgentPlacement implements Choice {
-    /** Packed in local mode and for small runs of a batch, sharded for large models on a cluster, otherwise spread. */
+    /** Packed in local mode and for small runs of a batch, sharded where the driver of a cluster has no room, otherwise spread. */
     AUTO,
     /** Each in a task of a Spark job. */
     SPREAD,

@@ -64,7 +64,7 @@ public final class Keys {
             .free();
     public static final Key<AgentPlacement> PLACEMENT = choice("placement", AgentPlacement.AUTO)
             .text(
-                    "Where agents live: all in one JVM, whose rounds need no Spark job (packed: the driver's in local mode, otherwise an executor's, with the whole run as one task), each in a task that sends its position to the driver (spread), or each in a task, with all vectors left on the executors in slices (sharded); auto packs in local mode and small runs of a batch, and shards large models on a cluster. Changes no bit.")
+                    "Where agents live: all in one JVM, whose rounds need no Spark job (packed: the driver's in local mode, otherwise an executor's, with the whole run as one task), each in a task that sends its position to the driver (spread), or each in a task, with all vectors left on the executors in slices (sharded); auto packs in local mode and small runs of a batch, and on a cluster shards what the driver has no room for. Changes no bit.")
             .free();
 
     public static final Key<Optional<String>> START_FROM = optionalKey("start.from", path())

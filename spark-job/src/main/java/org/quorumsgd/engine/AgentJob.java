@@ -9,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.function.Consumer;
 import org.apache.spark.FutureAction;
 import org.apache.spark.api.java.JavaRDD;
 import org.apache.spark.api.java.JavaSparkContext;
@@ -54,20 +55,20 @@ final class AgentJob<R> implements AgentAnswers<R> {
     /** @param asked agents, in agent order */
     static <T, R> AgentJob<R> submit(
             JavaSparkContext context, JavaRDD<T> agents, List<Integer> asked, Function<T, R> function) {
-        return submit(context, agents, asked, function, () -> {});
+        return submit(context, agents, asked, function, answer -> {});
     }
 
     /**
      * The same.
      *
-     * @param answered called after each answer, on a thread that must not be held up
+     * @param answered called with each answer, on a thread that must not be held up
      */
     static <T, R> AgentJob<R> submit(
             JavaSparkContext context,
             JavaRDD<T> agents,
             List<Integer> asked,
             Function<T, R> function,
-            Runnable answered) {
+            Consumer<R> answered) {
         long submitted = System.nanoTime();
         KeepResult<R> kept =
                 new KeepResult<>(new AtomicReferenceArray<>(asked.size()), new AtomicLong(submitted), answered);
@@ -156,13 +157,13 @@ final class AgentJob<R> implements AgentAnswers<R> {
     }
 
     /** Runs in the driver, on Spark's one scheduling thread. */
-    private record KeepResult<R>(AtomicReferenceArray<R> results, AtomicLong newest, Runnable answered)
+    private record KeepResult<R>(AtomicReferenceArray<R> results, AtomicLong newest, Consumer<R> answered)
             implements Function2<Object, R, BoxedUnit> {
         @Override
         public BoxedUnit apply(Object position, R result) {
             newest.set(System.nanoTime());
             results.set((Integer) position, result);
-            answered.run();
+            answered.accept(result);
             return BoxedUnit.UNIT;
         }
     }

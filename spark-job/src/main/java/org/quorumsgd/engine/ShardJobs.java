@@ -1,11 +1,13 @@
 package org.quorumsgd.engine;
 
-import java.util.stream.Stream;
-import java.util.Collection;
 import java.io.Serializable;
-import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.spark.api.java.JavaRDD;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.api.java.function.Function;
@@ -42,15 +44,15 @@ final class ShardJobs {
 
     /** @throws ShardsLostException where a task has missed a slice */
     <R> List<Done<R>> run(String what, int count, Function<Integer, R> task) {
-        return done(watch.answers(what, submit(what, count, task)));
+        return run(what, count, task, job -> watch.await(what, job));
     }
 
     /** The same of all agents, by the deadline of a round. */
     <R> List<Done<R>> round(int round, Function<Integer, R> task) {
-        AgentJob<Outcome<R>> job = submit(labels.round(round), agents, task);
-        watch.round(round + 1L, job, DeadlineWatch.ALL);
-        watch.nobodyIsLate();
-        return done(job.answers());
+        return run(labels.round(round), agents, task, job -> {
+            watch.round(round + 1L, job, DeadlineWatch.ALL);
+            watch.nobodyIsLate();
+        });
     }
 
     /** Remembers where the agents are, and lets them move to executors with fewer. */
@@ -70,28 +72,40 @@ final class ShardJobs {
     }
 
     /** Waits until the last groups are freed: an application that ends with such messages under way logs their stack traces. */
-void close(Collection<Integer> groups) {
-Stream.concat(groups.stream(), Stream.of(marks)).forEach(group -> context.env().blockManager().master().removeRdd(group, true));
-}
+    void close(Collection<Integer> groups) {
+        boolean waits = !Thread.currentThread().isInterrupted();
+        Stream.concat(groups.stream(), Stream.of(marks))
+                .forEach(group -> context.sc().unpersistRDD(group, waits));
+    }
 
-    private <R> AgentJob<Outcome<R>> submit(String what, int count, Function<Integer, R> task) {
+    /** Ends at the first loss: each further task would wait for the same executor. */
+    private <R> List<Done<R>> run(String what, int count, Function<Integer, R> task, Consumer<AgentWork> await) {
         context.setJobGroup(labels.runId(), labels.job(what), true);
-        return AgentJob.submit(context, tasks, first(count), new Attempt<>(marks, task));
+        CompletableFuture<String> loss = new CompletableFuture<>();
+        AgentJob<Outcome<R>> job =
+                AgentJob.submit(context, tasks, first(count), new Attempt<>(marks, task), outcome -> {
+                    if (outcome.done == null) {
+                        loss.complete(outcome.loss);
+                    }
+                });
+        var unused = loss.thenRun(job::cancel);
+        try {
+            await.accept(job);
+        } catch (Exception e) { // Spark's exceptions are checked but not declared
+            if (!loss.isDone()) {
+                throw e;
+            }
+        }
+        if (loss.isDone()) {
+            throw new ShardsLostException(loss.join());
+        }
+        return job.answers().stream()
+                .map(outcome -> Objects.requireNonNull(outcome.done))
+                .toList();
     }
 
     private static List<Integer> first(int count) {
         return IntStream.range(0, count).boxed().toList();
-    }
-
-    private static <R> List<Done<R>> done(List<Outcome<R>> outcomes) {
-        List<Done<R>> done = new ArrayList<>();
-        for (Outcome<R> outcome : outcomes) {
-            if (outcome.done == null) {
-                throw new ShardsLostException(outcome.loss);
-            }
-            done.add(outcome.done);
-        }
-        return done;
     }
 
     private record Outcome<R>(@Nullable Done<R> done, String loss) implements Serializable {}

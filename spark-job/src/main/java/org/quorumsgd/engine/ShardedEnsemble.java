@@ -151,10 +151,9 @@ public final class ShardedEnsemble implements Ensemble {
     @Override
     public void close() {
         String runId = agents.runId();
-        try {
+        try (AutoCloseable slices = store::close) {
             agents.problem().destroy();
-jobs.run("end", count, agent -> ExecutorObjectives.close(runId));
-store.close();
+            jobs.run("end", count, agent -> ExecutorObjectives.close(runId));
         } catch (Exception e) { // Spark's exceptions are checked but not declared
             LOG.warn("Data, models and slices of {} stay on the executors: {}", runId, e.getMessage());
         }

@@ -1,8 +1,5 @@
 package org.quorumsgd.engine;
 
-import scala.reflect.ClassTag;
-import org.quorumsgd.compat.SparkLine;
-import org.apache.spark.network.buffer.NioManagedBuffer;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.Serializable;
@@ -20,6 +17,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
 import org.apache.spark.SparkEnv;
 import org.apache.spark.network.buffer.ManagedBuffer;
+import org.apache.spark.network.buffer.NioManagedBuffer;
 import org.apache.spark.network.shuffle.BlockFetchingListener;
 import org.apache.spark.storage.BlockManager;
 import org.apache.spark.storage.BlockManagerId;
@@ -27,6 +25,7 @@ import org.apache.spark.storage.RDDBlockId;
 import org.apache.spark.storage.StorageLevel;
 import org.apache.spark.util.io.ChunkedByteBuffer;
 import org.jspecify.annotations.Nullable;
+import org.quorumsgd.compat.SparkLine;
 import org.quorumsgd.vector.Slices;
 import scala.reflect.ClassTag$;
 
@@ -64,7 +63,11 @@ final class SliceBlocks {
     static synchronized void markHolder(int group) {
         RDDBlockId mark = new RDDBlockId(group, 0);
         if (blocks().getStatus(mark).isEmpty()) {
-            blocks().putBlockData(mark, new NioManagedBuffer(ByteBuffer.allocate(1)), StorageLevel.MEMORY_AND_DISK_SER(), ClassTag$.MODULE$.Byte());
+            blocks().putBlockData(
+                            mark,
+                            new NioManagedBuffer(ByteBuffer.allocate(1)),
+                            StorageLevel.MEMORY_AND_DISK_SER(),
+                            ClassTag$.MODULE$.Byte());
         }
     }
 

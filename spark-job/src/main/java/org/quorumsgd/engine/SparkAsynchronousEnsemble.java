@@ -93,7 +93,8 @@ public final class SparkAsynchronousEnsemble implements AsynchronousEnsemble {
         describe(labels.round(round) + " · agent " + agent);
         SentWork sent = SentWork.send(context, work);
         WorkTask task = new WorkTask(labels.runId(), problem, rules, carried, sent, scalars);
-        AgentJob<AgentReport> job = AgentJob.submit(context, agents, List.of(agent), task, () -> works.ended(agent));
+        AgentJob<AgentReport> job =
+                AgentJob.submit(context, agents, List.of(agent), task, report -> works.ended(agent));
         works.begun(agent, round + 1L, job, sent::destroy);
     }
 

@@ -10,7 +10,6 @@ import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.DataFormat;
 import org.quorumsgd.config.DeadlineAction;
 import org.quorumsgd.config.Keys;
-import org.quorumsgd.config.ProblemName;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.experiment.ByteSizes;
 import org.quorumsgd.experiment.Experiment;
@@ -45,8 +44,9 @@ public record ChosenPlacement(Place place, String reason, boolean possible) impl
     private static final Pattern ONE_JVM = Pattern.compile("local(\\[[^],]*])?");
 
     /** Bytes of all positions from which on slices are faster than the way through the driver (docs/performance.md). */
-    private static final long LARGE_ROUND = 256L << 20;
+    private static final long LARGE_ROUND = 32L << 20;
 
+    /** auto shards only what could not run otherwise, for a lost executor costs a sharded run more. */
     public static ChosenPlacement of(Experiment experiment, SparkConf conf) {
         Configuration configuration = experiment.configuration();
         ChosenPlacement anySize = of(configuration, conf);
@@ -55,14 +55,17 @@ public record ChosenPlacement(Place place, String reason, boolean possible) impl
                 || !obstacleToShards(configuration).isEmpty()) {
             return anySize;
         }
-        if (!MemoryPreflight.driverHoldsAllAgents(experiment)) {
+        if (MemoryPreflight.wholeVectorBytes(experiment) > Runtime.getRuntime().maxMemory()) {
             return new ChosenPlacement(Place.SHARDS, "the driver has no room for them", true);
         }
         long bytes = (long) Float.BYTES * experiment.workload().parameters() * experiment.agents();
-        // The quadratic is run to be compared with theory, coordinate by coordinate.
-        return bytes >= LARGE_ROUND && configuration.value(Keys.PROBLEM) != ProblemName.QUADRATIC
-                ? new ChosenPlacement(Place.SHARDS, ByteSizes.text(bytes) + " a round would go to the driver", true)
-                : anySize;
+        return bytes < LARGE_ROUND
+                ? anySize
+                : new ChosenPlacement(
+                        Place.TASKS,
+                        "the driver has room for their " + ByteSizes.text(bytes)
+                                + " a round; placement = sharded would be faster",
+                        true);
     }
 
     /** As far as it does not depend on the size of the model. */
@@ -110,6 +113,9 @@ public record ChosenPlacement(Place place, String reason, boolean possible) impl
     }
 
     private static String obstacleToShards(Configuration configuration) {
+        if (configuration.value(Keys.DEADLINE_ACTION) == DeadlineAction.SPECULATE) {
+            return Keys.DEADLINE_ACTION.name() + " = speculate gives up executors, and their slices with them";
+        }
         return configuration.value(Keys.CLOCK) != ClockName.NONE
                 ? "agents on a clock commit to the driver"
                 : obstacle(configuration, true);

@@ -1,6 +1,5 @@
 package org.quorumsgd.preflight;
 
-import org.apache.spark.SparkContext;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -185,9 +184,13 @@ public record MemoryPreflight(
 
     /** Whether this JVM, as the driver, has room for the whole vectors of all agents, by the same estimates as the warnings. */
     public static boolean driverHoldsAllAgents(Experiment experiment) {
-        double bytes =
-                (double) Float.BYTES * experiment.workload().parameters() * driverVectors(experiment.configuration());
-        return bytes + SPARK_BYTES <= Runtime.getRuntime().maxMemory();
+        return wholeVectorBytes(experiment) + SPARK_BYTES
+                <= Runtime.getRuntime().maxMemory();
+    }
+
+    /** What a driver holds of a run that is not sharded. */
+    static double wholeVectorBytes(Experiment experiment) {
+        return (double) Float.BYTES * experiment.workload().parameters() * driverVectors(experiment.configuration());
     }
 
     /** Whether an executor has room for a whole run like this on each of its cores, by the same estimates as the warnings. */

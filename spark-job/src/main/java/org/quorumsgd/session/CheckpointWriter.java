@@ -38,6 +38,9 @@ final class CheckpointWriter {
 
     /** @throws IOException when it cannot be written; nothing of it is left then */
     void save(RunTables tables) throws IOException {
+        if (lastSaved > 0 && lastSaved == loop.rounds()) {
+            return; // to replace it would leave none for a moment
+        }
         try {
             String begun = checkpoints.begin();
             Map<String, String> vectors = exchange.saveAgents(begun);

@@ -7,6 +7,7 @@ import java.util.Map;
 import org.apache.hadoop.fs.Path;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.Model;
+import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.experiment.LoadedWorkload;
 import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.files.UnwrittenException;
@@ -39,11 +40,7 @@ final class SaveModel implements VectorStore.WholeWork<SaveModel.Saved> {
     @Override
     public Saved get() {
         try {
-            Path run = new Path(path);
-            RunDirectory directory = opened != null
-                    ? opened
-                    : RunDirectory.open(
-                            TaskHadoop.configuration(), run.getParent().toString(), run.getName());
+            RunDirectory directory = opened != null ? opened : inTask(path);
             Vector parameters = HeapVector.owning(model.parameters().hostValues());
             directory.write(parameters.hostValues());
             for (Map.Entry<String, LoadedWorkload.ModelWriter> file : files.entrySet()) {
@@ -55,5 +52,34 @@ final class SaveModel implements VectorStore.WholeWork<SaveModel.Saved> {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /**
+     * Before the first round rather than after the last: an executor writes the manifest once more.
+     *
+     * @throws InvalidInputException where it cannot
+     */
+    static void requireShared(RunDirectory directory, VectorStore store) {
+        String path = directory.path().toString();
+        String failure = store.whole("a look at the run's directory", () -> {
+            try {
+                RunDirectory there = inTask(path);
+                there.write(there.manifest());
+                return "";
+            } catch (InvalidInputException e) {
+                return "they do not see it";
+            } catch (IOException e) {
+                return String.valueOf(e.getMessage());
+            }
+        });
+        if (!failure.isEmpty()) {
+            throw InvalidInputException.of("Invalid output directory: " + path
+                    + " (expected one that executors can write, because the run is sharded: " + failure + ")");
+        }
+    }
+
+    private static RunDirectory inTask(String path) throws IOException {
+        Path run = new Path(path);
+        return RunDirectory.open(TaskHadoop.configuration(), run.getParent().toString(), run.getName());
     }
 }

@@ -93,6 +93,8 @@ final class TrainingSession {
                 plan.replay().map(Replay::order))) {
             if (exchange.store() == VectorStore.HEAP) {
                 theory = loaded.comparison().map(Supplier::get);
+            } else {
+                SaveModel.requireShared(directory, exchange.store());
             }
             forecast(exchange);
             TrainingRun.Outcome outcome = train(exchange, interruption);

@@ -13,6 +13,7 @@ import org.quorumsgd.bench.Claim;
 import org.quorumsgd.bench.Comparison;
 import org.quorumsgd.bench.Entrant;
 import org.quorumsgd.bench.Launcher;
+import org.quorumsgd.compat.SparkLine;
 import org.quorumsgd.config.Backend;
 import org.quorumsgd.config.ClockName;
 import org.quorumsgd.config.Configuration;
@@ -87,7 +88,9 @@ public final class TrainingComparison {
                 launcher, false, List.of("algorithm=diloco", "coupling.period=" + LONG_ROUND, "batch-size=64"));
         Entrant job = new Entrant(
                 "Spark job, two executor JVMs",
-                "images/s", 4, 2,
+                "images/s",
+                4,
+                2,
                 () -> launcher.jobOnExecutors(
                         "long rounds", "local-cluster[2,1,2048]", ContenderKind.JOB.arguments(training.settings)));
         Entrant bare = training.bare(2 * LONG_ROUND);
@@ -114,7 +117,7 @@ public final class TrainingComparison {
         if (launcher.hasTorch()) {
             add(torch(), job, byTorch ? 1.7 : 0.9, entrants, claims);
         }
-        if (launcher.hasParameterAveraging()) {
+        if (launcher.hasParameterAveraging() && SparkLine.SCALA.equals("2.12")) {
             List<String> sizes =
                     List.of(networkFile().toString(), Integer.toString(agents), Integer.toString(batchSize));
             add(accelerated(sizes), job, 2, entrants, claims);

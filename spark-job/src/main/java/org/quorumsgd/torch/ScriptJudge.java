@@ -10,6 +10,7 @@ import org.quorumsgd.agent.Model;
 import org.quorumsgd.learning.Batch;
 import org.quorumsgd.learning.CrossEntropy;
 import org.quorumsgd.learning.Loss;
+import org.quorumsgd.vector.VectorStore;
 
 /** Of TorchScripts, in evaluation mode. */
 final class ScriptJudge implements Judge {
@@ -26,7 +27,7 @@ final class ScriptJudge implements Judge {
 
     @Override
     public void load(Model model) {
-        judged = model;
+        judged = new Model(VectorStore.HEAP.hold(model.parameters()), model.statistics()); // read for each batch
     }
 
     @Override

@@ -47,15 +47,24 @@ final class ChosenPlacementTest {
                         "Invalid placement: sharded (expected auto or spread, because agents on a clock commit to the driver)");
     }
 
-    /** 1.1 million parameters. */
+    /** 40 MB an agent. */
     @ParameterizedTest
-    @CsvSource({"yarn, 4, TASKS", "yarn, 64, SHARDS", "local[2], 64, DRIVER"})
-    void onAClusterLargeRoundsAreSharded(String master, int agents, ChosenPlacement.Place place) {
+    @CsvSource({
+        "yarn, 4, TASKS, sharded would be faster",
+        "yarn, 1000, SHARDS, no room",
+        "local[2], 1000, DRIVER, one JVM"
+    })
+    void onAClusterWhatTheDriverCannotHoldIsSharded(
+            String master, int agents, ChosenPlacement.Place place, String why) {
         Configuration configuration = ConfigurationLoader.fromText(
-                "model { preset = mlp, hidden = [1024, 1024] }, batch-size = 1", "test", List.of("agents=" + agents));
-        Experiment experiment = Experiment.prepare(configuration, new org.apache.hadoop.conf.Configuration(false));
+                "problem = quadratic, quadratic.dimension = 10000000, batch-size = 1",
+                "test",
+                List.of("agents=" + agents));
+        ChosenPlacement chosen = ChosenPlacement.of(
+                Experiment.prepare(configuration, new org.apache.hadoop.conf.Configuration(false)), conf(master));
 
-        assertThat(ChosenPlacement.of(experiment, conf(master)).place()).isEqualTo(place);
+        assertThat(chosen.place()).isEqualTo(place);
+        assertThat(chosen.text()).contains(why);
     }
 
     /** 4 agents with minibatches of 1: a round multiplies 4 times for each coordinate. */

@@ -1,11 +1,5 @@
 package org.quorumsgd.compat;
 
-import org.apache.spark.storage.BlockId;
-import org.apache.spark.storage.BlockManager;
-import scala.reflect.ClassTag;
-import org.apache.spark.util.io.ChunkedByteBuffer;
-import org.apache.spark.storage.StorageLevel;
-import scala.reflect.ClassTag$;
 import org.apache.spark.SparkConf;
 import org.apache.spark.SparkUserAppException;
 import org.apache.spark.rdd.RDD;
@@ -15,7 +9,12 @@ import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.SparkSession$;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.types.StructType;
+import org.apache.spark.storage.BlockId;
+import org.apache.spark.storage.BlockManager;
+import org.apache.spark.storage.StorageLevel;
 import org.apache.spark.util.Utils;
+import org.apache.spark.util.io.ChunkedByteBuffer;
+import scala.reflect.ClassTag$;
 
 /** The releases of Spark that this jar is for, and calls that others do not have. */
 public final class SparkLine {
@@ -48,8 +47,8 @@ public final class SparkLine {
         return Utils.portMaxRetries(conf);
     }
 
-/** Without telling the driver. */
-public static void putOnDisk(BlockManager blocks, BlockId block, ChunkedByteBuffer bytes) {
-blocks.putBytes(block, bytes, StorageLevel.DISK_ONLY(), false, ClassTag$.MODULE$.Any());
-}
+    /** Without telling the driver. */
+    public static void putOnDisk(BlockManager blocks, BlockId block, ChunkedByteBuffer bytes) {
+        blocks.putBytes(block, bytes, StorageLevel.DISK_ONLY(), false, ClassTag$.MODULE$.Any());
+    }
 }

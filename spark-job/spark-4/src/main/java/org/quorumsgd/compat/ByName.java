@@ -1,11 +1,11 @@
 package org.quorumsgd.compat;
 
-import scala.reflect.ClassTag;
 import java.lang.reflect.InvocationTargetException;
-import scala.reflect.ClassTag$;
 import java.lang.reflect.Method;
 import java.util.Arrays;
 import java.util.stream.Stream;
+import scala.reflect.ClassTag;
+import scala.reflect.ClassTag$;
 
 /** Calls methods whose signatures differ among the releases of Spark 4: by a parameter's type, or by more of them, with defaults. */
 final class ByName {
@@ -21,12 +21,14 @@ final class ByName {
         Object[] arguments = Arrays.copyOf(given, method.getParameterCount());
         try {
             for (int i = given.length; i < arguments.length; i++) {
-                arguments[i] = method.getParameterTypes()[i] == ClassTag.class ? ClassTag$.MODULE$.Any() : type.getMethod(name + "$default$" + (i + 1)).invoke(object);
+                arguments[i] = method.getParameterTypes()[i] == ClassTag.class
+                        ? ClassTag$.MODULE$.Any()
+                        : type.getMethod(name + "$default$" + (i + 1)).invoke(object);
             }
             return method.invoke(object, arguments);
         } catch (InvocationTargetException e) {
-throw new IllegalStateException(e.getCause());
-} catch (ReflectiveOperationException e) {
+            throw new IllegalStateException(e.getCause());
+        } catch (ReflectiveOperationException e) {
             throw new LinkageError("Could not call " + method, e);
         }
     }

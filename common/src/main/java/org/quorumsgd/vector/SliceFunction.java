@@ -10,12 +10,16 @@ import java.util.List;
 @FunctionalInterface
 public interface SliceFunction extends Serializable {
     /**
+     * Does it on some of the coordinates.
+     *
      * @param begin the first coordinate of a slice
      * @param inputs from there to the end of a slice, on the heap; those of length 0 as they are
      */
     Result apply(int begin, List<Vector> inputs);
 
     /**
+     * What came of them.
+     *
      * @param vectors as long as the inputs or of length 0; which of them is an input, or another of them, must not depend on values
      * @param sums over the coordinates
      */

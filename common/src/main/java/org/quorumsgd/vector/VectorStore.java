@@ -32,7 +32,7 @@ public interface VectorStore {
     @FunctionalInterface
     interface WholeWork<R> extends Supplier<R>, Serializable {}
 
-    /** @param inputs of this store, shape (n,), or but for the first of length 0 */
+    /** Applies a function to all coordinates of vectors of this store, shape (n,), or but for the first of length 0 */
     SliceFunction.Result map(String what, List<Vector> inputs, SliceFunction function);
 
     /** Does it where there is room for a few whole vectors. */

@@ -17,17 +17,14 @@ import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
 import org.apache.spark.SparkEnv;
 import org.apache.spark.network.buffer.ManagedBuffer;
-import org.apache.spark.network.buffer.NioManagedBuffer;
 import org.apache.spark.network.shuffle.BlockFetchingListener;
 import org.apache.spark.storage.BlockManager;
 import org.apache.spark.storage.BlockManagerId;
 import org.apache.spark.storage.RDDBlockId;
-import org.apache.spark.storage.StorageLevel;
 import org.apache.spark.util.io.ChunkedByteBuffer;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.compat.SparkLine;
 import org.quorumsgd.vector.Slices;
-import scala.reflect.ClassTag$;
 
 /**
  * Slices as blocks of Spark's block manager: bare floats in its local directories, as a shuffle has its files, so that they take no
@@ -63,11 +60,7 @@ final class SliceBlocks {
     static synchronized void markHolder(int group) {
         RDDBlockId mark = new RDDBlockId(group, 0);
         if (blocks().getStatus(mark).isEmpty()) {
-            blocks().putBlockData(
-                            mark,
-                            new NioManagedBuffer(ByteBuffer.allocate(1)),
-                            StorageLevel.MEMORY_AND_DISK_SER(),
-                            ClassTag$.MODULE$.Byte());
+            SparkLine.putKnown(blocks(), mark, new ChunkedByteBuffer(ByteBuffer.allocate(1)));
         }
     }
 

@@ -5,7 +5,6 @@ import java.nio.FloatBuffer;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import org.apache.spark.api.java.function.Function;
 import org.quorumsgd.vector.ExactSum;
 import org.quorumsgd.vector.HeapVector;
@@ -30,7 +29,7 @@ record SliceTask(List<Vector> inputs, SliceFunction function, List<Integer> grou
     @Override
     public Made call(Integer task) {
         Made made = new Made(List.of(), List.of());
-        Map<Vector, Vector> room = new IdentityHashMap<>();
+        IdentityHashMap<Vector, Vector> room = new IdentityHashMap<>();
         for (int slice = task; slice < Slices.count(inputs.get(0).length()); slice += tasks) {
             List<Vector> slices = read(slice, room);
             SliceFunction.Result result = function.apply(slice * Slices.LENGTH, slices);
@@ -40,7 +39,7 @@ record SliceTask(List<Vector> inputs, SliceFunction function, List<Integer> grou
     }
 
     /** @param room for a slice of each input, which the next one uses again */
-    private List<Vector> read(int slice, Map<Vector, Vector> room) {
+    private List<Vector> read(int slice, IdentityHashMap<Vector, Vector> room) {
         int length = Slices.length(inputs.get(0).length(), slice);
         room.values().removeIf(before -> before.length() != length);
         for (Vector input : inputs) {
@@ -57,7 +56,7 @@ record SliceTask(List<Vector> inputs, SliceFunction function, List<Integer> grou
 
     /** Writes those outputs that are new, and tells the origins of all. */
     private List<Integer> leave(int slice, List<Vector> slices, List<Vector> outputs) {
-        Map<Vector, Integer> known = new IdentityHashMap<>();
+        IdentityHashMap<Vector, Integer> known = new IdentityHashMap<>();
         for (int i = 0; i < slices.size(); i++) {
             known.putIfAbsent(slices.get(i), i);
         }

@@ -51,4 +51,9 @@ public final class SparkLine {
     public static void putOnDisk(BlockManager blocks, BlockId block, ChunkedByteBuffer bytes) {
         blocks.putBytes(block, bytes, StorageLevel.DISK_ONLY(), false, ClassTag$.MODULE$.Any());
     }
+
+    /** In memory, and the driver is told. */
+    public static void putKnown(BlockManager blocks, BlockId block, ChunkedByteBuffer bytes) {
+        blocks.putBytes(block, bytes, StorageLevel.MEMORY_AND_DISK_SER(), true, ClassTag$.MODULE$.Any());
+    }
 }

@@ -21,7 +21,7 @@ import scala.xml.Unparsed;
 public final class SparkWeb {
     private SparkWeb() {}
 
-    /** @param html what stands below Spark's header, given the path by which the browser reaches the UI */
+    /** Below Spark's header stands what {@code html} makes of the path by which the browser reaches the UI. */
     public static void attachPage(SparkUITab tab, String prefix, String title, UnaryOperator<String> html) {
         tab.attachPage(new WebUIPage(prefix) {
             @Override

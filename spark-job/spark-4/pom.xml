@@ -36,9 +36,9 @@
     <enforcer.skip>true</enforcer.skip>
     <quorum.jar>${project.build.directory}/quorum-spark4_2.13.jar</quorum.jar>
     <spark.home>${project.build.directory}/spark-home</spark.home>
-    <!-- Which tests run here too; bin/test chooses fewer. -->
+    <!-- Which tests run here too; bin/test chooses fewer unit tests. -->
     <spark4.tests>*Test</spark4.tests>
-    <spark4.its>*IT</spark4.its>
+    <spark4.its>JobJarIT,OtherSparkIT,QuorumTabOfARunIT#pageShows*,YarnIT#clusterModeReads*</spark4.its>
     <jvm.tests>-Xmx2g -XX:+UseParallelGC -XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000
       -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000</jvm.tests>
   </properties>

@@ -286,13 +286,14 @@ final class ReportIT {
                 .collect(Collectors.toMap(cells -> cells.get(0), Function.identity()));
     }
 
-    /** Five digits; a dash for what was not measured. */
+    /** Five digits, four before an exponent; a dash for what was not measured. */
     private static void assertNumber(String shown, String cell) {
         if (cell.isEmpty()) {
             assertThat(shown).isEqualTo("–");
         } else {
             double value = Double.parseDouble(cell);
-            assertThat(Double.parseDouble(shown.replace(",", ""))).isCloseTo(value, within(1e-4 * Math.abs(value)));
+            double lastDigit = (shown.contains("e") ? 1e-3 : 1e-4) * Math.abs(value);
+            assertThat(Double.parseDouble(shown.replace(",", ""))).isCloseTo(value, within(lastDigit));
         }
     }
 }

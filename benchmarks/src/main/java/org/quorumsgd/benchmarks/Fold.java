@@ -1,5 +1,7 @@
 package org.quorumsgd.benchmarks;
 
+import org.quorumsgd.vector.Sums;
+import org.openjdk.jmh.annotations.Fork;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -21,6 +23,7 @@ import org.quorumsgd.vector.Vector;
 @State(Scope.Thread)
 @BenchmarkMode(Mode.Throughput)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
+@Fork(jvmArgsAppend = Sums.JVM_OPTION)
 public class Fold {
     @Param({"4", "16", "64"})
     int agents;

@@ -1,5 +1,7 @@
 package org.quorumsgd.benchmarks;
 
+import org.quorumsgd.vector.Sums;
+import org.openjdk.jmh.annotations.Fork;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
@@ -25,6 +27,7 @@ import org.quorumsgd.vector.Vector;
 @State(Scope.Thread)
 @BenchmarkMode(Mode.Throughput)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
+@Fork(jvmArgsAppend = Sums.JVM_OPTION)
 public class VectorKernels {
     private static final Optimiser SGD = new Sgd();
     private static final Optimiser HEAVY_BALL = new HeavyBall(0.9);

@@ -1,5 +1,6 @@
 package org.quorumsgd.measure;
 
+import org.quorumsgd.vector.Sums;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -28,34 +29,8 @@ public final class CentreOfMass {
         IntStream blocks = IntStream.range(0, (n + BLOCK - 1) / BLOCK);
         // Each coordinate has a sum of its own, so no bit depends on who adds which block.
         ((long) n * positions.size() < WORTH_THREADS ? blocks : blocks.parallel())
-                .forEach(block -> meanOfBlock(block * BLOCK, positions, mean));
+                .forEach(block -> Sums.of(n).mean(positions, mean, block * BLOCK, Math.min(n, (block + 1) * BLOCK)));
         return HeapVector.owning(mean);
-    }
-
-    private static void meanOfBlock(int begin, List<float[]> positions, float[] mean) {
-        int width = Math.min(BLOCK, mean.length - begin);
-        double[] sums = new double[width];
-        // A sum begun at -0.0 keeps a mean of negative zeros negative, so one agent's centre is that agent to the bit.
-        Arrays.fill(sums, -0.0);
-        int i = 0;
-        // Four at a time, from left to right: the same additions, with a quarter of the sums' loads and stores.
-        for (; i + 4 <= positions.size(); i += 4) {
-            float[] a = positions.get(i);
-            float[] b = positions.get(i + 1);
-            float[] c = positions.get(i + 2);
-            float[] d = positions.get(i + 3);
-            for (int j = 0; j < width; j++) {
-                sums[j] = sums[j] + a[begin + j] + b[begin + j] + c[begin + j] + d[begin + j];
-            }
-        }
-        for (float[] position : positions.subList(i, positions.size())) {
-            for (int j = 0; j < width; j++) {
-                sums[j] += position[begin + j];
-            }
-        }
-        for (int j = 0; j < width; j++) {
-            mean[begin + j] = (float) (sums[j] / positions.size());
-        }
     }
 
     /**

@@ -117,24 +117,7 @@ public final class HeapVector implements Vector, Serializable {
     }
 
     /** sum_j y_j x_j over the coordinates from begin to end, that one not included. */
-    double dot(Vector x, int begin, int end) {
-        float[] y = values;
-        float[] xs = sameLength(x);
-        double s0 = 0;
-        double s1 = 0;
-        double s2 = 0;
-        double s3 = 0;
-        int j = begin;
-        for (; j < end - 3; j += 4) {
-            s0 += (double) y[j] * xs[j];
-            s1 += (double) y[j + 1] * xs[j + 1];
-            s2 += (double) y[j + 2] * xs[j + 2];
-            s3 += (double) y[j + 3] * xs[j + 3];
-        }
-        for (; j < end; j++) {
-            s0 += (double) y[j] * xs[j];
-        }
-        return (s0 + s1) + (s2 + s3);
+    double dot(Vector x, int begin, int end) { return Sums.of(values.length).dot(values, sameLength(x), begin, end);
     }
 
     @Override
@@ -143,24 +126,7 @@ public final class HeapVector implements Vector, Serializable {
     }
 
     /** sum_j (y_j - x_j)^2 over the coordinates from begin to end, that one not included. */
-    public double squaredDistance(Vector x, int begin, int end) {
-        float[] y = values;
-        float[] xs = sameLength(x);
-        double s0 = 0;
-        double s1 = 0;
-        double s2 = 0;
-        double s3 = 0;
-        int j = begin;
-        for (; j < end - 3; j += 4) {
-            s0 += square((double) y[j] - xs[j]);
-            s1 += square((double) y[j + 1] - xs[j + 1]);
-            s2 += square((double) y[j + 2] - xs[j + 2]);
-            s3 += square((double) y[j + 3] - xs[j + 3]);
-        }
-        for (; j < end; j++) {
-            s0 += square((double) y[j] - xs[j]);
-        }
-        return (s0 + s1) + (s2 + s3);
+    public double squaredDistance(Vector x, int begin, int end) { return Sums.of(values.length).squaredDistance(values, sameLength(x), begin, end);
     }
 
     @Override
@@ -183,9 +149,7 @@ public final class HeapVector implements Vector, Serializable {
         return Arrays.toString(values);
     }
 
-    private static double square(double d) {
-        return d * d;
-    }
+    
 
     private float[] sameLength(Vector x) {
         requireLength(x.length());

@@ -1,5 +1,7 @@
 package org.quorumsgd.engine;
 
+import org.quorumsgd.vector.Sums;
+import java.lang.module.ModuleFinder;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -54,7 +56,9 @@ public final class SparkDefaults {
         KEEPS_MEMORY.forEach(
                 (variable, value) -> defaults.put("spark.executorEnv." + variable, said(environment, variable, value)));
         // A vector of more than half a region of G1 makes it mark the whole heap, in every round.
-        defaults.put("spark.executor.defaultJavaOptions", "-XX:G1HeapRegionSize=32m");
+        String options = "-XX:G1HeapRegionSize=32m";
+        if (ModuleFinder.ofSystem().find(Sums.MODULE).isPresent()) { options += " " + Sums.JVM_OPTION; }
+        defaults.put("spark.executor.defaultJavaOptions", options);
         defaults.forEach(conf::setIfMissing);
         QuorumKryoRegistrator.use(conf);
         add(conf, LISTENERS, NativeCrashes.class);

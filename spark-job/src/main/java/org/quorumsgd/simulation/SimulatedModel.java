@@ -1,5 +1,6 @@
 package org.quorumsgd.simulation;
 
+import org.quorumsgd.vector.Sums;
 import java.text.ParseException;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,14 +37,16 @@ public record SimulatedModel(
     /** Characters of an expression in a message. */
     private static final int MOST_SHOWN = 200;
 
-    private static final String VECTORS = "jdk.incubator.vector";
+    
+
+    
 
     /** What the JVMs of driver and executors are started with. */
-    public static final String JVM_OPTION = "--add-modules=" + VECTORS;
+    public static final String JVM_OPTION = Sums.JVM_OPTION;
 
     /** Adds what is wrong besides what the configuration's own checks find. */
     public static void check(Configuration configuration, Problems problems) {
-        if (ModuleLayer.boot().findModule(VECTORS).isEmpty()) {
+        if (ModuleLayer.boot().findModule(Sums.MODULE).isEmpty()) {
             problems.invalid(
                     "spark.driver.defaultJavaOptions",
                     System.getProperty("spark.driver.defaultJavaOptions", "none"),

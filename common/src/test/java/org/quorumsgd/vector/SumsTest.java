@@ -1,0 +1,51 @@
+package org.quorumsgd.vector;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import org.junit.jupiter.params.provider.ValueSource;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+import java.util.stream.Stream;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+final class SumsTest {
+    private static final int LENGTH = 1500;
+    private final Sums lanes = new LaneSums();
+    private final SplittableRandom random = new SplittableRandom(1);
+
+    @Test
+    void vectorsSumToTheBitsOfTheLoopsOverAnyRange() {
+        float[] x = ofAllSizes();
+        float[] y = ofAllSizes();
+        for (int begin = 0; begin < 6; begin++) {
+            for (int end = -3; end <= LENGTH; end += end < 12 ? 1 : 31) {
+                assertThat(lanes.dot(x, y, begin, end)).isEqualTo(PlainSums.LOOPS.dot(x, y, begin, end));
+                assertThat(lanes.squaredDistance(x, y, begin, end)).isEqualTo(PlainSums.LOOPS.squaredDistance(x, y, begin, end));
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3, 4, 5, 11})
+    void soDoMeans(int agents) {
+        List<float[]> x = Stream.generate(this::ofAllSizes).limit(agents).toList();
+        x.forEach(each -> each[2] = -0f);
+        x.get(0)[3] = Float.NaN;
+        x.get(0)[4] = 1e30f; // which swallows all that is added before it is taken away
+        x.get(agents / 2)[4] = -1e30f;
+        float[] expected = new float[LENGTH];
+        float[] actual = new float[LENGTH];
+
+        PlainSums.LOOPS.mean(x, expected, 1, LENGTH - 1);
+        lanes.mean(x, actual, 1, LENGTH - 1);
+
+        assertThat(HeapVector.owning(actual)).isEqualTo(HeapVector.owning(expected));
+    }
+
+    private float[] ofAllSizes() {
+        float[] values = new float[LENGTH];
+        for (int j = 0; j < LENGTH; j++) {
+            values[j] = (float) Math.scalb(random.nextDouble(-1, 1), random.nextInt(-12, 12));
+        }
+        return values;
+    }
+}

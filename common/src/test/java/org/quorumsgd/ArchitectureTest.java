@@ -27,7 +27,7 @@ final class ArchitectureTest {
             "optimise -> vector schedule",
             "coupling -> vector schedule",
             "quorum -> vector",
-            "agent -> optimise coupling random vector schedule",
+            "compress -> vector", "agent -> compress optimise coupling random vector schedule",
             "measure -> agent vector",
             "theory -> measure",
             "problem -> agent vector random",

@@ -38,14 +38,14 @@ final class ArchitectureTest {
             "dl4j -> agent vector random config data learning run",
             "dl4j.spark -> agent config coupling ensemble optimise quorum random schedule vector dl4j engine",
             "torch -> agent vector random config data learning",
-            "engine -> compat agent asynchronous config coupling ensemble optimise simulate vector event",
+            "engine -> compat agent asynchronous compress config coupling ensemble optimise simulate vector event",
             "event -> run",
             "ui -> compat event page run",
             "files -> agent asynchronous config coupling decentralized ensemble quorum run schedule vector export nights report",
             "tracking -> config run report files",
             "bench -> contender run",
             "driver -> compat",
-            "experiment -> agent asynchronous config coupling decentralized ensemble measure optimise problem quorum random"
+            "experiment -> agent asynchronous compress config coupling decentralized ensemble measure optimise problem quorum random"
                     + " run schedule theory vector data learning table dl4j torch engine files score",
             "score -> compat agent config data dl4j files learning random run table torch vector",
             "ml -> agent config driver files run score session",
@@ -53,7 +53,7 @@ final class ArchitectureTest {
             "session -> agent asynchronous config coupling decentralized ensemble measure random run schedule vector engine event ui"
                     + " files tracking driver experiment preflight",
             "batch -> config run files nights report driver experiment session",
-            "simulation -> config random run schedule simulate engine files driver session",
+            "simulation -> config random run schedule simulate vector engine files driver session",
             "suite -> compat agent config contender ensemble measure run simulate vector bench dl4j torch engine experiment score session simulation ml random",
             "cli -> compat config contender run data report export nights files bench driver experiment preflight session batch simulation"
                     + " suite score");

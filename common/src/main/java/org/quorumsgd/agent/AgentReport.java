@@ -9,7 +9,7 @@ import org.quorumsgd.vector.HeapVector;
  * What an agent tells the driver at the end of a round.
  *
  * @param agent index i
- * @param position x^i, shape (n,); of length 0 where it stays on the executors
+ * @param position x^i as far as its messages tell it, shape (n,); of length 0 where it stays on the executors
  * @param velocity v^i, shape (n,); of length 0 where the driver needs none
  * @param statistics running statistics of the agent's model, shape (m,)
  * @param trainLoss mean minibatch loss over the local steps; NaN before the first round
@@ -42,7 +42,7 @@ public record AgentReport(
         AgentState state = result.state();
         return new AgentReport(
                 state.agent(),
-                state.position().hostValues(),
+                state.knownPosition().hostValues(),
                 coupled == Coupled.POSITION_AND_VELOCITY ? state.velocity().hostValues() : NOT_COUPLED,
                 state.statistics().hostValues(),
                 result.trainLoss(),
@@ -67,7 +67,10 @@ public record AgentReport(
 
     /** The report of an agent whose position stays where it is. */
     public AgentReport withoutPosition() {
-        return with(new float[0], velocity, statistics, updateNorm, place, staleness);
+        return withPosition(new float[0]); }
+
+    /** The report with the position that its message has told. */
+    public AgentReport withPosition(float[] told) { return with(told, velocity, statistics, updateNorm, place, staleness);
     }
 
     /** The report without what is as long as the model. */

@@ -74,7 +74,7 @@ public final class AgentRound {
             lossSum += loss;
             gradientNormSum += gradientNorm;
         }
-        gradient.free();
+        gradient.free(); ErrorFeedback.carry(state, plan, position);
         Divergence divergence = firstNonFinite(
                 state.step() + plan.localSteps() - 1,
                 "parameter norm",
@@ -94,13 +94,11 @@ public final class AgentRound {
         double updateNorm = Math.sqrt(position.squaredDistance(at.position()));
         AgentState next = here.leave(new AgentState(
                 state.agent(), state.step() + plan.localSteps(), position, velocity, squares, statistics));
-        return new RoundResult(
-                next,
+        RoundResult result = new RoundResult(next,
                 lossSum / plan.localSteps(),
                 gradientNormSum / plan.localSteps(),
                 updateNorm,
-                null,
-                here.crossedBytes());
+                null, here.crossedBytes()); return ErrorFeedback.tell(state, result, plan, signal, rules.compression());
     }
 
     /** To be written to where the optimiser keeps them. */

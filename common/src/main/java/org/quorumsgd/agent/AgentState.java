@@ -13,11 +13,22 @@ import org.quorumsgd.vector.Vector;
  * @param velocity v^i, shape (n,); zeros without momentum
  * @param squares mean of squared gradients, shape (n,); of length 0 before the first step of an optimiser that keeps one, and for others
  * @param statistics running statistics of the model, shape (m,): state of the model, which no coupling pulls
+ * @param estimate xhat^i, what its compressed messages have told of x^i, shape (n,), in host memory; of length 0 before the first of them
  */
-public record AgentState(int agent, long step, Vector position, Vector velocity, Vector squares, Vector statistics)
-        implements Serializable {
+public record AgentState(int agent, long step, Vector position, Vector velocity, Vector squares, Vector statistics, Vector estimate) implements Serializable {
+    /** Of an agent whose position the others know as it is. */
+    public AgentState(int agent, long step, Vector position, Vector velocity, Vector squares, Vector statistics) {
+        this(agent, step, position, velocity, squares, statistics, HeapVector.zeros(0));
+    }
+
     /** Of an agent without squares. */
     public AgentState(int agent, long step, Vector position, Vector velocity, Vector statistics) {
         this(agent, step, position, velocity, HeapVector.zeros(0), statistics);
     }
+
+
+    /** Where the others take it to be. */
+    public Vector knownPosition() { return estimate.length() == 0 ? position : estimate; }
+
+    AgentState estimatedAt(Vector told) { return new AgentState(agent, step, position, velocity, squares, statistics, told); }
 }

@@ -12,15 +12,23 @@ import org.jspecify.annotations.Nullable;
  * @param updateNorm |x' - x|, how far the round moved the agent
  * @param divergence what became non-finite, or null
  * @param deviceBytes bytes that crossed between host and device for the round; 0 for an agent that computes in host memory
+ * @param message see {@link ErrorFeedback}; without parts where nothing is compressed, or the round diverged
  */
+@SuppressWarnings("ArrayRecordComponent") // bare arrays travel fast
 public record RoundResult(
         AgentState state,
         double trainLoss,
         double gradientNorm,
         double updateNorm,
         @Nullable Divergence divergence,
-        long deviceBytes)
-        implements Serializable {
+        long deviceBytes, byte[][] message) implements Serializable {
+    private static final byte[][] NO_MESSAGE = {};
+
+    /** Without a message. */
+    public RoundResult(AgentState state, double trainLoss, double gradientNorm, double updateNorm, @Nullable Divergence divergence, long deviceBytes) {
+        this(state, trainLoss, gradientNorm, updateNorm, divergence, deviceBytes, NO_MESSAGE);
+    }
+
     /** Of an agent that has not done anything yet. */
     public static RoundResult ofStart(AgentState start) {
         return new RoundResult(start, Double.NaN, Double.NaN, Double.NaN, null, 0);

@@ -13,7 +13,7 @@ final class ClockChecks {
             Keys.COUPLING_EVERY_ROUNDS,
             Keys.COUPLING_VELOCITY_GAIN,
             Keys.COUPLING_BETA_LIMIT,
-            Keys.QUORUM_FILTER,
+            Keys.EXCHANGE_PRECISION, Keys.EXCHANGE_TOP_K, Keys.QUORUM_FILTER,
             Keys.GRADIENT_PREFETCH,
             Keys.EVALUATION_EACH_AGENT,
             Keys.PROBE_BATCH_SIZE,

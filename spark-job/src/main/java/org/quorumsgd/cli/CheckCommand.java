@@ -124,13 +124,13 @@ final class CheckCommand implements Callable<Integer> {
                         "%,d of %d local steps",
                         experiment.plannedRounds(),
                         experiment.length().localSteps()));
-        row(
-                "bytes a round",
-                ByteSizes.text(vector) + " to each executor, " + ByteSizes.text(vector * agents) + " to the driver");
+        ChosenPlacement placement = ChosenPlacement.of(experiment, new SparkConf());
+ String told = ByteSizes.text(experiment.bytesOfAnAgent() * agents);
+ row("bytes a round", placement.place() == ChosenPlacement.Place.SHARDS ? ByteSizes.text(vector) + " to each agent, " + told + " from all of them to the slices" : ByteSizes.text(vector) + " to each executor, " + told + " to the driver");
         experiment.workload().preflight().forEach(this::row);
         MemoryPreflight.of(experiment).rows().forEach(this::row);
         GrantedCompute.of(new SparkConf()).rows().forEach(this::row);
-        row("agents", ChosenPlacement.of(experiment, new SparkConf()).text());
+        row("agents", placement.text());
         row("device", experiment.workload().device());
         double agentBytes = experiment.workload().agentMemory().nativeBytes();
         GpuMemory.ofThisMachine().forEach(gpu -> row("GPU " + gpu.index() + " here", gpu.text(agentBytes)));

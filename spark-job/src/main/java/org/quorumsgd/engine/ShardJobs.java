@@ -1,5 +1,6 @@
 package org.quorumsgd.engine;
 
+import org.quorumsgd.vector.Slices;
 import java.io.Serializable;
 import java.util.Collection;
 import java.util.List;
@@ -37,9 +38,10 @@ final class ShardJobs {
         this.marks = newGroup();
     }
 
-    /** How many tasks can be at work at a time. */
-    int atATime() {
-        return Math.min(agents, context.isLocal() ? context.defaultParallelism() : Math.max(1, placement.slots()));
+    /** How many tasks share the slices of vectors so long: no more than can be at work at a time. */
+    int tasksFor(int coordinates) {
+        int slots = context.isLocal() ? context.defaultParallelism() : Math.max(1, placement.slots());
+        return Math.min(Math.min(agents, slots), Slices.count(coordinates));
     }
 
     /** @throws ShardsLostException where a task has missed a slice */

@@ -23,8 +23,8 @@ import org.quorumsgd.vector.Vector;
  */
 record ShardedAgents(String runId, Broadcast<Problem> problem, AgentRules rules, List<AgentState> states)
         implements Serializable {
-    /** Position, velocity, squares. */
-    static final int VECTORS = 3;
+    /** Position, velocity, squares, estimate. */
+    static final int VECTORS = 4;
 
     /**
      * An agent's report, without long vectors.
@@ -34,7 +34,7 @@ record ShardedAgents(String runId, Broadcast<Problem> problem, AgentRules rules,
     record Left(AgentReport report, long step, List<Boolean> renewed) implements Serializable {}
 
     static List<Vector> vectors(AgentState state) {
-        return List.of(state.position(), state.velocity(), state.squares());
+        return List.of(state.position(), state.velocity(), state.squares(), state.estimate());
     }
 
     ShardedAgents at(List<AgentState> next) {
@@ -45,11 +45,11 @@ record ShardedAgents(String runId, Broadcast<Problem> problem, AgentRules rules,
         return leave(RoundResult.ofStart(problem.value().start(agent)), Double.NaN, groups);
     }
 
-    Left round(int agent, RoundPlan plan, CommonSignal signal, List<Integer> groups) {
+    /** @param messages the group of these */
+ Left round(int agent, RoundPlan plan, CommonSignal signal, List<Integer> groups, int messages) {
         ExecutorObjectives.forgetTheMoved(runId, agent, plan.round());
         return ExecutorObjectives.use(runId, agent, problem.value(), objective -> {
-            // Fetched first, for their way here is not compute. Velocities and squares are read where the round needs
-            // them.
+            // Fetched first, for their way here is not compute. The others are read where the round needs them.
             AgentState stored = states.get(agent);
             AgentState state = new AgentState(
                     agent,
@@ -57,13 +57,15 @@ record ShardedAgents(String runId, Broadcast<Problem> problem, AgentRules rules,
                     stored.position().copy(),
                     stored.velocity(),
                     stored.squares(),
-                    stored.statistics());
+                    stored.statistics(), stored.estimate());
             boolean felt = plan.fromQuorum() || plan.strength() != 0;
             CommonSignal received = felt ? new CommonSignal(signal.position().copy(), signal.velocity()) : signal;
             objective.beginRound();
             long begin = System.nanoTime();
             RoundResult result = AgentRound.run(state, plan, received, rules, objective);
-            return leave(result, objective.workSeconds(System.nanoTime() - begin), groups);
+            double seconds = objective.workSeconds(System.nanoTime() - begin);
+ ShardedMessages.leave(messages, agent, state.position().length(), result.message());
+ return leave(result, seconds, groups);
         });
     }
 

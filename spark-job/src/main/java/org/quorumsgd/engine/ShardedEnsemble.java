@@ -1,5 +1,8 @@
 package org.quorumsgd.engine;
 
+import org.quorumsgd.compress.Compression;
+import java.util.Collections;
+import org.quorumsgd.agent.ErrorFeedback;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.spark.api.java.JavaSparkContext;
@@ -37,6 +40,9 @@ public final class ShardedEnsemble implements Ensemble {
     private final ShardedStore store;
     private ShardedAgents agents;
 
+/** The agents' positions as the others know them. */
+private List<Vector> known = List.of();
+
     /** Prepares the agents; nothing runs yet. */
     public ShardedEnsemble(
             JavaSparkContext context,
@@ -59,23 +65,36 @@ public final class ShardedEnsemble implements Ensemble {
     public List<AgentReport> start() {
         ShardedAgents sent = agents;
         List<Integer> groups = store.newGroups(ShardedAgents.VECTORS);
-        return moved(groups, jobs.run("start", count, agent -> sent.start(agent, groups)));
+        return moved(groups, jobs.run("start", count, agent -> sent.start(agent, groups)), List.of());
     }
 
     @Override
     public List<AgentReport> round(RoundPlan plan, CommonSignal signal) {
         ShardedAgents sent = agents;
         List<Integer> groups = store.newGroups(ShardedAgents.VECTORS);
-        return moved(groups, jobs.round(plan.round(), agent -> sent.round(agent, plan, signal, groups)));
+        int messages = store.newGroups(1).get(0);
+        List<ShardJobs.Done<ShardedAgents.Left>> done = jobs.round(plan.round(), agent -> sent.round(agent, plan, signal, groups, messages));
+        Compression compression = agents.rules().compression();
+        if (compression.isNone()) {
+            store.forgetUnused(List.of(messages), List.of());
+            return moved(groups, done, List.of());
+        }
+        if (done.stream().anyMatch(each -> each.answer().report().divergence() != null)) {
+            return moved(groups, done, List.of()); // its message is missing, and the run is over
+        }
+        ShardedMessages told = new ShardedMessages(compression, done.stream().map(ShardJobs.Done::holder).toList(),
+                known.stream().map(each -> ErrorFeedback.base(plan, signal, each)).toList(), messages, store.newGroups(1).get(0), jobs.tasksFor(dimension));
+        return moved(groups, done, told.receive(jobs));
     }
 
-    private List<AgentReport> moved(List<Integer> groups, List<ShardJobs.Done<ShardedAgents.Left>> done) {
+    /** @param received of their messages; none where positions are read from the agents themselves */
+    private List<AgentReport> moved(List<Integer> groups, List<ShardJobs.Done<ShardedAgents.Left>> done, List<Vector> received) {
         agents = agents.at(done.stream()
                 .map(each -> state(each.answer(), each.holder(), groups))
                 .toList());
-        List<Vector> vectors = agents.states().stream()
-                .flatMap(state -> ShardedAgents.vectors(state).stream())
-                .toList();
+        known = received.isEmpty() ? agents.states().stream().map(AgentState::knownPosition).toList() : received;
+ List<Vector> vectors = new ArrayList<>(known);
+ agents.states().forEach(state -> vectors.addAll(ShardedAgents.vectors(state)));
         store.agentsHave(vectors);
         store.forgetUnused(groups, vectors);
         List<AgentReport> reports =
@@ -88,7 +107,7 @@ public final class ShardedEnsemble implements Ensemble {
         int agent = left.report().agent();
         List<Vector> vectors = new ArrayList<>(
                 agents.states().isEmpty()
-                        ? List.of(NONE, NONE, NONE)
+                        ? Collections.nCopies(ShardedAgents.VECTORS, NONE)
                         : ShardedAgents.vectors(agents.states().get(agent)));
         for (int i = 0; i < vectors.size(); i++) {
             if (left.renewed().get(i)) {
@@ -101,7 +120,7 @@ public final class ShardedEnsemble implements Ensemble {
                 vectors.get(0),
                 vectors.get(1),
                 vectors.get(2),
-                HeapVector.owning(left.report().statistics()));
+                HeapVector.owning(left.report().statistics()), vectors.get(3));
     }
 
     @Override
@@ -138,7 +157,7 @@ public final class ShardedEnsemble implements Ensemble {
 
     @Override
     public Vector position(AgentReport report) {
-        return agents.states().get(report.agent()).position();
+        return known.get(report.agent());
     }
 
     @Override

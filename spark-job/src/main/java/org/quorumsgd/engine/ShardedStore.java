@@ -33,7 +33,7 @@ final class ShardedStore implements VectorStore {
     @Override
     public SliceFunction.Result map(String what, List<Vector> inputs, SliceFunction function) {
         int length = inputs.get(0).length();
-        int tasks = Math.min(jobs.atATime(), Slices.count(length));
+        int tasks = jobs.tasksFor(length);
         List<Integer> fresh = newGroups(MOST_VECTORS);
         List<ShardJobs.Done<SliceTask.Made>> done =
                 jobs.run(what, tasks, new SliceTask(List.copyOf(inputs), function, fresh, tasks));

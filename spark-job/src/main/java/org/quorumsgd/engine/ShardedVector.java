@@ -89,11 +89,13 @@ final class ShardedVector implements StoredVector, Serializable {
     }
 
     SliceBlocks.Wanted wanted(int slice, FloatBuffer into) {
-        return new SliceBlocks.Wanted(holders.get(slice % holders.size()), block(slice), into);
+        return new SliceBlocks.Wanted(holders.get(slice % holders.size()), block(slice), SliceBlocks.floats(into));
     }
 
     private RDDBlockId block(int slice) {
-        return new RDDBlockId(group, member * Slices.count(length) + slice);
+        return block(group, member, length, slice); }
+
+ static RDDBlockId block(int group, int member, int length, int slice) { return new RDDBlockId(group, member * Slices.count(length) + slice);
     }
 
     private FloatBuffer part(float[] values, int slice) {

@@ -1,5 +1,8 @@
 package org.quorumsgd.engine;
 
+import java.io.InputStream;
+import org.apache.spark.network.util.JavaUtils;
+import java.io.FileInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.Serializable;
@@ -37,6 +40,9 @@ final class SliceBlocks {
     private static final ThreadLocal<ByteBuffer> OUTGOING = ThreadLocal.withInitial(
             () -> ByteBuffer.allocateDirect(Slices.LENGTH * Float.BYTES).order(ByteOrder.LITTLE_ENDIAN));
 
+    private static final ThreadLocal<ByteBuffer> FROM_FILE = ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(CHUNK_BYTES));
+    private static final ThreadLocal<ByteBuffer> FROM_STREAM = ThreadLocal.withInitial(() -> ByteBuffer.allocate(CHUNK_BYTES));
+
     /** A block manager. */
     record Holder(String executor, String host, int port) implements Serializable {
         static Holder here() {
@@ -45,15 +51,21 @@ final class SliceBlocks {
         }
     }
 
-    /** @param into has room for exactly its values */
-    record Wanted(Holder holder, RDDBlockId block, FloatBuffer into) {}
+    /** Takes the bytes of a block. */
+    interface Reader {
+        void read(InputStream in) throws IOException;
+    }
+
+    record Wanted(Holder holder, RDDBlockId block, Reader into) {}
 
     private SliceBlocks() {}
 
     static void write(RDDBlockId block, FloatBuffer values) {
         ByteBuffer bytes = OUTGOING.get().clear().limit(values.remaining() * Float.BYTES);
         bytes.asFloatBuffer().put(values);
-        SparkLine.putOnDisk(blocks(), block, new ChunkedByteBuffer(bytes));
+        write(block, bytes); }
+
+ static void write(RDDBlockId block, ByteBuffer bytes) { SparkLine.putOnDisk(blocks(), block, new ChunkedByteBuffer(bytes));
     }
 
     /** The driver knows of no slice, and dynamic allocation would take their holder for idle: this leaves one block that it is told of. */
@@ -88,14 +100,27 @@ final class SliceBlocks {
         }
     }
 
-    private static void decode(ManagedBuffer data, FloatBuffer into) throws IOException {
-        ByteBuffer chunk = ByteBuffer.allocate(CHUNK_BYTES).order(ByteOrder.LITTLE_ENDIAN);
-        try (DataInputStream in = new DataInputStream(data.createInputStream())) {
+    private static void decode(ManagedBuffer data, Reader into) throws IOException {
+        try (InputStream in = data.createInputStream()) { into.read(in); }
+    }
+
+    /** @param into has room for exactly the block's values */
+    static Reader floats(FloatBuffer into) {
+        return in -> {
+            ByteBuffer chunk = (in instanceof FileInputStream ? FROM_FILE : FROM_STREAM).get();
             while (into.hasRemaining()) {
-                chunk.limit(Math.min(CHUNK_BYTES, into.remaining() * Float.BYTES));
-                in.readFully(chunk.array(), 0, chunk.limit());
-                into.put(chunk.asFloatBuffer());
+                fill(chunk.clear().limit(Math.min(CHUNK_BYTES, into.remaining() * Float.BYTES)), in);
+                into.put(chunk.rewind().order(ByteOrder.LITTLE_ENDIAN).asFloatBuffer());
             }
+        };
+    }
+
+    /** A file's channel reads with one copy less than its stream. */
+    private static void fill(ByteBuffer chunk, InputStream in) throws IOException {
+        if (in instanceof FileInputStream file) {
+            JavaUtils.readFully(file.getChannel(), chunk);
+        } else {
+            new DataInputStream(in).readFully(chunk.array(), 0, chunk.limit());
         }
     }
 
@@ -111,7 +136,7 @@ final class SliceBlocks {
     /** From one holder; each block goes to its place as it comes. */
     private static final class Fetch implements BlockFetchingListener {
         private final Holder holder;
-        private final Map<String, FloatBuffer> missing = new ConcurrentHashMap<>();
+        private final Map<String, Reader> missing = new ConcurrentHashMap<>();
         private final CompletableFuture<Holder> done = new CompletableFuture<>();
 
         Fetch(List<Wanted> slices) {

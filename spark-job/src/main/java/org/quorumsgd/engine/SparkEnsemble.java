@@ -1,5 +1,6 @@
 package org.quorumsgd.engine;
 
+import java.util.function.Function;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.apache.spark.api.java.JavaRDD;
@@ -40,6 +41,9 @@ public final class SparkEnsemble implements Ensemble {
     private final List<Integer> all;
     /** Where rounds may end without late agents. */
     private @Nullable PartialRounds partial;
+
+    /** Where agents compress; then every round waits for all. */
+    private @Nullable Estimates estimates;
 
     private boolean placed;
 
@@ -87,7 +91,7 @@ public final class SparkEnsemble implements Ensemble {
         placed = true;
         watch.seen(reports);
         placement.seen(reports);
-        if (deadline.action() == DeadlineAction.QUORUM_FRACTION) {
+        if (!rules.compression().isNone()) { estimates = new Estimates(rules.compression(), reports); } else if (deadline.action() == DeadlineAction.QUORUM_FRACTION) {
             partial = new PartialRounds(reports);
         }
         return reports;
@@ -99,16 +103,26 @@ public final class SparkEnsemble implements Ensemble {
         RoundTask task = new RoundTask(
                 labels.runId(), problem, rules, plan, SentSignal.send(context, signal), nextGradientAfter(plan));
         JavaRDD<PlacedResult> next = lineage.grow(task);
-        PartialRounds late = partial;
-        List<AgentReport> reports = late == null || lineage.cutIsDue() || isLast(plan)
-                ? everyone(plan, next)
-                : withoutTheLate(plan, next, late);
+        List<AgentReport> reports;
+        if (estimates != null) { reports = byMessages(plan, signal, next, estimates); }
+        else if (partial == null || lineage.cutIsDue() || isLast(plan)) { reports = everyone(plan, next); }
+        else { reports = withoutTheLate(plan, next, partial); }
         watch.seen(reports);
         return reports;
     }
 
     private List<AgentReport> everyone(RoundPlan plan, JavaRDD<PlacedResult> next) {
         AgentJob<AgentReport> job = submit(next, all);
+        List<AgentReport> answers = awaitAll(plan, next, job, report -> report);
+        return partial == null ? answers : partial.ended(plan.round(), all, job, next);
+    }
+
+    private List<AgentReport> byMessages(RoundPlan plan, CommonSignal signal, JavaRDD<PlacedResult> next, Estimates known) {
+        Estimates.Tell task = new Estimates.Tell(new ReportTask(coupled, scalars));
+        return awaitAll(plan, next, AgentJob.submit(context, next, all, task), told -> known.receive(told, plan, signal));
+    }
+
+    private <R> List<AgentReport> awaitAll(RoundPlan plan, JavaRDD<PlacedResult> next, AgentJob<R> job, Function<R, AgentReport> report) {
         watch.round(plan.round() + 1L, job, DeadlineWatch.ALL);
         if (lineage.cutIsDue()) {
             watch.await("checkpoint of the lineage", CheckpointWork.begin(context, labels.runId(), next, all));
@@ -118,10 +132,10 @@ public final class SparkEnsemble implements Ensemble {
             late.forget();
         }
         watch.nobodyIsLate();
-        List<AgentReport> answers = job.answers();
+        List<AgentReport> answers = job.answers().stream().map(report).toList();
         placement.seen(answers);
         lineage.advanceTo(next, List.of());
-        return late == null ? answers : late.ended(plan.round(), all, job, next);
+        return answers;
     }
 
     private List<AgentReport> withoutTheLate(RoundPlan plan, JavaRDD<PlacedResult> next, PartialRounds late) {

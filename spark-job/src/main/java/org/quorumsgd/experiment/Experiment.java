@@ -152,4 +152,10 @@ public record Experiment(
                 + gain
                 + graph;
     }
+
+
+    /** In which one agent tells its position in a round. */
+    public long bytesOfAnAgent() { return agentRules().compression().bytes(workload().parameters()); }
+
+    public boolean compresses() { return !agentRules().compression().isNone(); }
 }

@@ -39,8 +39,8 @@ public final class AgentStateFiles {
                 step,
                 vector(fileSystem, new Path(path, name(agent, "position"))),
                 vector(fileSystem, new Path(path, name(agent, "velocity"))),
-                squares(fileSystem, new Path(path, name(agent, "squares"))),
-                vector(fileSystem, new Path(path, name(agent, "statistics"))));
+                ifWritten(fileSystem, new Path(path, name(agent, "squares"))),
+                vector(fileSystem, new Path(path, name(agent, "statistics"))), ifWritten(fileSystem, new Path(path, name(agent, "estimate"))));
     }
 
     private static Map<String, float[]> vectors(AgentState state) {
@@ -51,11 +51,11 @@ public final class AgentStateFiles {
         if (state.squares().length() > 0) {
             vectors.put(name(state.agent(), "squares"), state.squares().hostValues());
         }
-        return vectors;
+        if (state.estimate().length() > 0) { vectors.put(name(state.agent(), "estimate"), state.estimate().hostValues()); } return vectors;
     }
 
-    /** Only optimisers that keep squares have written them. */
-    private static HeapVector squares(FileSystem fileSystem, Path file) throws IOException {
+    /** Not every agent has squares, or an estimate. */
+    private static HeapVector ifWritten(FileSystem fileSystem, Path file) throws IOException {
         return fileSystem.exists(file) ? vector(fileSystem, file) : HeapVector.zeros(0);
     }
 

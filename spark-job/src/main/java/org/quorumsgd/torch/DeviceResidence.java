@@ -23,7 +23,7 @@ final class DeviceResidence implements Residence, AutoCloseable {
     @Override
     public AgentState arrive(AgentState state) {
         AgentState known = here;
-        if (known != null && host == state) {
+        if (known != null && host != null && isSame(host, state)) {
             return known;
         }
         AgentState arrived = new AgentState(
@@ -71,6 +71,11 @@ final class DeviceResidence implements Residence, AutoCloseable {
                 }
             }
         }
+    }
+
+    /** But for its estimate, which never comes here. */
+    private static boolean isSame(AgentState one, AgentState other) {
+        return one.step() == other.step() && one.position() == other.position() && one.velocity() == other.velocity() && one.squares() == other.squares() && one.statistics() == other.statistics();
     }
 
     private static List<Vector> vectors(AgentState state) {

@@ -1,5 +1,11 @@
 package org.quorumsgd.engine;
 
+import java.util.concurrent.TimeoutException;
+import org.quorumsgd.compress.Quantizer;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.quorumsgd.compress.Compression;
+import org.apache.spark.scheduler.SparkListenerTaskEnd;
+import org.apache.spark.scheduler.SparkListener;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -63,7 +69,8 @@ final class SparkEnsembleTest {
     private static final AtomicInteger RUNS = new AtomicInteger();
     private static final AgentRules RULES = new AgentRules(new Nesterov(0.9), new ConstantSchedule(0.05));
 
-    private static final Gains GAINS = new EqualGains(new ConstantSchedule(0.5));
+    static final AgentRules COMPRESSING = new AgentRules(RULES.optimiser(), RULES.learningRate(), GradientClip.NONE, WeightDecay.NONE, new Compression(Quantizer.INT8, 0.1));
+ private static final Gains GAINS = new EqualGains(new ConstantSchedule(0.5));
     private static final QuorumRules QSGD = QuorumRules.of(GAINS, new InstantMean());
 
     /** One of everything that the driver decides: dynamics, gains, velocities, learning rates, averages. */
@@ -127,8 +134,27 @@ final class SparkEnsembleTest {
         }
     }
 
-    @Test
-    void whatGradientsTellIsTheSameOnAClusterAndInOneThread() {
+    static Stream<QuorumRules> elasticAndOuter() {
+ return Stream.of(QSGD, QuorumRules.of(new EqualGains(new ConstantSchedule(0)), new OuterMomentum(0.7, 0.9, OuterMomentum.Form.NESTEROV))); }
+
+ @ParameterizedTest
+ @MethodSource("elasticAndOuter")
+ void compressedMessagesTravelInPlaceOfPositionsAndGiveTheBitsOfTheOracle(QuorumRules rules) throws TimeoutException {
+ Problem problem = quadratic(40_000);
+ List<RoundRecord> expected = run(new LocalEnsemble(problem, AGENTS, COMPRESSING, rules.coupled()), rules);
+ List<Long> results = new CopyOnWriteArrayList<>();
+ try (JavaSparkContext context = LocalSpark.context("local[3]")) {
+ context.sc().addSparkListener(new SparkListener() { @Override public void onTaskEnd(SparkListenerTaskEnd end) { results.add(end.taskMetrics().resultSize()); } });
+ assertSameBits(run(spark(context, problem, COMPRESSING, rules, 4), rules), expected);
+ assertSameBits(run(packed(context, problem, COMPRESSING, rules), rules), expected);
+ context.sc().listenerBus().waitUntilEmpty();
+ }
+ long message = COMPRESSING.compression().bytes(problem.dimension());
+ assertThat(results).filteredOn(bytes -> bytes > message).hasSize(AGENTS * (ROUNDS + 1));
+ assertThat(results).as("whole, at the start").filteredOn(bytes -> bytes > 2 * message).hasSize(AGENTS);
+ }
+
+ @Test void whatGradientsTellIsTheSameOnAClusterAndInOneThread() {
         Problem problem = quadratic(40_000);
         Ensemble oracle = local(problem, QSGD);
         QuorumLoop expected = new QuorumLoop(oracle, RULES, QSGD, 1);

@@ -1,0 +1,47 @@
+package org.quorumsgd.agent;
+
+import org.quorumsgd.compress.Compression;
+import org.quorumsgd.vector.Vector;
+import org.quorumsgd.vector.HeapVector;
+/**
+ * What compression leaves out of a message stays with the agent and is sent later (Seide et al. 2014; Stich et al. 2018).
+ *
+ * <pre>
+ *   xhat' = b + Q(D + e)          what the others know of the agent; D is its way in the round
+ *   e'    = D + e - Q(D + e)      = x' - xhat', so it takes no vector of its own
+ * </pre>
+ *
+ * An agent that steps on from where it stands has b = xhat, and x' - b is D + e as it is (Koloskova et al. 2019). One that begins
+ * at the quorum has b = q, and adds e to its position after its steps.
+ */
+public final class ErrorFeedback {
+    private ErrorFeedback() {}
+
+    /**
+     * b, for the agent and for those who receive its message.
+     *
+     * @param known xhat before the round
+     */
+    public static Vector base(RoundPlan plan, CommonSignal signal, Vector known) {
+        return plan.fromQuorum() ? signal.position() : known;
+    }
+
+    /** Adds the e that the agent left behind when it went to the quorum. */
+    static void carry(AgentState before, RoundPlan plan, Vector position) {
+        if (plan.fromQuorum() && before.estimate().length() > 0) {
+            Vector error = before.position().copy();
+            error.axpy(-1f, before.estimate());
+            position.axpy(1f, error);
+        }
+    }
+
+    /** The result with its message; the norm of its update is |xhat' - xhat|, as all measures are of estimates. */
+    static RoundResult tell(AgentState before, RoundResult result, RoundPlan plan, CommonSignal signal, Compression compression) {
+        if (compression.isNone()) { return result; }
+        float[] base = base(plan, signal, before.knownPosition()).hostValues();
+        byte[][] message = compression.message(result.state().position().hostValues(), base);
+        Vector estimate = HeapVector.owning(compression.received(base, message));
+        return new RoundResult(result.state().estimatedAt(estimate), result.trainLoss(), result.gradientNorm(),
+                Math.sqrt(estimate.squaredDistance(before.knownPosition())), null, result.deviceBytes(), message);
+    }
+}

@@ -39,7 +39,7 @@ public final class AgentRound {
         boolean velocityMoves = rules.optimiser().keepsVelocity() || plan.velocityStrength() != 0;
         Vector position = at.position().copy();
         if (plan.fromQuorum()) {
-            position.assign(signal.position());
+            position.assign(signal.position()); ErrorFeedback.carry(state, position);
         }
         Vector velocity = velocityMoves ? at.velocity().copy() : at.velocity();
         Vector squares = squares(at, rules.optimiser());
@@ -74,7 +74,7 @@ public final class AgentRound {
             lossSum += loss;
             gradientNormSum += gradientNorm;
         }
-        gradient.free(); ErrorFeedback.carry(state, plan, position);
+        gradient.free();
         Divergence divergence = firstNonFinite(
                 state.step() + plan.localSteps() - 1,
                 "parameter norm",

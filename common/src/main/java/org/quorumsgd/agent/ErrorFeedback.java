@@ -12,7 +12,8 @@ import org.quorumsgd.vector.HeapVector;
  * </pre>
  *
  * An agent that steps on from where it stands has b = xhat, and x' - b is D + e as it is (Koloskova et al. 2019). One that begins
- * at the quorum has b = q, and adds e to its position after its steps.
+ * at the quorum has b = q and begins at q + e (error reset, Xie et al. 2020): from q it would go the untold way once more in
+ * every round, and overshoot when all of that is told.
  */
 public final class ErrorFeedback {
     private ErrorFeedback() {}
@@ -26,9 +27,8 @@ public final class ErrorFeedback {
         return plan.fromQuorum() ? signal.position() : known;
     }
 
-    /** Adds the e that the agent left behind when it went to the quorum. */
-    static void carry(AgentState before, RoundPlan plan, Vector position) {
-        if (plan.fromQuorum() && before.estimate().length() > 0) {
+    /** Adds e to the position of an agent that has gone to the quorum. */
+    static void carry(AgentState before, Vector position) { if ( before.estimate().length() > 0) {
             Vector error = before.position().copy();
             error.axpy(-1f, before.estimate());
             position.axpy(1f, error);

@@ -19,25 +19,25 @@ final class ErrorFeedbackTest {
     void whatAMessageLeavesOutComesLater(boolean fromQuorum) {
         AgentRules rules = new AgentRules(new Sgd(), new ConstantSchedule(1), GradientClip.NONE, WeightDecay.NONE, new Compression(Quantizer.FLOAT32, 0.5));
         AgentState state = new AgentState(0, 0, HeapVector.zeros(2), HeapVector.zeros(2), HeapVector.zeros(0));
-        List<Vector> told = new ArrayList<>();
+        Slope slope = new Slope(new ArrayList<>()); List<Vector> told = new ArrayList<>();
 
         for (int round = 0; round < 4; round++) {
             RoundPlan plan = new RoundPlan(round, 1, 0, 0, List.of(), fromQuorum);
-            state = AgentRound.run(state, plan, CommonSignal.of(state.knownPosition()), rules, new Slope()).state();
+            state = AgentRound.run(state, plan, CommonSignal.of(state.knownPosition()), rules, slope).state();
             told.add(state.knownPosition());
         }
 
         assertThat(told).containsExactly(HeapVector.of(4, 0), HeapVector.of(4, 6), HeapVector.of(12, 6), HeapVector.of(12, 12));
-        assertThat(state.position()).isEqualTo(HeapVector.of(16, 12));
+        assertThat(slope.askedAt).as("with what is not told yet").endsWith(HeapVector.of(12, 9)); assertThat(state.position()).isEqualTo(HeapVector.of(16, 12));
     }
 
-    private static final class Slope implements Objective {
+    private record Slope(List<Vector> askedAt) implements Objective {
         @Override
         public double gradient(long step, Vector parameters, Vector statistics, Vector gradient) { return probe(parameters, statistics, gradient); }
 
         @Override
         public double probe(Vector parameters, Vector statistics, Vector gradient) {
-            gradient.assign(new float[] {-4, -3});
+            askedAt.add(parameters.copy()); gradient.assign(new float[] {-4, -3});
             return gradient.dot(parameters);
         }
 

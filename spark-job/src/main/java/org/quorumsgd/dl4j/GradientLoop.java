@@ -7,7 +7,7 @@ import org.nd4j.linalg.factory.Nd4j;
 import org.quorumsgd.data.ImageShape;
 
 /**
- * The gradient of a network on one and the same minibatch, again and again, by Deeplearning4j alone: the speed that everything
+ * The gradient of a network on one and the same minibatch, again and again, by the layers that agents have: the speed that everything
  * around it is measured against. Not thread-safe; one loop a thread.
  */
 public final class GradientLoop implements AutoCloseable {
@@ -20,7 +20,7 @@ public final class GradientLoop implements AutoCloseable {
         Dl4jAcceleration.enable();
         MultiLayerConfiguration configuration = MultiLayerConfiguration.fromJson(json);
         network = new MultiLayerNetwork(configuration);
-        network.init();
+        network.init(); MaxPooling.putInto(network);
         features = Nd4j.rand(Networks.inputArrayShape(configuration, shape, batchSize));
         labels = Nd4j.zeros(batchSize, classes);
         for (int b = 0; b < batchSize; b++) {

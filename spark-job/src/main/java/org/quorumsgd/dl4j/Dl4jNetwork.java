@@ -80,7 +80,7 @@ public record Dl4jNetwork(
     public void writeModel(OutputStream out, Vector parameters, Vector statistics) throws IOException {
         Dl4jAcceleration.enable();
         MultiLayerNetwork model = new MultiLayerNetwork(configuration());
-        model.init();
+        Temporaries.keptDuring(model::init);
         ParameterLayout layout = ParameterLayout.of(model);
         float[] flat = new float[layout.length()];
         layout.join(parameters.hostValues(), statistics.hostValues(), flat);

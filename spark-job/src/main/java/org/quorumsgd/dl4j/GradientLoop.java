@@ -20,7 +20,7 @@ public final class GradientLoop implements AutoCloseable {
         Dl4jAcceleration.enable();
         MultiLayerConfiguration configuration = MultiLayerConfiguration.fromJson(json);
         network = new MultiLayerNetwork(configuration);
-        network.init(); MaxPooling.putInto(network);
+        Temporaries.keptDuring(network::init); MaxPooling.putInto(network);
         features = Nd4j.rand(Networks.inputArrayShape(configuration, shape, batchSize));
         labels = Nd4j.zeros(batchSize, classes);
         for (int b = 0; b < batchSize; b++) {
@@ -32,7 +32,7 @@ public final class GradientLoop implements AutoCloseable {
         for (int step = 0; step < steps; step++) {
             network.setInput(features);
             network.setLabels(labels);
-            network.computeGradientAndScore();
+            Temporaries.keptDuring(network::computeGradientAndScore);
         }
     }
 

@@ -1,5 +1,6 @@
 package org.quorumsgd.dl4j;
 
+import java.lang.ref.Reference;
 import org.bytedeco.javacpp.DoublePointer;
 import org.bytedeco.javacpp.FloatPointer;
 import org.nd4j.linalg.api.buffer.DataType;
@@ -26,9 +27,9 @@ final class HostTransfer {
                 pointer.put(values, 0, values.length);
             }
         }
-    }
+    Reference.reachabilityFence(target); }
 
-    static void read(INDArray source, float[] target) {
+ static void read(INDArray source, float[] target) {
         if (source.dataType() == DataType.FLOAT) {
             try (FloatPointer pointer = new FloatPointer(source.data().addressPointer())) {
                 pointer.get(target, 0, target.length);
@@ -39,8 +40,7 @@ final class HostTransfer {
                 pointer.get(values, 0, values.length);
             }
             for (int j = 0; j < values.length; j++) {
-                target[j] = (float) values[j];
-            }
-        }
+                target[j] = (float) values[j]; } } Reference.reachabilityFence(source); // whose memory ND4J would free with it
+
     }
 }

@@ -30,7 +30,7 @@ public final class InitialParameters {
         MultiLayerConfiguration seeded = configuration.clone();
         seeded.getConfs().forEach(layer -> layer.setSeed(seed));
         MultiLayerNetwork network = new MultiLayerNetwork(seeded);
-        network.init();
+        Temporaries.keptDuring(network::init);
         for (org.deeplearning4j.nn.api.Layer layer : network.getLayers()) {
             if (layer.conf().getLayer() instanceof BaseLayer rule && drawsBias(rule)) {
                 double bound = 1 / Math.sqrt(layer.getParam(WEIGHT_KEY).size(0));

@@ -26,7 +26,7 @@ final class NetworkEvaluator implements AutoCloseable {
 
     NetworkEvaluator(MultiLayerConfiguration configuration, ImageShape input, BatchNormEvaluation batchNorm) {
         this.network = new MultiLayerNetwork(withoutNoise(configuration));
-        network.init(); MaxPooling.putInto(network);
+        Temporaries.keptDuring(network::init); MaxPooling.putInto(network);
         this.layout = ParameterLayout.of(network);
         this.input = input;
         this.batchStatistics = batchNorm == BatchNormEvaluation.BATCH;
@@ -41,7 +41,7 @@ final class NetworkEvaluator implements AutoCloseable {
     /** Of the last layer, example after example. */
     float[] outputs(Batch batch) {
         INDArray features = features(batch);
-        INDArray output = network.output(features, batchStatistics);
+        INDArray output = Temporaries.keptFor(() -> network.output(features, batchStatistics));
         float[] values = new float[Math.toIntExact(output.length())];
         INDArray rows = output.ordering() == 'c' ? output : output.dup('c');
         HostTransfer.read(rows, values);
@@ -59,8 +59,9 @@ final class NetworkEvaluator implements AutoCloseable {
         for (Batch batch : batches) {
             INDArray features = features(batch);
             network.setInput(features);
-            List<INDArray> activations = network.feedForward(true, false); // layers keep their inputs
-            means.add(network);
+            // Layers keep their inputs.
+List<INDArray> activations = Temporaries.keptFor(() -> network.feedForward(true, false));
+            Temporaries.keptDuring(() -> means.add(network));
             network.clear();
             activations.stream().filter(INDArray::closeable).forEach(INDArray::close);
             if (features.closeable()) {

@@ -56,12 +56,13 @@ final class NetworkGradient {
         HostTransfer.write(flat, network.params());
         Nd4j.getRandom().setSeed(key);
 
-        network.computeGradientAndScore(LayerWorkspaceMgr.noWorkspaces()); // both kinds take their own all the same
+        // Both kinds take their own workspaces all the same.
+Temporaries.keptDuring(() -> network.computeGradientAndScore(LayerWorkspaceMgr.noWorkspaces()));
 
         int m = layout.count(ParameterLayout.Kind.STATISTIC);
         if (updater != null) {
             updater.write(statisticsBefore, m);
-            updater.apply(batchSize);
+            OwnUpdater own = updater; Temporaries.keptDuring(() -> own.apply(batchSize));
             updater.read(running, m);
         }
         HostTransfer.read(network.getGradientsViewArray(), flat);

@@ -146,16 +146,16 @@ final class NetworkJson {
         String expected = "a network for input " + input + " with " + classes + " classes";
         try {
             MultiLayerNetwork network = new MultiLayerNetwork(configuration.clone());
-            network.init();
+            Temporaries.keptDuring(network::init);
             INDArray examples = Nd4j.zeros(DataType.FLOAT, Networks.inputArrayShape(configuration, input, TRIAL_BATCH));
-            long[] made = network.output(examples).shape();
+            long[] made = Temporaries.keptFor(() -> network.output(examples)).shape();
             if (!Arrays.equals(made, new long[] {TRIAL_BATCH, classes})) {
                 invalid("output of shape " + Arrays.toString(made) + " for " + TRIAL_BATCH + " examples", expected);
                 return;
             }
             network.setInput(examples);
             network.setLabels(Nd4j.zeros(DataType.FLOAT, TRIAL_BATCH, classes));
-            network.computeGradientAndScore();
+            Temporaries.keptDuring(network::computeGradientAndScore);
         } catch (RuntimeException e) {
             invalid(firstLine(e), expected);
         }

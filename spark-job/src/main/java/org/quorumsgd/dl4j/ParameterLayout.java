@@ -56,7 +56,7 @@ record ParameterLayout(List<Block> blocks) {
 
     static ParameterLayout of(MultiLayerConfiguration configuration) {
         MultiLayerNetwork network = new MultiLayerNetwork(configuration.clone());
-        network.init();
+        Temporaries.keptDuring(network::init);
         ParameterLayout layout = of(network);
         NativeMemory.free(network);
         return layout;

@@ -116,12 +116,12 @@ public sealed interface TrainableNetwork permits LayeredNetwork, GraphNetwork {
             return switch (kind) {
                 case LAYERS -> {
                     MultiLayerNetwork network = new MultiLayerNetwork(MultiLayerConfiguration.fromJson(json));
-                    network.init();
+                    Temporaries.keptDuring(network::init);
                     yield new LayeredNetwork(network);
                 }
                 case GRAPH -> {
                     ComputationGraph network = new ComputationGraph(ComputationGraphConfiguration.fromJson(json));
-                    network.init();
+                    Temporaries.keptDuring(network::init);
                     yield new GraphNetwork(network);
                 }
             };

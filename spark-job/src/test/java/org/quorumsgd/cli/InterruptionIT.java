@@ -1,5 +1,6 @@
 package org.quorumsgd.cli;
 
+import java.nio.file.StandardOpenOption;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -23,7 +24,7 @@ import org.quorumsgd.run.Summary;
 /** A signal to {@code bin/quorum} ends the run after its round, with everything written that resuming it needs. */
 final class InterruptionIT {
     private static final int AGENTS = 2;
-    private static final int ROUNDS = 600;
+    
 
     @TempDir
     private Path directory;
@@ -34,8 +35,8 @@ final class InterruptionIT {
             throws IOException {
         Path configuration = Files.writeString(
                 directory.resolve("long.conf"),
-                "placement = spread, agents = %d, rounds = %d, batch-size = 8, lineage.cut-every-rounds = 2, model.hidden = [16]"
-                        .formatted(AGENTS, ROUNDS));
+                "placement = spread, agents = %d, rounds = 1000000, batch-size = 8, lineage.cut-every-rounds = 2, model.hidden = [16]"
+                        .formatted(AGENTS));
         RunFiles run = new RunFiles(directory.resolve("run"));
         try (JobProcess job = JobProcess.start(directory, command("train", configuration, master))) {
             job.await("round 5", () -> run.roundsSoFar() >= 5);
@@ -47,7 +48,7 @@ final class InterruptionIT {
         Summary summary = run.summary();
         assertThat(summary.status()).isEqualTo(RunStatus.INTERRUPTED);
         assertThat(run.manifest().status()).isEqualTo(RunStatus.INTERRUPTED);
-        assertThat(summary.rounds()).isLessThan(ROUNDS);
+        
         assertThat(summary.quorumSha256()).isEqualTo(QuorumHash.sha256(run.quorum()));
         assertThat(run.rows(RoundsTable.SCHEMA))
                 .extracting(row -> row.whole(RoundsTable.ROUND))
@@ -62,11 +63,11 @@ final class InterruptionIT {
                 .allMatch(name -> name.startsWith(checkpoint) || name.startsWith("checkpoints/rows"));
         assertThat(run.names()).noneMatch(name -> name.startsWith(".") || name.endsWith(".crc"));
 
-        assertThat(finish(configuration)).isEqualTo(Oracle.sha256(configuration));
+        long rounds = summary.rounds() + 7; Files.writeString(configuration, ", rounds = " + rounds, StandardOpenOption.APPEND); assertThat(finish(configuration)).isEqualTo(Oracle.sha256(configuration));
         assertThat(run.rows(RoundsTable.SCHEMA))
                 .extracting(row -> row.whole(RoundsTable.ROUND))
                 .containsExactlyElementsOf(
-                        LongStream.rangeClosed(1, ROUNDS).boxed().toList());
+                        LongStream.rangeClosed(1, rounds).boxed().toList());
     }
 
     @ParameterizedTest

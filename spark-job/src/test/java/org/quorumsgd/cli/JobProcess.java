@@ -29,10 +29,10 @@ public final class JobProcess implements AutoCloseable {
     /** Ten times what an idle machine needs: a test that waits so long has failed. */
     private static final Duration LIMIT = Duration.ofMinutes(5);
 
-    private static final long POLL_MILLIS = 20;
+    private static final long POLL_MILLIS = 40;
 
     /** Short-lived JVMs spend most of their time compiling themselves. */
-    static final String LIGHT_JVM = "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC";
+    public static final String LIGHT_JVM = "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC";
 
     private final Path directory;
     private final Process process;

@@ -1,5 +1,8 @@
 package org.quorumsgd.cli;
 
+import java.nio.file.StandardOpenOption;
+import java.io.IOException;
+import java.nio.file.Files;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
@@ -20,7 +23,7 @@ final class OtherSparkIT {
     private Path directory;
 
     @Test
-    void aRunOfTheDigitsPassesToAndFroAndEndsWithTheBitsOfTheOracle() {
+    void aRunOfTheDigitsPassesToAndFroAndEndsWithTheBitsOfTheOracle() throws IOException { Path configuration = Files.copy(DIGITS, directory.resolve("digits.conf"));
         RunFiles run = new RunFiles(directory.resolve("digits"));
         for (String spark : List.of("4", "3.5")) {
             long before = run.roundsSoFar();
@@ -32,13 +35,13 @@ final class OtherSparkIT {
             assertThat(run.manifest().versions().get("spark")).startsWith(spark + ".");
         }
 
-        try (JobProcess job = train(HOME_OF_4)) {
+        Files.writeString(configuration, "rounds = " + (run.roundsSoFar() + 20), StandardOpenOption.APPEND); try (JobProcess job = train(HOME_OF_4)) {
             job.endsWith(ExitCode.DONE);
         }
 
         assertThat(run.manifest().versions().get("spark")).startsWith("4.");
         assertThat(run.manifest().resumptions()).hasSize(2).allMatch(each -> each.afterRound() > 20);
-        assertThat(run.summary().quorumSha256()).isEqualTo(Oracle.sha256(DIGITS));
+        assertThat(run.summary().quorumSha256()).isEqualTo(Oracle.sha256(configuration));
     }
 
     @Test
@@ -58,7 +61,7 @@ final class OtherSparkIT {
 
     private JobProcess train(String home, String... options) {
         List<String> command =
-                new ArrayList<>(List.of("env", "QUORUM_SPARK=", home, QUORUM, "train", DIGITS.toString()));
+                new ArrayList<>(List.of("env", "QUORUM_SPARK=", home, QUORUM, "train", directory.resolve("digits.conf").toString()));
         command.addAll(List.of("--out", directory.toString(), "--run-id", "digits", "--resume"));
         command.addAll(List.of(options));
         return JobProcess.start(directory, command.toArray(String[]::new));

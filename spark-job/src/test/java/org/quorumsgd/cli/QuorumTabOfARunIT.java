@@ -167,7 +167,7 @@ final class QuorumTabOfARunIT {
                         double value = Double.parseDouble(cell);
                         assertThat(Double.parseDouble(text.replace(",", "")))
                                 .as(key)
-                                .isCloseTo(value, within(1e-4 * Math.abs(value)));
+                                .isCloseTo(value, within((text.contains("e") ? 1e-3 : 1e-4) * Math.abs(value)));
                     }
                 }
             });

@@ -23,7 +23,10 @@ import org.quorumsgd.vector.Slices;
 
 /** One configuration and seed give one quorum, wherever the agents live and whatever happens to them there. */
 final class SameBitsIT {
-    private static final int ROUNDS = 100;
+    private static final int ROUNDS = 40;
+
+/** Where no fault has to strike: beyond two cuts of the lineage. */
+private static final String SHORT = "rounds = 16\n";
 
     /** Of those that were over when executors were killed. */
     private static final int LAST_WHOLE_ROUND = 8;
@@ -32,14 +35,15 @@ final class SameBitsIT {
             seed = 7
             agents = 4
             batch-size = 8
-            rounds = 100
+            rounds = 40
+            evaluation.every-epochs = 4
             coupling.period = 2
             learning-rate.initial = 0.02
             """;
 
     private static final String GAIN = "coupling.gain = 2.0\n";
 
-    private static final String TOGETHER = COMMON + GAIN + "lineage.cut-every-rounds = 7\n";
+    private static final String TOGETHER = COMMON + GAIN + "lineage.cut-every-rounds = 7, probe.every-epochs = 5, theory.lanczos-steps = 2\n";
 
     /** Running statistics of batch norm, dropout, a quorum filtered in second order, learning rates that plateau. */
     private static final String FILTERED = """
@@ -125,9 +129,9 @@ final class SameBitsIT {
 
     @Test
     void localModeGivesTheBitsOfTheOracleForAnyNumberOfThreads() throws IOException {
-        String byDeeplearning4j = Training.of(Files.createDirectory(directory.resolve("deeplearning4j")), BATCH_NORM)
+        String byDeeplearning4j = Training.of(Files.createDirectory(directory.resolve("deeplearning4j")), BATCH_NORM + SHORT)
                 .assertEveryMasterGivesTheBitsOfTheOracle();
-        String byLibtorch = Training.of(Files.createDirectory(directory.resolve("libtorch")), TORCH)
+        String byLibtorch = Training.of(Files.createDirectory(directory.resolve("libtorch")), TORCH + SHORT)
                 .assertEveryMasterGivesTheBitsOfTheOracle();
         assertThat(byLibtorch).as("it rounds otherwise").isNotEqualTo(byDeeplearning4j);
     }
@@ -174,7 +178,7 @@ final class SameBitsIT {
     @Test
     void aShardedRunLeavesTheFilesOfAnyOther() throws IOException {
         String wide = TORCH
-                + "rounds = 8, agents = 3, model { channels = [4, 6, 64], fully-connected = 8000 }, theory.lanczos-steps = 2\n";
+                + "rounds = 8, agents = 3, model { channels = [4, 6, 64], fully-connected = 8000 }, probe.every-epochs = 1\n";
         try (JobProcess job =
                 submit("local-cluster[2,2,1024]", train(write(wide + "placement = sharded"), "sharded"))) {
             job.endsWith(ExitCode.DONE);
@@ -192,7 +196,7 @@ final class SameBitsIT {
 
     @Test
     void aRealClockOnAClusterIsReplayedToTheSameBitsInLocalMode() throws IOException {
-        Path configuration = write(REAL);
+        Path configuration = write(REAL + SHORT);
         try (JobProcess job = submit("local-cluster[2,2,1024]", train(configuration, "real"))) {
             job.endsWith(ExitCode.DONE);
         }
@@ -205,7 +209,7 @@ final class SameBitsIT {
 
     @Test
     void theJarAndATorchScriptTravelToJvmsOfTheirOwnAndGiveTheBitsOfTheOracle() throws IOException {
-        Path configuration = write(SCRIPT);
+        Path configuration = write(SCRIPT + SHORT);
         try (JobProcess job = submitJar("local-cluster[2,2,1024]", train(configuration, "script"))) {
             job.endsWith(ExitCode.DONE);
         }

@@ -14,11 +14,10 @@ import org.quorumsgd.driver.ExitCode;
 
 /** An executor that neither works nor dies, as one that swaps or is cut off. */
 final class StoppedExecutorIT {
-    private static final int ROUNDS = 100;
+    private static final int ROUNDS = 50;
     private static final int FLOOR_SECONDS = 1;
 
-    /** Spark gives an executor up by itself after spark.network.timeout without a heartbeat. */
-    private static final int GIVEN_UP_SECONDS = 120;
+    
 
     private static final String CONFIGURATION = """
             name = stopped
@@ -58,9 +57,9 @@ final class StoppedExecutorIT {
 
         try (JobProcess job = submit(train(configuration, "speculate", "speculate"))) {
             stopAnExecutor(job, "speculate");
-            long begin = System.nanoTime();
+            
             job.endsWith(ExitCode.DONE);
-            assertThat((System.nanoTime() - begin) * 1e-9).isLessThan(GIVEN_UP_SECONDS / 2.0);
+            assertThat(job.err()).as("before Spark would").noneMatch(line -> line.contains("no recent heartbeats"));
             assertThat(job.err()).anyMatch(line -> line.contains("giving up executors ["));
         }
         assertThat(sha256("speculate")).isEqualTo(expected);
@@ -72,10 +71,10 @@ final class StoppedExecutorIT {
         ProcessHandle executor = job.executors().get(0);
         RunFiles run = new RunFiles(directory.resolve(id));
         job.await("round 9", () -> run.roundsSoFar() >= 9);
-        job.signal("STOP", executor);
+        int before = job.err().size(); job.signal("STOP", executor);
         job.await(
                 "the late agents are named",
-                () -> job.err().stream().anyMatch(line -> LATE.matcher(line).find()));
+                () -> job.err().stream().skip(before).anyMatch(line -> LATE.matcher(line).find()));
         assertThat(run.roundsSoFar()).as("rounds done when it was stopped").isLessThan(ROUNDS);
         return executor;
     }

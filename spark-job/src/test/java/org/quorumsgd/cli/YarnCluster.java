@@ -76,8 +76,9 @@ final class YarnCluster implements AutoCloseable {
     }
 
     /** Of a job with two small executors. */
-    List<String> sparkOptions() {
-        List<String> options = new ArrayList<>(JobProcess.sparkOptions());
+    List<String> sparkOptions() { return sparkOptions(JobProcess.sparkOptions()); }
+
+ List<String> sparkOptions(List<String> ofAnyCluster) { List<String> options = new ArrayList<>(ofAnyCluster);
         Map<String, String> yarn = Map.of(
                 "spark.yarn.jars", "local:" + JobProcess.sparkHome(directory) + "/jars/*",
                 "spark.executor.instances", "2",

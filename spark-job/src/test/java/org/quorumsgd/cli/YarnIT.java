@@ -1,5 +1,6 @@
 package org.quorumsgd.cli;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -30,6 +31,8 @@ final class YarnIT {
             learning-rate.initial = 0.02
             model { preset = mlp, hidden = [32], dropout = 0.3 }
             lineage.cut-every-rounds = 7
+            probe.every-epochs = 0
+            theory.lanczos-steps = 0
             """;
 
     private static final List<String> ONE_EXECUTOR = List.of("--conf", "spark.executor.instances=1");
@@ -91,7 +94,7 @@ final class YarnIT {
     void clusterModeReadsIncludedFilesAndAKilledContainerChangesNoBit() throws IOException {
         write("nightly/common.inc", SHORT);
         Path configuration = write("nightly/run.conf", "include \"common.inc\"\nrounds = " + ROUNDS);
-        try (JobProcess job = quorum(List.of(), train(configuration.toString(), "killed"))) {
+        try (JobProcess job = quorum(JobProcess.sparkOptions(), List.of(), train(configuration.toString(), "killed"))) {
             job.await("executors", () -> cluster.executors().size() == 2);
             List<ProcessHandle> executors = cluster.executors();
             job.await("round 9", () -> cluster.roundsSoFar("/runs/killed") >= 9);
@@ -112,18 +115,20 @@ final class YarnIT {
         }
     }
 
-    @Test
-    void exitCodesComeThroughInBothModes() throws IOException {
+    @Tag("long") @Test void divergenceComesThroughInBothModes() throws IOException {
         Path diverging = write("diverging.conf", SHORT + "rounds = 50, learning-rate.initial = 1e9");
-        Path noData = write("no-data.conf", noData());
-        Path invalid = write("invalid.conf", "coupling.gian = 1, agents = 0");
+        
 
         try (JobProcess here = submit("client", ONE_EXECUTOR, train(diverging.toString(), "client-3"));
                 JobProcess there = quorum(ONE_EXECUTOR, train(diverging.toString(), "cluster-3"))) {
             cluster.endsWith(here, ExitCode.DIVERGED);
             cluster.endsWith(there, ExitCode.DIVERGED);
         }
-        assertThat(cluster.copyOf("/runs/cluster-3").manifest().status()).isEqualTo(RunStatus.DIVERGED);
+        assertThat(cluster.copyOf("/runs/cluster-3").manifest().status()).isEqualTo(RunStatus.DIVERGED); }
+
+ @Test void exitCodesComeThroughInBothModes() throws IOException {
+ Path noData = write("no-data.conf", noData());
+ Path invalid = write("invalid.conf", "coupling.gian = 1, agents = 0");
 
         try (JobProcess here = submit("client", List.of(), train(noData.toString(), "client-2"));
                 JobProcess there = quorum(List.of(), train(noData.toString(), "cluster-2"))) {
@@ -179,12 +184,13 @@ final class YarnIT {
     }
 
     /** With {@code bin/quorum}, in cluster mode as conf/yarn has it. */
-    private static JobProcess quorum(List<String> options, List<String> job) {
+    private static JobProcess quorum(List<String> options, List<String> job) { return quorum(JobProcess.localOptions(), options, job); }
+
+ private static JobProcess quorum(List<String> ofAnyCluster, List<String> options, List<String> job) {
         List<String> command = new ArrayList<>(environment());
         command.add(JobProcess.REPOSITORY.resolve("bin/quorum").toString());
         command.addAll(job);
-        command.addAll(List.of("--", "--properties-file", properties("cpu")));
-        command.addAll(cluster.sparkOptions());
+        command.addAll(List.of("--", "--properties-file", properties("cpu"))); command.addAll(cluster.sparkOptions(ofAnyCluster));
         command.addAll(options);
         return JobProcess.start(directory, command.toArray(String[]::new));
     }

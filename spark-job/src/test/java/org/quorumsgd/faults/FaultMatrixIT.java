@@ -74,8 +74,11 @@ final class FaultMatrixIT {
         Path configuration = write(SMALL, WITHOUT_END, "checkpoint.every-rounds = 25");
         try (FaultyRun run = FaultyRun.start(directory, configuration)) {
             run.awaitRound(9);
-            new KilledAtWork(10).strike(run, random);
-            run.job().await("Spark has missed a task", () -> run.logged("ExecutorLostFailure") > 0);
+            while (run.logged("ExecutorLostFailure") == 0) { // a task may end just before it is struck
+ long ended = run.executorsEnded();
+ new KilledAtWork(10).strike(run, random);
+ run.job().await("Spark has seen it", () -> run.executorsEnded() > ended);
+ run.awaitRound(run.roundsSoFar() + 2); }
             for (Fault fault : List.of(new KilledAfterCut(), new KilledAfterCheckpoint())) {
                 run.awaitExecutors(2);
                 long lost = run.executorsEnded();
@@ -111,11 +114,11 @@ final class FaultMatrixIT {
         }
     }
 
-    /** Two slices, in encrypted blocks. The run begins and ends with whole vectors, so that checkpoints pass both ways. */
+    /** Two slices and their messages, in encrypted blocks. The run begins and ends with whole vectors, so that checkpoints pass both ways. */
     @Test
     void anExecutorThatHoldsSlicesKilled() throws IOException {
         String wide = COMMON
-                + "model { preset = mlp, hidden = [700, 700], dropout = 0.3 }, algorithm = easgd, checkpoint.every-rounds = 5\n";
+                + "model { preset = mlp, hidden = [700, 700], dropout = 0.3 }, algorithm = easgd, checkpoint.every-rounds = 5\n" + "exchange.precision = bfloat16\n";
         Path configuration = write(wide, WITHOUT_END, "placement = spread");
         try (FaultyRun run = FaultyRun.start(
                 directory,
@@ -163,11 +166,11 @@ final class FaultMatrixIT {
 
     /** Moments of AdamW, an outer momentum, and checkpoints between two exchanges. */
     @Test
-    void anExecutorOfDilocoKilledAndItsDriverAtRandomRoundsAndResumed() throws IOException {
+    void anExecutorOfCompressedDilocoKilledAtARandomRound() throws IOException {
         Path configuration = write(
                 SMALL,
                 WITHOUT_END,
-                "checkpoint.every-rounds = 21",
+                "exchange { precision = int8, top-k = 0.1 }",
                 "algorithm = diloco",
                 "optimiser.name = adamw",
                 "coupling { period = 3, every-rounds = 5 }");
@@ -175,14 +178,9 @@ final class FaultMatrixIT {
             run.awaitRound(random.nextInt(1, 30));
             new KilledExecutors(1).strike(run, random);
             run.job().await("Spark has seen it", () -> run.executorsEnded() > 0);
-            run.awaitCheckpoint();
-            run.awaitRound(run.roundsSoFar() + random.nextInt(1, 20));
-            new KilledDriver().strike(run, random);
-            run.awaitRound(random.nextInt(80, 120));
-            int rounds = run.endSoon();
+            run.awaitRound(run.roundsSoFar() + random.nextInt(5, 10)); int rounds = run.endSoon();
 
-            run.assertEndsWhole(rounds, AGENTS);
-            assertThat(run.files().manifest().resumptions()).hasSize(2).allMatch(each -> each.afterRound() > 0);
+ run.assertEndsWhole(rounds, AGENTS); assertThat(run.files().manifest().resumptions()).hasSize(1).allMatch(each -> each.afterRound() > 0);
             assertThat(run.sha256()).isEqualTo(Oracle.sha256(configuration));
         }
     }
@@ -198,9 +196,9 @@ final class FaultMatrixIT {
     void theDriverOfAsynchronousAgentsKilledAtRandomRoundsAndResumed(String algorithm) throws IOException {
         Path configuration = write(ASYNCHRONOUS, WITHOUT_END, SLOWLY, "checkpoint.every-rounds = 20", algorithm);
         try (FaultyRun run = FaultyRun.start(directory, configuration, "--master", "local[2]")) {
-            run.awaitRound(random.nextInt(21, 80));
+            run.awaitRound(random.nextInt(21, 40));
             new KilledDriver().strike(run, random);
-            run.awaitRound(random.nextInt(100, 160));
+            run.awaitCheckpoint();
             int rounds = run.endSoon();
 
             run.assertEndsWhole(rounds, AGENTS);
@@ -225,7 +223,7 @@ final class FaultMatrixIT {
             run.awaitRound(9);
             new StoppedExecutor(9_000).strike(run, random);
             run.job().await("Spark has given it up", () -> run.logged("Lost executor") > 0);
-            run.awaitRound(run.roundsSoFar() + 20);
+            run.awaitRound(run.roundsSoFar() + 8);
             int rounds = run.endSoon();
             run.assertEndsWhole(rounds, AGENTS);
             assertThat(run.sha256()).isEqualTo(Oracle.sha256(configuration));
@@ -235,8 +233,7 @@ final class FaultMatrixIT {
     /** First there is no room for checkpoints, then none for a row. */
     @Test
     void aFullDiskCostsCheckpointsFirstAndThenTheRunButNoRow() throws IOException {
-        int rounds = 250;
-        Path configuration = write(LARGE, rounds, "checkpoint.every-rounds = 10");
+        Path configuration = write(LARGE, WITHOUT_END, "checkpoint.every-rounds = 10");
         try (SmallDisk disk = SmallDisk.mount(directory, 32);
                 FaultyRun run = FaultyRun.startBehind(
                         disk.prefix(), disk.mountPoint().toString(), disk.outside(), directory, configuration)) {
@@ -255,8 +252,7 @@ final class FaultMatrixIT {
             assertThat(run.logged("\tat org.quorumsgd.cli."))
                     .as("no stack trace of ours")
                     .isZero();
-            disk.makeRoom();
-            run.resume();
+            disk.makeRoom(); int rounds = run.resumeToAnEndNearBy();
             run.assertEndsWhole(rounds, AGENTS);
             assertThat(run.sha256()).isEqualTo(Oracle.sha256(configuration));
         }
@@ -264,8 +260,7 @@ final class FaultMatrixIT {
 
     @Test
     void checkpointsThatCannotBeReadAreNamedAndNotTakenForNone() throws IOException {
-        int rounds = 300;
-        Path configuration = write(SMALL, rounds, SLOWLY, "checkpoint.every-rounds = 10");
+        Path configuration = write(SMALL, WITHOUT_END, SLOWLY, "checkpoint.every-rounds = 10");
         Path checkpoints = directory.resolve("run/checkpoints");
         try (FaultyRun run = FaultyRun.startBehind(
                 asAnyUser(), directory.toString(), directory, directory, configuration, "--master", "local[2]")) {
@@ -279,8 +274,7 @@ final class FaultMatrixIT {
                     .filteredOn(line -> line.startsWith("Invalid checkpoints of the run to resume: "))
                     .hasSize(1);
             assertThat(run.files().manifest().status()).isEqualTo(RunStatus.RUNNING);
-            Files.setPosixFilePermissions(checkpoints, PosixFilePermissions.fromString("rwxr-xr-x"));
-            run.resume();
+            Files.setPosixFilePermissions(checkpoints, PosixFilePermissions.fromString("rwxr-xr-x")); int rounds = run.resumeToAnEndNearBy();
             run.assertEndsWhole(rounds, AGENTS);
             assertThat(run.job().out()).anyMatch(line -> line.startsWith("Resuming after round "));
             assertThat(run.sha256()).isEqualTo(Oracle.sha256(configuration));

@@ -235,9 +235,7 @@ final class FaultyRun implements AutoCloseable {
         orphans.addAll(job.executors());
         Signals.send("TERM", job.pid());
         assertThat(job.exitCode()).as(job::logs).isEqualTo(ExitCode.INTERRUPTED.code);
-        int rounds = ((int) roundsSoFar() / 10 + 2) * 10;
-        Files.writeString(configuration, "\nrounds = " + rounds, StandardOpenOption.APPEND);
-        resume(List.of("--master", "local[2]"));
+        int rounds = resumeToAnEndNearBy();
         assertThat(job.exitCode()).as(job::logs).isZero();
         assertThat(files().manifest().resumptions())
                 .as("no round that met a fault is done anew")
@@ -246,7 +244,14 @@ final class FaultyRun implements AutoCloseable {
         return rounds;
     }
 
-    long logged(String text) {
+    /** In one process; tells the round at which it will end. */
+ int resumeToAnEndNearBy() throws IOException {
+ int rounds = ((int) roundsSoFar() / 10 + 2) * 10;
+ Files.writeString(configuration, "\nrounds = " + rounds, StandardOpenOption.APPEND);
+ resume(List.of("--master", "local[2]"));
+ return rounds; }
+
+ long logged(String text) {
         return job.err().stream().filter(line -> line.contains(text)).count();
     }
 

@@ -51,7 +51,7 @@ final class HostCutOffIT {
     void aHostThatIsCutOffAndComesBackChangesNoBitAndOnlySparkListens() throws Exception {
         Path configuration = Files.writeString(directory.resolve("cut.conf"), """
                 seed = 7, agents = %d, batch-size = 8, rounds = 1000000, coupling.period = 4
-                evaluation.every-epochs = 1000, theory.lanczos-steps = 0
+                evaluation.every-epochs = 1000, theory.lanczos-steps = 0, probe.every-epochs = 25
                 data.train-limit = 200
                 lineage.cut-every-rounds = 7
                 model { preset = mlp, hidden = [64], dropout = 0.3 }

@@ -32,7 +32,7 @@ final class MembershipIT {
     void aWorkerJoinsAndTheFirstLeavesUnderDynamicAllocation() throws IOException {
         Path configuration = Files.writeString(directory.resolve("membership.conf"), """
                 seed = 7, agents = %d, batch-size = 8, rounds = 1000000, evaluation.every-epochs = 1000, theory.lanczos-steps = 0
-                data.train-limit = 200
+                data.train-limit = 200, probe.every-epochs = 25
                 lineage.cut-every-rounds = 7
                 model { preset = mlp, hidden = [64], dropout = 0.3 }
                 """.formatted(AGENTS));

@@ -1,5 +1,6 @@
 package org.quorumsgd.kubernetes;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
@@ -32,11 +33,11 @@ import org.quorumsgd.run.RunStatus;
 final class KubernetesIT {
     private static final Path FILES = JobProcess.REPOSITORY.resolve("conf/k8s");
     private static final String NAMESPACE = "quorum";
-    private static final int ROUNDS = 100;
+    private static final int ROUNDS = 150;
 
     private static final String TRAINING = """
             name = kubernetes, seed = 7, agents = 2, batch-size = 8, rounds = %d, coupling.period = 8, evaluation.every-epochs = 1000
-            theory.lanczos-steps = 0
+            theory.lanczos-steps = 0, probe.every-epochs = 0
             data.train-limit = 200
             model { preset = mlp, hidden = [64], dropout = 0.3 }
             """.formatted(ROUNDS);
@@ -71,9 +72,8 @@ final class KubernetesIT {
         RunFiles run = new RunFiles(kubelet.claim("quorum-runs").resolve("run"));
         try (JobProcess submission = submit("run.conf", "run", gpu())) {
             submission.await("two executors", () -> executors("Running").size() == 2);
-            submission.await("round 20", () -> run.roundsSoFar() >= 20);
-            assertIsOfTheTemplate(driver());
-            Pod executor = executors("Running").get(0);
+            submission.await("round 3", () -> run.roundsSoFar() >= 3);
+            Pod executor = executors("Running").get(0); delete(executor); assertIsOfTheTemplate(driver());
             assertIsOfTheTemplate(executor);
             assertThat(executor.getSpec().getTopologySpreadConstraints())
                     .singleElement()
@@ -81,7 +81,7 @@ final class KubernetesIT {
             assertThat(container(executor).getResources().getLimits())
                     .containsEntry("nvidia.com/gpu", new Quantity("1"));
 
-            delete(executor);
+            
             assertThat(submission.exitCode()).as(said(submission)).isZero();
             assertThat(submission.err()).as("what schedulers read").anyMatch(line -> line.endsWith(" exit code: 0"));
             assertThat(kubelet.log(driver().getMetadata().getName())).contains("Lost executor");
@@ -94,14 +94,15 @@ final class KubernetesIT {
     void theWrapperEndsWithTheDriversExitCode() throws IOException {
         configure(Map.of(
                 "bad.conf",
-                "coupling.gian = 1",
-                "fast.conf",
-                "agents = 2, rounds = 50, learning-rate.initial = 1e9, model.hidden = [16]"));
+                "coupling.gian = 1"));
         try (JobProcess submission = submit("bad.conf", "bad", List.of())) {
             assertThat(submission.exitCode()).as(said(submission)).isEqualTo(2);
             assertThat(kubelet.log(driver().getMetadata().getName())).contains("did you mean coupling.gain?");
         }
-        client.pods().inNamespace(NAMESPACE).delete();
+        }
+
+ @Tag("long") @Test void soItDoesOnceExecutorsHaveRun() throws IOException {
+ configure(Map.of("fast.conf", "agents = 2, rounds = 50, learning-rate.initial = 1e9, model.hidden = [16]"));
         try (JobProcess submission = submit("fast.conf", "fast", List.of())) {
             assertThat(submission.exitCode()).as(said(submission)).isEqualTo(3);
         }
@@ -141,7 +142,7 @@ final class KubernetesIT {
         long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(4);
         while (List.of("Pending", "Running").contains(phase("nightly")) && System.nanoTime() < deadline) {
             executors = Math.max(executors, executors("Running").size());
-            Thread.sleep(50);
+            Thread.sleep(500);
         }
         assertThat(phase("nightly")).as(kubelet.log("nightly")).isEqualTo("Succeeded");
         assertThat(executors).isEqualTo(2);

@@ -128,7 +128,7 @@ public final class Chromium implements AutoCloseable {
     /** Waits until a JavaScript expression is true. */
     public void await(String expression) {
         long deadline = System.nanoTime() + LIMIT.toNanos();
-        while (!evaluate("Boolean(" + expression + ")").booleanValue()) {
+        while (!holds(expression)) {
             if (System.nanoTime() > deadline) {
                 fail("never came true: " + expression + "\n"
                         + evaluate("document.body.innerText").textValue());
@@ -137,7 +137,11 @@ public final class Chromium implements AutoCloseable {
         }
     }
 
-    /** Drags the mouse across the middle of an element, from one share of its width to another. */
+    /** Not yet, where the browser refuses the question because it is between two pages. */
+ private boolean holds(String expression) {
+ try { return evaluate("Boolean(" + expression + ")").booleanValue(); } catch (IllegalStateException e) { if (e.getCause() instanceof ExecutionException) { return false; } throw e; } }
+
+ /** Drags the mouse across the middle of an element, from one share of its width to another. */
     void drag(String selector, double from, double to) {
         JsonNode box = evaluate("(() => { const element = document.querySelector('" + selector + "');"
                 + " element.scrollIntoView({block: 'center'});"

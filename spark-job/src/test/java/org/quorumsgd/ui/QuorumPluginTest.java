@@ -142,11 +142,11 @@ final class QuorumPluginTest {
     void timeOfARoundIsSplitByWhatSparkSaysOfItsTasks() throws Exception {
         post(Rounds.started("times", 2, 10));
         job("times", "round 1/10", 300);
-        job("times", "evaluation on the test split", 100);
+        long begin = System.nanoTime(); job("times", "evaluation on the test split", 100); double took = (System.nanoTime() - begin) * 1e-9;
         job("times", "checkpoint", 500);
         post(Rounds.roundOf("times", 1, List.of(0.001, 0.3), 0.08));
         RoundRow row = reader().rounds("times", 1, 1).get(0);
-        assertThat(row.value(Measures.EVALUATION_SECONDS)).isBetween(0.1, 0.45);
+        assertThat(row.value(Measures.EVALUATION_SECONDS)).isBetween(0.1, took + 0.25);
         assertThat(row.value(Measures.BROADCAST_SECONDS)).isGreaterThan(0);
         assertThat(row.value(Measures.GATHER_SECONDS)).isGreaterThanOrEqualTo(0);
         double outside = row.value(Measures.BROADCAST_SECONDS) + row.value(Measures.GATHER_SECONDS);

@@ -1,5 +1,6 @@
 package org.quorumsgd.dl4j.spark;
 
+import org.quorumsgd.cli.JobProcess;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -21,7 +22,7 @@ final class LostExecutorIT {
         Files.createSymbolicLink(home.resolve("jars"), Path.of(System.getProperty("quorum.spark.home"), "jars"));
         List<String> command = new ArrayList<>(
                 List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx1g"));
-        command.addAll(List.of(JavaModuleOptions.defaultModuleOptions().split(" ")));
+        command.addAll(List.of(JobProcess.LIGHT_JVM.split(" "))); command.add("-Dspark.executor.extraJavaOptions=" + JobProcess.LIGHT_JVM); command.addAll(List.of(JavaModuleOptions.defaultModuleOptions().split(" ")));
         command.addAll(List.of(
                 "-cp",
                 System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),

@@ -54,7 +54,7 @@ final class ArchitectureTest {
                     + " files tracking driver experiment preflight",
             "batch -> config run files nights report driver experiment session",
             "simulation -> config random run schedule simulate vector engine files driver session",
-            "suite -> compat agent config contender ensemble measure run simulate vector bench dl4j torch engine experiment score session simulation ml random",
+            "suite -> compat agent config contender coupling ensemble measure run simulate vector bench dl4j torch engine experiment score session simulation ml random",
             "cli -> compat config contender run data report export nights files bench driver experiment preflight session batch simulation"
                     + " suite score");
 

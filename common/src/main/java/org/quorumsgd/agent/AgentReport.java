@@ -67,10 +67,12 @@ public record AgentReport(
 
     /** The report of an agent whose position stays where it is. */
     public AgentReport withoutPosition() {
-        return withPosition(new float[0]); }
+        return withPosition(new float[0]);
+    }
 
     /** The report with the position that its message has told. */
-    public AgentReport withPosition(float[] told) { return with(told, velocity, statistics, updateNorm, place, staleness);
+    public AgentReport withPosition(float[] told) {
+        return with(told, velocity, statistics, updateNorm, place, staleness);
     }
 
     /** The report without what is as long as the model. */

@@ -39,7 +39,8 @@ public final class AgentRound {
         boolean velocityMoves = rules.optimiser().keepsVelocity() || plan.velocityStrength() != 0;
         Vector position = at.position().copy();
         if (plan.fromQuorum()) {
-            position.assign(signal.position()); ErrorFeedback.carry(state, position);
+            position.assign(signal.position());
+            ErrorFeedback.carry(state, position);
         }
         Vector velocity = velocityMoves ? at.velocity().copy() : at.velocity();
         Vector squares = squares(at, rules.optimiser());
@@ -94,11 +95,14 @@ public final class AgentRound {
         double updateNorm = Math.sqrt(position.squaredDistance(at.position()));
         AgentState next = here.leave(new AgentState(
                 state.agent(), state.step() + plan.localSteps(), position, velocity, squares, statistics));
-        RoundResult result = new RoundResult(next,
+        RoundResult result = new RoundResult(
+                next,
                 lossSum / plan.localSteps(),
                 gradientNormSum / plan.localSteps(),
                 updateNorm,
-                null, here.crossedBytes()); return ErrorFeedback.tell(state, result, plan, signal, rules.compression());
+                null,
+                here.crossedBytes());
+        return ErrorFeedback.tell(state, result, plan, signal, rules.compression());
     }
 
     /** To be written to where the optimiser keeps them. */

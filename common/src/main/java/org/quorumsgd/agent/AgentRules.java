@@ -1,7 +1,7 @@
 package org.quorumsgd.agent;
 
-import org.quorumsgd.compress.Compression;
 import java.io.Serializable;
+import org.quorumsgd.compress.Compression;
 import org.quorumsgd.optimise.GradientClip;
 import org.quorumsgd.optimise.Optimiser;
 import org.quorumsgd.schedule.Schedule;
@@ -14,7 +14,9 @@ import org.quorumsgd.schedule.Schedule;
  * @param decay of weights, beside the step
  * @param compression of what it tells the others
  */
-public record AgentRules(Optimiser optimiser, Schedule learningRate, GradientClip clip, WeightDecay decay, Compression compression) implements Serializable {
+public record AgentRules(
+        Optimiser optimiser, Schedule learningRate, GradientClip clip, WeightDecay decay, Compression compression)
+        implements Serializable {
     /** Positions travel whole. */
     public AgentRules(Optimiser optimiser, Schedule learningRate, GradientClip clip, WeightDecay decay) {
         this(optimiser, learningRate, clip, decay, Compression.NONE);

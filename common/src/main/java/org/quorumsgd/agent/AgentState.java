@@ -15,7 +15,9 @@ import org.quorumsgd.vector.Vector;
  * @param statistics running statistics of the model, shape (m,): state of the model, which no coupling pulls
  * @param estimate xhat^i, what its compressed messages have told of x^i, shape (n,), in host memory; of length 0 before the first of them
  */
-public record AgentState(int agent, long step, Vector position, Vector velocity, Vector squares, Vector statistics, Vector estimate) implements Serializable {
+public record AgentState(
+        int agent, long step, Vector position, Vector velocity, Vector squares, Vector statistics, Vector estimate)
+        implements Serializable {
     /** Of an agent whose position the others know as it is. */
     public AgentState(int agent, long step, Vector position, Vector velocity, Vector squares, Vector statistics) {
         this(agent, step, position, velocity, squares, statistics, HeapVector.zeros(0));
@@ -26,9 +28,12 @@ public record AgentState(int agent, long step, Vector position, Vector velocity,
         this(agent, step, position, velocity, HeapVector.zeros(0), statistics);
     }
 
-
     /** Where the others take it to be. */
-    public Vector knownPosition() { return estimate.length() == 0 ? position : estimate; }
+    public Vector knownPosition() {
+        return estimate.length() == 0 ? position : estimate;
+    }
 
-    AgentState estimatedAt(Vector told) { return new AgentState(agent, step, position, velocity, squares, statistics, told); }
+    AgentState estimatedAt(Vector told) {
+        return new AgentState(agent, step, position, velocity, squares, statistics, told);
+    }
 }

@@ -1,8 +1,9 @@
 package org.quorumsgd.agent;
 
 import org.quorumsgd.compress.Compression;
-import org.quorumsgd.vector.Vector;
 import org.quorumsgd.vector.HeapVector;
+import org.quorumsgd.vector.Vector;
+
 /**
  * What compression leaves out of a message stays with the agent and is sent later (Seide et al. 2014; Stich et al. 2018).
  *
@@ -28,7 +29,8 @@ public final class ErrorFeedback {
     }
 
     /** Adds e to the position of an agent that has gone to the quorum. */
-    static void carry(AgentState before, Vector position) { if ( before.estimate().length() > 0) {
+    static void carry(AgentState before, Vector position) {
+        if (before.estimate().length() > 0) {
             Vector error = before.position().copy();
             error.axpy(-1f, before.estimate());
             position.axpy(1f, error);
@@ -36,12 +38,21 @@ public final class ErrorFeedback {
     }
 
     /** The result with its message; the norm of its update is |xhat' - xhat|, as all measures are of estimates. */
-    static RoundResult tell(AgentState before, RoundResult result, RoundPlan plan, CommonSignal signal, Compression compression) {
-        if (compression.isNone()) { return result; }
+    static RoundResult tell(
+            AgentState before, RoundResult result, RoundPlan plan, CommonSignal signal, Compression compression) {
+        if (compression.isNone()) {
+            return result;
+        }
         float[] base = base(plan, signal, before.knownPosition()).hostValues();
         byte[][] message = compression.message(result.state().position().hostValues(), base);
         Vector estimate = HeapVector.owning(compression.received(base, message));
-        return new RoundResult(result.state().estimatedAt(estimate), result.trainLoss(), result.gradientNorm(),
-                Math.sqrt(estimate.squaredDistance(before.knownPosition())), null, result.deviceBytes(), message);
+        return new RoundResult(
+                result.state().estimatedAt(estimate),
+                result.trainLoss(),
+                result.gradientNorm(),
+                Math.sqrt(estimate.squaredDistance(before.knownPosition())),
+                null,
+                result.deviceBytes(),
+                message);
     }
 }

@@ -21,11 +21,19 @@ public record RoundResult(
         double gradientNorm,
         double updateNorm,
         @Nullable Divergence divergence,
-        long deviceBytes, byte[][] message) implements Serializable {
+        long deviceBytes,
+        byte[][] message)
+        implements Serializable {
     private static final byte[][] NO_MESSAGE = {};
 
     /** Without a message. */
-    public RoundResult(AgentState state, double trainLoss, double gradientNorm, double updateNorm, @Nullable Divergence divergence, long deviceBytes) {
+    public RoundResult(
+            AgentState state,
+            double trainLoss,
+            double gradientNorm,
+            double updateNorm,
+            @Nullable Divergence divergence,
+            long deviceBytes) {
         this(state, trainLoss, gradientNorm, updateNorm, divergence, deviceBytes, NO_MESSAGE);
     }
 

@@ -1,9 +1,10 @@
 package org.quorumsgd.compress;
 
-import java.nio.ByteBuffer;
 import java.io.Serializable;
-import org.quorumsgd.vector.Slices;
+import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
+import org.quorumsgd.vector.Slices;
+
 /**
  * Tells a vector x to one who has a vector b, by the message Q(x - b); both then have b + Q(x - b), to the bit. Q keeps the largest
  * share of each 65,536 coordinates and quantizes these. A message has one part for each of the {@link Slices}.
@@ -18,11 +19,14 @@ public record Compression(Quantizer quantizer, double share) implements Serializ
 
     public Compression {
         if (!(share > 0 && share <= 1)) {
-            throw new IllegalArgumentException("Invalid share of coordinates: " + share + " (expected above 0, at most 1)");
+            throw new IllegalArgumentException(
+                    "Invalid share of coordinates: " + share + " (expected above 0, at most 1)");
         }
     }
 
-    public boolean isNone() { return equals(NONE); }
+    public boolean isNone() {
+        return equals(NONE);
+    }
 
     /** Of a message, whatever it says. */
     public long bytes(int coordinates) {
@@ -39,7 +43,9 @@ public record Compression(Quantizer quantizer, double share) implements Serializ
             for (int done = 0; done < length; done += CHUNK) {
                 int begin = slice * Slices.LENGTH + done;
                 float[] difference = new float[Math.min(CHUNK, length - done)];
-                for (int j = 0; j < difference.length; j++) { difference[j] = x[begin + j] - base[begin + j]; }
+                for (int j = 0; j < difference.length; j++) {
+                    difference[j] = x[begin + j] - base[begin + j];
+                }
                 quantizer.write(share == 1 ? difference : writeIndices(difference, out), out);
             }
         }
@@ -68,15 +74,23 @@ public record Compression(Quantizer quantizer, double share) implements Serializ
                 CharBuffer indices = in.asCharBuffer();
                 quantizer.read(in.position(in.position() + indexBytes(values.length)), values);
                 int begin = slice * Slices.LENGTH + done;
-                for (int i = 0; i < values.length; i++) { sum[begin + (share == 1 ? i : indices.get(i))] += values[i]; }
+                for (int i = 0; i < values.length; i++) {
+                    sum[begin + (share == 1 ? i : indices.get(i))] += values[i];
+                }
             }
         }
         return sum;
     }
 
-    private int bytesOfChunk(int length) { return indexBytes(kept(length)) + quantizer.bytes(kept(length)); }
+    private int bytesOfChunk(int length) {
+        return indexBytes(kept(length)) + quantizer.bytes(kept(length));
+    }
 
-    private int indexBytes(int count) { return share == 1 ? 0 : Character.BYTES * count; }
+    private int indexBytes(int count) {
+        return share == 1 ? 0 : Character.BYTES * count;
+    }
 
-    private int kept(int length) { return (int) Math.ceil(share * length); }
+    private int kept(int length) {
+        return (int) Math.ceil(share * length);
+    }
 }

@@ -12,15 +12,21 @@ final class TopK {
             int[] counts = new int[256];
             for (float value : values) {
                 int digit = (size(value) ^ least) >> shift;
-                if (digit < counts.length) { counts[digit]++; }
+                if (digit < counts.length) {
+                    counts[digit]++;
+                }
             }
             int digit = counts.length - 1;
-            for (; counts[digit] < ties; digit--) { ties -= counts[digit]; }
+            for (; counts[digit] < ties; digit--) {
+                ties -= counts[digit];
+            }
             least |= digit << shift;
         }
         int[] indices = new int[k];
         for (int j = 0, found = 0; found < k; j++) {
-            if (size(values[j]) > least || (size(values[j]) == least && ties-- > 0)) { indices[found++] = j; }
+            if (size(values[j]) > least || (size(values[j]) == least && ties-- > 0)) {
+                indices[found++] = j;
+            }
         }
         return indices;
     }

@@ -110,13 +110,16 @@ public final class Keys {
                     "Keeps beta = learning rate x gain x agents at or below this number; EASGD of many agents is unstable above about 2.")
             .where(ALGORITHM, Algorithm::hasGain);
 
-    public static final Key<ExchangePrecision> EXCHANGE_PRECISION = choice("exchange.precision", ExchangePrecision.FLOAT32)
- .text("Numbers in which an agent tells how it has moved: 4, 2 or 1 byte each. What is rounded away it sends later.");
- public static final Key<Double> EXCHANGE_TOP_K = key("exchange.top-k", ValueType.share(), 1.0)
- .unit("share of the parameters")
- .text("An agent tells only this share of its moves in a round, the largest, with 2 bytes more for each; the others it sends later.");
+    public static final Key<ExchangePrecision> EXCHANGE_PRECISION = choice(
+                    "exchange.precision", ExchangePrecision.FLOAT32)
+            .text(
+                    "Numbers in which an agent tells how it has moved: 4, 2 or 1 byte each. What is rounded away it sends later.");
+    public static final Key<Double> EXCHANGE_TOP_K = key("exchange.top-k", ValueType.share(), 1.0)
+            .unit("share of the parameters")
+            .text(
+                    "An agent tells only this share of its moves in a round, the largest, with 2 bytes more for each; the others it sends later.");
 
- public static final Key<FilterName> QUORUM_FILTER = choice("quorum.filter", FilterName.LOW_PASS)
+    public static final Key<FilterName> QUORUM_FILTER = choice("quorum.filter", FilterName.LOW_PASS)
             .text(
                     "Dynamics of easgd's quorum variable: first order (low-pass), second order in time, or with a largest step (saturating).");
     public static final Key<Double> QUORUM_DAMPING = key("quorum.damping", numberAbove(0), 1.0)

@@ -85,9 +85,11 @@ final class ValueType<T> {
         return number("> " + plain(low) + " and < " + plain(high), x -> x > low && x < high);
     }
 
-    static ValueType<Double> share() { return number("> 0 and <= 1", x -> x > 0 && x <= 1); }
+    static ValueType<Double> share() {
+        return number("> 0 and <= 1", x -> x > 0 && x <= 1);
+    }
 
- static ValueType<Integer> integerAtLeast(int bound) {
+    static ValueType<Integer> integerAtLeast(int bound) {
         return new ValueType<>(
                 "a whole number >= " + bound + " and < 2^31",
                 ValueKind.INTEGER,

@@ -1,10 +1,9 @@
 package org.quorumsgd.measure;
 
-import org.quorumsgd.vector.Sums;
-import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.quorumsgd.vector.HeapVector;
+import org.quorumsgd.vector.Sums;
 
 /**
  * xbar = (1/p) sum_i x^i. Each coordinate is summed in double precision in the order of the list and rounded once, so p

@@ -1,11 +1,14 @@
 package org.quorumsgd.vector;
 
-import java.lang.management.ManagementFactory;
 import com.sun.management.HotSpotDiagnosticMXBean;
+import java.lang.management.ManagementFactory;
+
 /** Which sums this JVM is fastest at. The JDK's vectors are far slower than loops unless its optimizing compiler has instructions for them. */
 final class FastestSums {
-    
-    static final Sums HERE = has(Sums.MODULE) && has("jdk.management") && optimizes() && LaneSums.fitProcessor() ? new LaneSums() : PlainSums.LOOPS;
+
+    static final Sums HERE = has(Sums.MODULE) && has("jdk.management") && optimizes() && LaneSums.fitProcessor()
+            ? new LaneSums()
+            : PlainSums.LOOPS;
 
     private FastestSums() {}
 
@@ -16,7 +19,8 @@ final class FastestSums {
     private static boolean optimizes() {
         try {
             HotSpotDiagnosticMXBean jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
-            return jvm != null && jvm.getVMOption("TieredStopAtLevel").getValue().equals("4");
+            return jvm != null
+                    && jvm.getVMOption("TieredStopAtLevel").getValue().equals("4");
         } catch (IllegalArgumentException noHotSpot) {
             return false;
         }

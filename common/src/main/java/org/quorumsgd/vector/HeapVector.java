@@ -117,7 +117,8 @@ public final class HeapVector implements Vector, Serializable {
     }
 
     /** sum_j y_j x_j over the coordinates from begin to end, that one not included. */
-    double dot(Vector x, int begin, int end) { return Sums.of(values.length).dot(values, sameLength(x), begin, end);
+    double dot(Vector x, int begin, int end) {
+        return Sums.of(values.length).dot(values, sameLength(x), begin, end);
     }
 
     @Override
@@ -126,7 +127,8 @@ public final class HeapVector implements Vector, Serializable {
     }
 
     /** sum_j (y_j - x_j)^2 over the coordinates from begin to end, that one not included. */
-    public double squaredDistance(Vector x, int begin, int end) { return Sums.of(values.length).squaredDistance(values, sameLength(x), begin, end);
+    public double squaredDistance(Vector x, int begin, int end) {
+        return Sums.of(values.length).squaredDistance(values, sameLength(x), begin, end);
     }
 
     @Override
@@ -148,8 +150,6 @@ public final class HeapVector implements Vector, Serializable {
     public String toString() {
         return Arrays.toString(values);
     }
-
-    
 
     private float[] sameLength(Vector x) {
         requireLength(x.length());

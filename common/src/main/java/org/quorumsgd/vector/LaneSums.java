@@ -1,11 +1,12 @@
 package org.quorumsgd.vector;
 
-import java.util.List;
 import java.util.Arrays;
-import jdk.incubator.vector.VectorSpecies;
+import java.util.List;
+import jdk.incubator.vector.DoubleVector;
 import jdk.incubator.vector.FloatVector;
 import jdk.incubator.vector.VectorOperators;
-import jdk.incubator.vector.DoubleVector;
+import jdk.incubator.vector.VectorSpecies;
+
 /**
  * The sums in four lanes of the processor's vectors, one a partial sum. Each loop is a small method that is called for a block: the
  * compiler keeps vectors in registers only where it inlines all that they meet, and not in a loop that it enters midway.
@@ -27,13 +28,17 @@ final class LaneSums implements Sums {
         for (int j = begin; j < whole; j += Math.min(BLOCK, whole - j)) {
             addProducts(x, y, j, j + Math.min(BLOCK, whole - j), s);
         }
-        for (int j = whole; j < end; j++) { s[0] += (double) x[j] * y[j]; }
+        for (int j = whole; j < end; j++) {
+            s[0] += (double) x[j] * y[j];
+        }
         return (s[0] + s[1]) + (s[2] + s[3]);
     }
 
     private static void addProducts(float[] x, float[] y, int begin, int end, double[] s) {
         DoubleVector sum = DoubleVector.fromArray(DOUBLES, s, 0);
-        for (int j = begin; j < end; j += LANES) { sum = sum.add(widened(x, j).mul(widened(y, j))); }
+        for (int j = begin; j < end; j += LANES) {
+            sum = sum.add(widened(x, j).mul(widened(y, j)));
+        }
         sum.intoArray(s, 0);
     }
 
@@ -44,13 +49,18 @@ final class LaneSums implements Sums {
         for (int j = begin; j < whole; j += Math.min(BLOCK, whole - j)) {
             addSquares(x, y, j, j + Math.min(BLOCK, whole - j), s);
         }
-        for (int j = whole; j < end; j++) { s[0] += PlainSums.square((double) x[j] - y[j]); }
+        for (int j = whole; j < end; j++) {
+            s[0] += PlainSums.square((double) x[j] - y[j]);
+        }
         return (s[0] + s[1]) + (s[2] + s[3]);
     }
 
     private static void addSquares(float[] x, float[] y, int begin, int end, double[] s) {
         DoubleVector sum = DoubleVector.fromArray(DOUBLES, s, 0);
-        for (int j = begin; j < end; j += LANES) { DoubleVector d = widened(x, j).sub(widened(y, j)); sum = sum.add(d.mul(d)); }
+        for (int j = begin; j < end; j += LANES) {
+            DoubleVector d = widened(x, j).sub(widened(y, j));
+            sum = sum.add(d.mul(d));
+        }
         sum.intoArray(s, 0);
     }
 
@@ -63,14 +73,23 @@ final class LaneSums implements Sums {
         for (; i + 4 <= x.size(); i += 4) {
             add(x.get(i), x.get(i + 1), x.get(i + 2), x.get(i + 3), begin, sums);
         }
-        for (; i < x.size(); i++) { add(x.get(i), begin, sums); }
+        for (; i < x.size(); i++) {
+            add(x.get(i), begin, sums);
+        }
         divide(sums, x.size(), mean, begin);
-        if (whole < end) { PlainSums.LOOPS.mean(x, mean, whole, end); }
+        if (whole < end) {
+            PlainSums.LOOPS.mean(x, mean, whole, end);
+        }
     }
 
     private static void add(float[] a, float[] b, float[] c, float[] d, int begin, double[] sums) {
         for (int j = 0; j < sums.length; j += LANES) {
-            DoubleVector.fromArray(DOUBLES, sums, j).add(widened(a, begin + j)).add(widened(b, begin + j)).add(widened(c, begin + j)).add(widened(d, begin + j)).intoArray(sums, j);
+            DoubleVector.fromArray(DOUBLES, sums, j)
+                    .add(widened(a, begin + j))
+                    .add(widened(b, begin + j))
+                    .add(widened(c, begin + j))
+                    .add(widened(d, begin + j))
+                    .intoArray(sums, j);
         }
     }
 

@@ -1,6 +1,7 @@
 package org.quorumsgd.vector;
 
 import java.util.List;
+
 /**
  * Sums of floats in double precision, over the coordinates from begin to end, that one not included. The order of addition is fixed:
  * coordinate begin + 4 m + l goes to the partial sum s_l, up to three last ones to s_0, and the result is (s_0 + s_1) + (s_2 + s_3). So

@@ -1,21 +1,24 @@
 package org.quorumsgd.compress;
 
-import static org.assertj.core.api.Assertions.within;
 import static org.assertj.core.api.Assertions.assertThat;
-import java.util.stream.IntStream;
-import java.util.Random;
-import org.junit.jupiter.params.provider.CsvSource;
-import java.util.Comparator;
-import org.quorumsgd.vector.Slices;
+import static org.assertj.core.api.Assertions.within;
+
 import java.util.Arrays;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.quorumsgd.vector.HeapVector;
+import java.util.Comparator;
+import java.util.Random;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.quorumsgd.vector.HeapVector;
+import org.quorumsgd.vector.Slices;
+
 final class CompressionTest {
     @Test
     void bfloat16RoundsToTheNearestAndTiesToEven() {
-        assertThat(told(Quantizer.BFLOAT16, 1, 257, 259, -257.1f, 0, 0x1p-120f)).containsExactly(256, 260, -258, 0, 0x1p-120f);
+        assertThat(told(Quantizer.BFLOAT16, 1, 257, 259, -257.1f, 0, 0x1p-120f))
+                .containsExactly(256, 260, -258, 0, 0x1p-120f);
     }
 
     @Test
@@ -41,7 +44,13 @@ final class CompressionTest {
     @ValueSource(ints = {1, 655, 65_535})
     void selectionAgreesWithSorting(int k) {
         float[] x = normal(65_536);
-        int[] sorted = IntStream.range(0, x.length).boxed().sorted(Comparator.comparing(j -> -Math.abs(x[j]))).limit(k).mapToInt(j -> j).sorted().toArray();
+        int[] sorted = IntStream.range(0, x.length)
+                .boxed()
+                .sorted(Comparator.comparing(j -> -Math.abs(x[j])))
+                .limit(k)
+                .mapToInt(j -> j)
+                .sorted()
+                .toArray();
 
         assertThat(TopK.indices(x, k)).isEqualTo(sorted);
     }
@@ -53,11 +62,14 @@ final class CompressionTest {
         float[] x = normal(Slices.LENGTH + 70_001);
         Compression compression = new Compression(quantizer, share);
 
-        long bytes = Arrays.stream(compression.message(x, new float[x.length])).mapToLong(part -> part.length).sum();
+        long bytes = Arrays.stream(compression.message(x, new float[x.length]))
+                .mapToLong(part -> part.length)
+                .sum();
 
         assertThat(bytes).isEqualTo(compression.bytes(x.length));
         assertThat((double) bytes / x.length).isCloseTo(bytesEach, within(1e-3));
-        assertThat(HeapVector.owning(x).squaredDistance(HeapVector.owning(told(quantizer, share, x))) / x.length).isCloseTo(squareLeft, within(1e-4 + 0.01 * squareLeft));
+        assertThat(HeapVector.owning(x).squaredDistance(HeapVector.owning(told(quantizer, share, x))) / x.length)
+                .isCloseTo(squareLeft, within(1e-4 + 0.01 * squareLeft));
     }
 
     private static float[] told(Quantizer quantizer, double share, float... x) {
@@ -69,7 +81,9 @@ final class CompressionTest {
     private static float[] normal(int length) {
         Random random = new Random(1);
         float[] x = new float[length];
-        for (int j = 0; j < length; j++) { x[j] = (float) random.nextGaussian(); }
+        for (int j = 0; j < length; j++) {
+            x[j] = (float) random.nextGaussian();
+        }
         return x;
     }
 }

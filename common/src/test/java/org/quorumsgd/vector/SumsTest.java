@@ -1,12 +1,14 @@
 package org.quorumsgd.vector;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.params.provider.ValueSource;
-import java.util.SplittableRandom;
-import org.junit.jupiter.api.Test;
-import java.util.stream.Stream;
+
 import java.util.List;
+import java.util.SplittableRandom;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
 final class SumsTest {
     private static final int LENGTH = 1500;
     private final Sums lanes = new LaneSums();
@@ -19,7 +21,8 @@ final class SumsTest {
         for (int begin = 0; begin < 6; begin++) {
             for (int end = -3; end <= LENGTH; end += end < 12 ? 1 : 31) {
                 assertThat(lanes.dot(x, y, begin, end)).isEqualTo(PlainSums.LOOPS.dot(x, y, begin, end));
-                assertThat(lanes.squaredDistance(x, y, begin, end)).isEqualTo(PlainSums.LOOPS.squaredDistance(x, y, begin, end));
+                assertThat(lanes.squaredDistance(x, y, begin, end))
+                        .isEqualTo(PlainSums.LOOPS.squaredDistance(x, y, begin, end));
             }
         }
     }

@@ -51,8 +51,8 @@ final class BenchCommand implements Callable<Integer> {
             split = ",",
             description =
                     "These comparisons, of: training, long-rounds, round, small-round, driver, memory, start, evaluation,"
-                            + " machine, simulation, score, tables. Default: all; --quick leaves long-rounds, memory"
-                            + " and the last five out.")
+                            + " machine, simulation, score, tables, exchange. Default: all; --quick leaves long-rounds, memory"
+                            + " and the last six out.")
     private List<String> only = List.of();
 
     @Option(names = "--repetitions", paramLabel = "N", description = "Of every comparison; default: its own number.")

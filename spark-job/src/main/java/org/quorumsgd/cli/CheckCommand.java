@@ -125,8 +125,12 @@ final class CheckCommand implements Callable<Integer> {
                         experiment.plannedRounds(),
                         experiment.length().localSteps()));
         ChosenPlacement placement = ChosenPlacement.of(experiment, new SparkConf());
- String told = ByteSizes.text(experiment.bytesOfAnAgent() * agents);
- row("bytes a round", placement.place() == ChosenPlacement.Place.SHARDS ? ByteSizes.text(vector) + " to each agent, " + told + " from all of them to the slices" : ByteSizes.text(vector) + " to each executor, " + told + " to the driver");
+        String told = ByteSizes.text(experiment.bytesOfAnAgent() * agents);
+        row(
+                "bytes a round",
+                placement.place() == ChosenPlacement.Place.SHARDS
+                        ? ByteSizes.text(vector) + " to each agent, " + told + " from all of them to the slices"
+                        : ByteSizes.text(vector) + " to each executor, " + told + " to the driver");
         experiment.workload().preflight().forEach(this::row);
         MemoryPreflight.of(experiment).rows().forEach(this::row);
         GrantedCompute.of(new SparkConf()).rows().forEach(this::row);

@@ -86,7 +86,8 @@ public final class Dl4jAcceleration {
         DL4JClassLoading.setDl4jClassloaderFromClass(Dl4jAcceleration.class);
 
         loadWithOneOpenMpThread();
-        Temporaries.install(); NativeReport made = Temporaries.keptFor(Dl4jAcceleration::inspect);
+        Temporaries.install();
+        NativeReport made = Temporaries.keptFor(Dl4jAcceleration::inspect);
         report = made;
         return made;
     }

@@ -35,7 +35,8 @@ final class Dl4jComputation implements NetworkComputation {
         this.loss = loss;
         this.evaluator = new NetworkEvaluator(configuration, input, batchNorm);
         this.network = new MultiLayerNetwork(configuration);
-        Temporaries.keptDuring(network::init); MaxPooling.putInto(network);
+        Temporaries.keptDuring(network::init);
+        MaxPooling.putInto(network);
         this.gradient = new NetworkGradient(network, network.getLayers());
         this.outputLoss = CrossEntropy.isOfBackend(loss) ? null : new OutputLoss(loss);
         if (outputLoss != null) {

@@ -20,7 +20,8 @@ public final class GradientLoop implements AutoCloseable {
         Dl4jAcceleration.enable();
         MultiLayerConfiguration configuration = MultiLayerConfiguration.fromJson(json);
         network = new MultiLayerNetwork(configuration);
-        Temporaries.keptDuring(network::init); MaxPooling.putInto(network);
+        Temporaries.keptDuring(network::init);
+        MaxPooling.putInto(network);
         features = Nd4j.rand(Networks.inputArrayShape(configuration, shape, batchSize));
         labels = Nd4j.zeros(batchSize, classes);
         for (int b = 0; b < batchSize; b++) {

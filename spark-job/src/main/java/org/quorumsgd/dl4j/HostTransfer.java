@@ -27,9 +27,10 @@ final class HostTransfer {
                 pointer.put(values, 0, values.length);
             }
         }
-    Reference.reachabilityFence(target); }
+        Reference.reachabilityFence(target);
+    }
 
- static void read(INDArray source, float[] target) {
+    static void read(INDArray source, float[] target) {
         if (source.dataType() == DataType.FLOAT) {
             try (FloatPointer pointer = new FloatPointer(source.data().addressPointer())) {
                 pointer.get(target, 0, target.length);
@@ -40,7 +41,9 @@ final class HostTransfer {
                 pointer.get(values, 0, values.length);
             }
             for (int j = 0; j < values.length; j++) {
-                target[j] = (float) values[j]; } } Reference.reachabilityFence(source); // whose memory ND4J would free with it
-
+                target[j] = (float) values[j];
+            }
+        }
+        Reference.reachabilityFence(source); // whose memory ND4J would free with it
     }
 }

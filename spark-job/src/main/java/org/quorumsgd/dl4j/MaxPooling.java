@@ -1,22 +1,22 @@
 package org.quorumsgd.dl4j;
 
-import java.util.Arrays;
-import org.deeplearning4j.nn.workspace.LayerWorkspaceMgr;
-import org.deeplearning4j.nn.conf.layers.PoolingType;
-import org.deeplearning4j.nn.multilayer.MultiLayerNetwork;
-import org.nd4j.linalg.api.buffer.DataType;
-import org.nd4j.linalg.api.ndarray.INDArray;
-import org.bytedeco.javacpp.FloatPointer;
-import java.nio.FloatBuffer;
-import org.deeplearning4j.nn.conf.ConvolutionMode;
 import java.lang.ref.Reference;
+import java.nio.FloatBuffer;
+import java.util.Arrays;
+import org.bytedeco.javacpp.FloatPointer;
 import org.deeplearning4j.nn.api.Layer;
 import org.deeplearning4j.nn.conf.CNN2DFormat;
+import org.deeplearning4j.nn.conf.ConvolutionMode;
+import org.deeplearning4j.nn.conf.layers.PoolingType;
 import org.deeplearning4j.nn.gradient.DefaultGradient;
 import org.deeplearning4j.nn.gradient.Gradient;
 import org.deeplearning4j.nn.layers.convolution.subsampling.SubsamplingLayer;
+import org.deeplearning4j.nn.multilayer.MultiLayerNetwork;
 import org.deeplearning4j.nn.workspace.ArrayType;
+import org.deeplearning4j.nn.workspace.LayerWorkspaceMgr;
 import org.nd4j.common.primitives.Pair;
+import org.nd4j.linalg.api.buffer.DataType;
+import org.nd4j.linalg.api.ndarray.INDArray;
 import org.nd4j.linalg.api.shape.Shape;
 
 /**
@@ -39,20 +39,26 @@ final class MaxPooling extends SubsamplingLayer {
     /** In place of each layer of an initialized network that does the same. */
     static void putInto(MultiLayerNetwork network) {
         NativeReport library = Dl4jAcceleration.enable();
-        if (library.accelerated() && library.device().equals(NativeReport.CPU) && network.params().dataType() == DataType.FLOAT) {
+        if (library.accelerated()
+                && library.device().equals(NativeReport.CPU)
+                && network.params().dataType() == DataType.FLOAT) {
             Arrays.asList(network.getLayers()).replaceAll(layer -> doesTheSame(layer) ? new MaxPooling(layer) : layer);
         }
     }
 
     private static boolean doesTheSame(Layer layer) {
-        if (layer.getClass() != SubsamplingLayer.class) { return false; }
+        if (layer.getClass() != SubsamplingLayer.class) {
+            return false;
+        }
         var pooling = ((SubsamplingLayer) layer).layerConf();
         return pooling.getPoolingType() == PoolingType.MAX
-            && pooling.getCnn2dDataFormat() == CNN2DFormat.NCHW
-            && pooling.getConvolutionMode() == ConvolutionMode.Truncate
-            && pooling.getIDropout() == null
-            && Arrays.equals(pooling.getKernelSize(), WINDOW) && Arrays.equals(pooling.getStride(), WINDOW)
-            && Arrays.equals(pooling.getPadding(), new int[] {0, 0}) && Arrays.equals(pooling.getDilation(), new int[] {1, 1});
+                && pooling.getCnn2dDataFormat() == CNN2DFormat.NCHW
+                && pooling.getConvolutionMode() == ConvolutionMode.Truncate
+                && pooling.getIDropout() == null
+                && Arrays.equals(pooling.getKernelSize(), WINDOW)
+                && Arrays.equals(pooling.getStride(), WINDOW)
+                && Arrays.equals(pooling.getPadding(), new int[] {0, 0})
+                && Arrays.equals(pooling.getDilation(), new int[] {1, 1});
     }
 
     @Override
@@ -60,8 +66,14 @@ final class MaxPooling extends SubsamplingLayer {
         int width = (int) input.size(3);
         float[] map = new float[(int) input.size(2) * width];
         float[] maxima = new float[(int) input.size(2) / 2 * (width / 2)];
-        INDArray output = memory.createUninitialized(ArrayType.ACTIVATIONS, DataType.FLOAT, new long[] {input.size(0), input.size(1), input.size(2) / 2, width / 2}, 'c');
-        if (corners.length < output.length()) { corners = new byte[(int) output.length()]; }
+        INDArray output = memory.createUninitialized(
+                ArrayType.ACTIVATIONS,
+                DataType.FLOAT,
+                new long[] {input.size(0), input.size(1), input.size(2) / 2, width / 2},
+                'c');
+        if (corners.length < output.length()) {
+            corners = new byte[(int) output.length()];
+        }
         INDArray maps = contiguous(input);
         FloatBuffer from = values(maps);
         for (FloatBuffer to = values(output); to.hasRemaining(); to.put(maxima)) {
@@ -94,10 +106,14 @@ final class MaxPooling extends SubsamplingLayer {
         return ((bits & Integer.MAX_VALUE) ^ (bits >> 31)) - (bits >> 31);
     }
 
-    private static float atLeastLowest(float value) { return value > -Float.MAX_VALUE ? value : -Float.MAX_VALUE; }
+    private static float atLeastLowest(float value) {
+        return value > -Float.MAX_VALUE ? value : -Float.MAX_VALUE;
+    }
 
     /** 1 or 0. */
-    private static int isLess(long one, long other) { return (int) ((one - other) >>> 63); }
+    private static int isLess(long one, long other) {
+        return (int) ((one - other) >>> 63);
+    }
 
     @Override
     public Pair<Gradient, INDArray> backpropGradient(INDArray epsilon, LayerWorkspaceMgr memory) {
@@ -126,10 +142,14 @@ final class MaxPooling extends SubsamplingLayer {
     }
 
     private static INDArray contiguous(INDArray array) {
-        return array.ordering() == 'c' && !array.isView() && Shape.hasDefaultStridesForShape(array) ? array : array.dup('c');
+        return array.ordering() == 'c' && !array.isView() && Shape.hasDefaultStridesForShape(array)
+                ? array
+                : array.dup('c');
     }
 
     private static FloatBuffer values(INDArray array) {
-        return new FloatPointer(array.data().addressPointer()).capacity(array.length()).asBuffer();
+        return new FloatPointer(array.data().addressPointer())
+                .capacity(array.length())
+                .asBuffer();
     }
 }

@@ -26,7 +26,8 @@ final class NetworkEvaluator implements AutoCloseable {
 
     NetworkEvaluator(MultiLayerConfiguration configuration, ImageShape input, BatchNormEvaluation batchNorm) {
         this.network = new MultiLayerNetwork(withoutNoise(configuration));
-        Temporaries.keptDuring(network::init); MaxPooling.putInto(network);
+        Temporaries.keptDuring(network::init);
+        MaxPooling.putInto(network);
         this.layout = ParameterLayout.of(network);
         this.input = input;
         this.batchStatistics = batchNorm == BatchNormEvaluation.BATCH;
@@ -60,7 +61,7 @@ final class NetworkEvaluator implements AutoCloseable {
             INDArray features = features(batch);
             network.setInput(features);
             // Layers keep their inputs.
-List<INDArray> activations = Temporaries.keptFor(() -> network.feedForward(true, false));
+            List<INDArray> activations = Temporaries.keptFor(() -> network.feedForward(true, false));
             Temporaries.keptDuring(() -> means.add(network));
             network.clear();
             activations.stream().filter(INDArray::closeable).forEach(INDArray::close);

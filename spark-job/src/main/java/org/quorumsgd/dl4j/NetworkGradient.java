@@ -57,12 +57,13 @@ final class NetworkGradient {
         Nd4j.getRandom().setSeed(key);
 
         // Both kinds take their own workspaces all the same.
-Temporaries.keptDuring(() -> network.computeGradientAndScore(LayerWorkspaceMgr.noWorkspaces()));
+        Temporaries.keptDuring(() -> network.computeGradientAndScore(LayerWorkspaceMgr.noWorkspaces()));
 
         int m = layout.count(ParameterLayout.Kind.STATISTIC);
         if (updater != null) {
             updater.write(statisticsBefore, m);
-            OwnUpdater own = updater; Temporaries.keptDuring(() -> own.apply(batchSize));
+            OwnUpdater own = updater;
+            Temporaries.keptDuring(() -> own.apply(batchSize));
             updater.read(running, m);
         }
         HostTransfer.read(network.getGradientsViewArray(), flat);

@@ -1,12 +1,12 @@
 package org.quorumsgd.dl4j;
 
+import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
-import org.nd4j.linalg.factory.Nd4j;
-import java.lang.reflect.Field;
 import org.nd4j.linalg.api.memory.Deallocatable;
 import org.nd4j.linalg.api.memory.deallocation.DeallocatorService;
+import org.nd4j.linalg.factory.Nd4j;
 
 /**
  * Keeps the arrays that ND4J makes during some work until that is done. ND4J frees an array once Java no longer refers to it, also
@@ -24,7 +24,9 @@ final class Temporaries extends DeallocatorService {
         try {
             Field service = Nd4j.class.getDeclaredField("deallocatorService");
             service.setAccessible(true);
-            synchronized (Nd4j.class) { service.set(null, new Temporaries()); }
+            synchronized (Nd4j.class) {
+                service.set(null, new Temporaries());
+            }
         } catch (ReflectiveOperationException e) {
             throw new LinkageError("Not the ND4J of Deeplearning4j 1.0.0-M2.1", e);
         }
@@ -32,22 +34,35 @@ final class Temporaries extends DeallocatorService {
 
     /** Those of this thread. */
     static <R> R keptFor(Supplier<R> work) {
-        if (KEPT.get() != null) { return work.get(); }
+        if (KEPT.get() != null) {
+            return work.get();
+        }
         KEPT.set(new ArrayList<>());
-        try { return work.get(); } finally { KEPT.remove(); }
+        try {
+            return work.get();
+        } finally {
+            KEPT.remove();
+        }
     }
 
     static void keptDuring(Runnable work) {
-        keptFor(() -> { work.run(); return true; });
+        keptFor(() -> {
+            work.run();
+            return true;
+        });
     }
 
     @Override
     public void pickObject(Deallocatable made) {
         List<Deallocatable> kept = KEPT.get();
-        if (kept != null) { kept.add(made); }
+        if (kept != null) {
+            kept.add(made);
+        }
         replaced.pickObject(made);
     }
 
     @Override
-    public long nextValue() { return replaced.nextValue(); }
+    public long nextValue() {
+        return replaced.nextValue();
+    }
 }

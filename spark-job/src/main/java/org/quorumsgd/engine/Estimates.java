@@ -1,15 +1,16 @@
 package org.quorumsgd.engine;
 
-import org.quorumsgd.compress.Compression;
-import org.quorumsgd.vector.Vector;
-import org.quorumsgd.vector.HeapVector;
-import org.quorumsgd.agent.AgentReport;
-import org.quorumsgd.agent.ErrorFeedback;
 import java.io.Serializable;
 import java.util.List;
-import org.quorumsgd.agent.CommonSignal;
-import org.quorumsgd.agent.RoundPlan;
 import org.apache.spark.api.java.function.Function;
+import org.quorumsgd.agent.AgentReport;
+import org.quorumsgd.agent.CommonSignal;
+import org.quorumsgd.agent.ErrorFeedback;
+import org.quorumsgd.agent.RoundPlan;
+import org.quorumsgd.compress.Compression;
+import org.quorumsgd.vector.HeapVector;
+import org.quorumsgd.vector.Vector;
+
 /** What the driver knows of the positions of agents that send it compressed messages. */
 final class Estimates {
     /** A report whose position is in the message. */
@@ -19,7 +20,8 @@ final class Estimates {
     record Tell(ReportTask reports) implements Function<PlacedResult, Told> {
         @Override
         public Told call(PlacedResult placed) {
-            return new Told(reports.call(placed).withoutPosition(), placed.result().message());
+            return new Told(
+                    reports.call(placed).withoutPosition(), placed.result().message());
         }
     }
 

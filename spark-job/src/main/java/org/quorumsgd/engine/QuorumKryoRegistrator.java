@@ -60,7 +60,9 @@ public final class QuorumKryoRegistrator implements KryoRegistrator {
         kryo.register(Place.class);
         kryo.register(PlacedResult.class);
         kryo.register(Scores.class);
-        kryo.register(ExactSum.class); kryo.register(byte[][].class); kryo.register(Estimates.Told.class);
+        kryo.register(ExactSum.class);
+        kryo.register(byte[][].class);
+        kryo.register(Estimates.Told.class);
     }
 
     private static Serializer<?> recordSerializer(Kryo kryo, Class<?> type) {

@@ -1,6 +1,5 @@
 package org.quorumsgd.engine;
 
-import org.quorumsgd.vector.Slices;
 import java.io.Serializable;
 import java.util.Collection;
 import java.util.List;
@@ -14,6 +13,7 @@ import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.api.java.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.AgentReport;
+import org.quorumsgd.vector.Slices;
 
 /** The jobs of a sharded run. Task i runs where agent i lives, if it can; it finds what it needs from anywhere. */
 final class ShardJobs {

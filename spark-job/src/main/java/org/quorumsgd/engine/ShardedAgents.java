@@ -42,11 +42,13 @@ record ShardedAgents(String runId, Broadcast<Problem> problem, AgentRules rules,
     }
 
     Left start(int agent, List<Integer> groups) {
+        FetchedSignals.forget(runId); // of an earlier application, whose groups had the same numbers
+
         return leave(RoundResult.ofStart(problem.value().start(agent)), Double.NaN, groups);
     }
 
     /** @param messages the group of these */
- Left round(int agent, RoundPlan plan, CommonSignal signal, List<Integer> groups, int messages) {
+    Left round(int agent, RoundPlan plan, CommonSignal signal, List<Integer> groups, int messages) {
         ExecutorObjectives.forgetTheMoved(runId, agent, plan.round());
         return ExecutorObjectives.use(runId, agent, problem.value(), objective -> {
             // Fetched first, for their way here is not compute. The others are read where the round needs them.
@@ -57,15 +59,18 @@ record ShardedAgents(String runId, Broadcast<Problem> problem, AgentRules rules,
                     stored.position().copy(),
                     stored.velocity(),
                     stored.squares(),
-                    stored.statistics(), stored.estimate());
+                    stored.statistics(),
+                    stored.estimate());
             boolean felt = plan.fromQuorum() || plan.strength() != 0;
-            CommonSignal received = felt ? new CommonSignal(signal.position().copy(), signal.velocity()) : signal;
+            CommonSignal received = felt
+                    ? new CommonSignal(FetchedSignals.of(runId, (ShardedVector) signal.position()), signal.velocity())
+                    : signal;
             objective.beginRound();
             long begin = System.nanoTime();
             RoundResult result = AgentRound.run(state, plan, received, rules, objective);
             double seconds = objective.workSeconds(System.nanoTime() - begin);
- ShardedMessages.leave(messages, agent, state.position().length(), result.message());
- return leave(result, seconds, groups);
+            ShardedMessages.leave(messages, agent, state.position().length(), result.message());
+            return leave(result, seconds, groups);
         });
     }
 

@@ -1,9 +1,7 @@
 package org.quorumsgd.engine;
 
-import org.quorumsgd.compress.Compression;
-import java.util.Collections;
-import org.quorumsgd.agent.ErrorFeedback;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.broadcast.Broadcast;
@@ -12,10 +10,12 @@ import org.quorumsgd.agent.AgentReport;
 import org.quorumsgd.agent.AgentRules;
 import org.quorumsgd.agent.AgentState;
 import org.quorumsgd.agent.CommonSignal;
+import org.quorumsgd.agent.ErrorFeedback;
 import org.quorumsgd.agent.GradientProbe;
 import org.quorumsgd.agent.Objective;
 import org.quorumsgd.agent.Problem;
 import org.quorumsgd.agent.RoundPlan;
+import org.quorumsgd.compress.Compression;
 import org.quorumsgd.coupling.Coupled;
 import org.quorumsgd.ensemble.Ensemble;
 import org.quorumsgd.vector.HeapVector;
@@ -40,8 +40,8 @@ public final class ShardedEnsemble implements Ensemble {
     private final ShardedStore store;
     private ShardedAgents agents;
 
-/** The agents' positions as the others know them. */
-private List<Vector> known = List.of();
+    /** The agents' positions as the others know them. */
+    private List<Vector> known = List.of();
 
     /** Prepares the agents; nothing runs yet. */
     public ShardedEnsemble(
@@ -73,7 +73,8 @@ private List<Vector> known = List.of();
         ShardedAgents sent = agents;
         List<Integer> groups = store.newGroups(ShardedAgents.VECTORS);
         int messages = store.newGroups(1).get(0);
-        List<ShardJobs.Done<ShardedAgents.Left>> done = jobs.round(plan.round(), agent -> sent.round(agent, plan, signal, groups, messages));
+        List<ShardJobs.Done<ShardedAgents.Left>> done =
+                jobs.round(plan.round(), agent -> sent.round(agent, plan, signal, groups, messages));
         Compression compression = agents.rules().compression();
         if (compression.isNone()) {
             store.forgetUnused(List.of(messages), List.of());
@@ -82,19 +83,29 @@ private List<Vector> known = List.of();
         if (done.stream().anyMatch(each -> each.answer().report().divergence() != null)) {
             return moved(groups, done, List.of()); // its message is missing, and the run is over
         }
-        ShardedMessages told = new ShardedMessages(compression, done.stream().map(ShardJobs.Done::holder).toList(),
-                known.stream().map(each -> ErrorFeedback.base(plan, signal, each)).toList(), messages, store.newGroups(1).get(0), jobs.tasksFor(dimension));
+        ShardedMessages told = new ShardedMessages(
+                compression,
+                done.stream().map(ShardJobs.Done::holder).toList(),
+                known.stream()
+                        .map(each -> ErrorFeedback.base(plan, signal, each))
+                        .toList(),
+                messages,
+                store.newGroups(1).get(0),
+                jobs.tasksFor(dimension));
         return moved(groups, done, told.receive(jobs));
     }
 
     /** @param received of their messages; none where positions are read from the agents themselves */
-    private List<AgentReport> moved(List<Integer> groups, List<ShardJobs.Done<ShardedAgents.Left>> done, List<Vector> received) {
+    private List<AgentReport> moved(
+            List<Integer> groups, List<ShardJobs.Done<ShardedAgents.Left>> done, List<Vector> received) {
         agents = agents.at(done.stream()
                 .map(each -> state(each.answer(), each.holder(), groups))
                 .toList());
-        known = received.isEmpty() ? agents.states().stream().map(AgentState::knownPosition).toList() : received;
- List<Vector> vectors = new ArrayList<>(known);
- agents.states().forEach(state -> vectors.addAll(ShardedAgents.vectors(state)));
+        known = received.isEmpty()
+                ? agents.states().stream().map(AgentState::knownPosition).toList()
+                : received;
+        List<Vector> vectors = new ArrayList<>(known);
+        agents.states().forEach(state -> vectors.addAll(ShardedAgents.vectors(state)));
         store.agentsHave(vectors);
         store.forgetUnused(groups, vectors);
         List<AgentReport> reports =
@@ -120,7 +131,8 @@ private List<Vector> known = List.of();
                 vectors.get(0),
                 vectors.get(1),
                 vectors.get(2),
-                HeapVector.owning(left.report().statistics()), vectors.get(3));
+                HeapVector.owning(left.report().statistics()),
+                vectors.get(3));
     }
 
     @Override
@@ -172,7 +184,10 @@ private List<Vector> known = List.of();
         String runId = agents.runId();
         try (AutoCloseable slices = store::close) {
             agents.problem().destroy();
-            jobs.run("end", count, agent -> ExecutorObjectives.close(runId));
+            jobs.run("end", count, agent -> {
+                FetchedSignals.forget(runId);
+                return ExecutorObjectives.close(runId);
+            });
         } catch (Exception e) { // Spark's exceptions are checked but not declared
             LOG.warn("Data, models and slices of {} stay on the executors: {}", runId, e.getMessage());
         }

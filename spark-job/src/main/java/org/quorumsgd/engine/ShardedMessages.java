@@ -1,14 +1,15 @@
 package org.quorumsgd.engine;
 
-import java.nio.FloatBuffer;
-import org.quorumsgd.compress.Compression;
-import java.nio.ByteBuffer;
-import org.quorumsgd.vector.Vector;
 import java.io.DataInputStream;
-import org.quorumsgd.vector.Slices;
-import java.util.stream.IntStream;
+import java.nio.ByteBuffer;
+import java.nio.FloatBuffer;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.apache.spark.api.java.function.Function;
+import org.quorumsgd.compress.Compression;
+import org.quorumsgd.vector.Slices;
+import org.quorumsgd.vector.Vector;
+
 /**
  * Makes the agents' estimates of their compressed messages, each slice where it will be summed and where its base lies since the
  * last round: only the messages travel.
@@ -19,7 +20,14 @@ import org.apache.spark.api.java.function.Function;
  * @param estimates the group of what is made of them
  * @param tasks how many share the slices
  */
-record ShardedMessages(Compression compression, List<SliceBlocks.Holder> senders, List<Vector> bases, int sent, int estimates, int tasks) implements Function<Integer, Integer> {
+record ShardedMessages(
+        Compression compression,
+        List<SliceBlocks.Holder> senders,
+        List<Vector> bases,
+        int sent,
+        int estimates,
+        int tasks)
+        implements Function<Integer, Integer> {
     /** In this JVM. */
     static void leave(int group, int agent, int coordinates, byte[][] message) {
         for (int slice = 0; slice < message.length; slice++) {
@@ -29,8 +37,12 @@ record ShardedMessages(Compression compression, List<SliceBlocks.Holder> senders
 
     /** The estimates, in agent order. */
     List<Vector> receive(ShardJobs jobs) {
-        List<SliceBlocks.Holder> holders = jobs.run("messages", tasks, this).stream().map(ShardJobs.Done::holder).toList();
-        return IntStream.range(0, bases.size()).<Vector>mapToObj(agent -> new ShardedVector(estimates, agent, coordinates(), holders)).toList();
+        List<SliceBlocks.Holder> holders = jobs.run("messages", tasks, this).stream()
+                .map(ShardJobs.Done::holder)
+                .toList();
+        return IntStream.range(0, bases.size())
+                .<Vector>mapToObj(agent -> new ShardedVector(estimates, agent, coordinates(), holders))
+                .toList();
     }
 
     @Override
@@ -39,7 +51,8 @@ record ShardedMessages(Compression compression, List<SliceBlocks.Holder> senders
             byte[][] parts = fetch(slice);
             for (int agent = 0; agent < parts.length; agent++) {
                 float[] estimate = compression.received(Slices.of(bases.get(agent), slice), parts[agent]);
-                SliceBlocks.write(ShardedVector.block(estimates, agent, coordinates(), slice), FloatBuffer.wrap(estimate));
+                SliceBlocks.write(
+                        ShardedVector.block(estimates, agent, coordinates(), slice), FloatBuffer.wrap(estimate));
             }
         }
         return task;
@@ -47,9 +60,16 @@ record ShardedMessages(Compression compression, List<SliceBlocks.Holder> senders
 
     private byte[][] fetch(int slice) {
         byte[][] parts = new byte[senders.size()][(int) compression.bytes(Slices.length(coordinates(), slice))];
-        SliceBlocks.read(IntStream.range(0, parts.length).mapToObj(agent -> new SliceBlocks.Wanted(senders.get(agent), ShardedVector.block(sent, agent, coordinates(), slice), in -> new DataInputStream(in).readFully(parts[agent]))).toList());
+        SliceBlocks.read(IntStream.range(0, parts.length)
+                .mapToObj(agent -> new SliceBlocks.Wanted(
+                        senders.get(agent),
+                        ShardedVector.block(sent, agent, coordinates(), slice),
+                        in -> new DataInputStream(in).readFully(parts[agent])))
+                .toList());
         return parts;
     }
 
-    private int coordinates() { return bases.get(0).length(); }
+    private int coordinates() {
+        return bases.get(0).length();
+    }
 }

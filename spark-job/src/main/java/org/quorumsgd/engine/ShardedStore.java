@@ -10,7 +10,6 @@ import java.util.stream.Stream;
 import org.quorumsgd.vector.ExactSum;
 import org.quorumsgd.vector.HeapVector;
 import org.quorumsgd.vector.SliceFunction;
-import org.quorumsgd.vector.Slices;
 import org.quorumsgd.vector.Vector;
 import org.quorumsgd.vector.VectorStore;
 

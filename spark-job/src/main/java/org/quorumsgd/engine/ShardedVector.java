@@ -93,9 +93,11 @@ final class ShardedVector implements StoredVector, Serializable {
     }
 
     private RDDBlockId block(int slice) {
-        return block(group, member, length, slice); }
+        return block(group, member, length, slice);
+    }
 
- static RDDBlockId block(int group, int member, int length, int slice) { return new RDDBlockId(group, member * Slices.count(length) + slice);
+    static RDDBlockId block(int group, int member, int length, int slice) {
+        return new RDDBlockId(group, member * Slices.count(length) + slice);
     }
 
     private FloatBuffer part(float[] values, int slice) {

@@ -1,10 +1,9 @@
 package org.quorumsgd.engine;
 
-import java.io.InputStream;
-import org.apache.spark.network.util.JavaUtils;
-import java.io.FileInputStream;
 import java.io.DataInputStream;
+import java.io.FileInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.Serializable;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -21,6 +20,7 @@ import java.util.stream.Collectors;
 import org.apache.spark.SparkEnv;
 import org.apache.spark.network.buffer.ManagedBuffer;
 import org.apache.spark.network.shuffle.BlockFetchingListener;
+import org.apache.spark.network.util.JavaUtils;
 import org.apache.spark.storage.BlockManager;
 import org.apache.spark.storage.BlockManagerId;
 import org.apache.spark.storage.RDDBlockId;
@@ -40,8 +40,10 @@ final class SliceBlocks {
     private static final ThreadLocal<ByteBuffer> OUTGOING = ThreadLocal.withInitial(
             () -> ByteBuffer.allocateDirect(Slices.LENGTH * Float.BYTES).order(ByteOrder.LITTLE_ENDIAN));
 
-    private static final ThreadLocal<ByteBuffer> FROM_FILE = ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(CHUNK_BYTES));
-    private static final ThreadLocal<ByteBuffer> FROM_STREAM = ThreadLocal.withInitial(() -> ByteBuffer.allocate(CHUNK_BYTES));
+    private static final ThreadLocal<ByteBuffer> FROM_FILE =
+            ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(CHUNK_BYTES));
+    private static final ThreadLocal<ByteBuffer> FROM_STREAM =
+            ThreadLocal.withInitial(() -> ByteBuffer.allocate(CHUNK_BYTES));
 
     /** A block manager. */
     record Holder(String executor, String host, int port) implements Serializable {
@@ -63,9 +65,11 @@ final class SliceBlocks {
     static void write(RDDBlockId block, FloatBuffer values) {
         ByteBuffer bytes = OUTGOING.get().clear().limit(values.remaining() * Float.BYTES);
         bytes.asFloatBuffer().put(values);
-        write(block, bytes); }
+        write(block, bytes);
+    }
 
- static void write(RDDBlockId block, ByteBuffer bytes) { SparkLine.putOnDisk(blocks(), block, new ChunkedByteBuffer(bytes));
+    static void write(RDDBlockId block, ByteBuffer bytes) {
+        SparkLine.putOnDisk(blocks(), block, new ChunkedByteBuffer(bytes));
     }
 
     /** The driver knows of no slice, and dynamic allocation would take their holder for idle: this leaves one block that it is told of. */
@@ -101,7 +105,9 @@ final class SliceBlocks {
     }
 
     private static void decode(ManagedBuffer data, Reader into) throws IOException {
-        try (InputStream in = data.createInputStream()) { into.read(in); }
+        try (InputStream in = data.createInputStream()) {
+            into.read(in);
+        }
     }
 
     /** @param into has room for exactly the block's values */

@@ -1,12 +1,12 @@
 package org.quorumsgd.engine;
 
-import org.quorumsgd.vector.Sums;
 import java.lang.module.ModuleFinder;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.apache.spark.SparkConf;
 import org.quorumsgd.compat.SparkLine;
+import org.quorumsgd.vector.Sums;
 
 /** What the engine asks of Spark wherever the user has not said otherwise. */
 public final class SparkDefaults {
@@ -57,7 +57,9 @@ public final class SparkDefaults {
                 (variable, value) -> defaults.put("spark.executorEnv." + variable, said(environment, variable, value)));
         // A vector of more than half a region of G1 makes it mark the whole heap, in every round.
         String options = "-XX:G1HeapRegionSize=32m";
-        if (ModuleFinder.ofSystem().find(Sums.MODULE).isPresent()) { options += " " + Sums.JVM_OPTION; }
+        if (ModuleFinder.ofSystem().find(Sums.MODULE).isPresent()) {
+            options += " " + Sums.JVM_OPTION;
+        }
         defaults.put("spark.executor.defaultJavaOptions", options);
         defaults.forEach(conf::setIfMissing);
         QuorumKryoRegistrator.use(conf);

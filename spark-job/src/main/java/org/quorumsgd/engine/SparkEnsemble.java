@@ -1,7 +1,7 @@
 package org.quorumsgd.engine;
 
-import java.util.function.Function;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.apache.spark.api.java.JavaRDD;
 import org.apache.spark.api.java.JavaSparkContext;
@@ -91,7 +91,9 @@ public final class SparkEnsemble implements Ensemble {
         placed = true;
         watch.seen(reports);
         placement.seen(reports);
-        if (!rules.compression().isNone()) { estimates = new Estimates(rules.compression(), reports); } else if (deadline.action() == DeadlineAction.QUORUM_FRACTION) {
+        if (!rules.compression().isNone()) {
+            estimates = new Estimates(rules.compression(), reports);
+        } else if (deadline.action() == DeadlineAction.QUORUM_FRACTION) {
             partial = new PartialRounds(reports);
         }
         return reports;
@@ -104,9 +106,13 @@ public final class SparkEnsemble implements Ensemble {
                 labels.runId(), problem, rules, plan, SentSignal.send(context, signal), nextGradientAfter(plan));
         JavaRDD<PlacedResult> next = lineage.grow(task);
         List<AgentReport> reports;
-        if (estimates != null) { reports = byMessages(plan, signal, next, estimates); }
-        else if (partial == null || lineage.cutIsDue() || isLast(plan)) { reports = everyone(plan, next); }
-        else { reports = withoutTheLate(plan, next, partial); }
+        if (estimates != null) {
+            reports = byMessages(plan, signal, next, estimates);
+        } else if (partial == null || lineage.cutIsDue() || isLast(plan)) {
+            reports = everyone(plan, next);
+        } else {
+            reports = withoutTheLate(plan, next, partial);
+        }
         watch.seen(reports);
         return reports;
     }
@@ -117,12 +123,15 @@ public final class SparkEnsemble implements Ensemble {
         return partial == null ? answers : partial.ended(plan.round(), all, job, next);
     }
 
-    private List<AgentReport> byMessages(RoundPlan plan, CommonSignal signal, JavaRDD<PlacedResult> next, Estimates known) {
+    private List<AgentReport> byMessages(
+            RoundPlan plan, CommonSignal signal, JavaRDD<PlacedResult> next, Estimates known) {
         Estimates.Tell task = new Estimates.Tell(new ReportTask(coupled, scalars));
-        return awaitAll(plan, next, AgentJob.submit(context, next, all, task), told -> known.receive(told, plan, signal));
+        return awaitAll(
+                plan, next, AgentJob.submit(context, next, all, task), told -> known.receive(told, plan, signal));
     }
 
-    private <R> List<AgentReport> awaitAll(RoundPlan plan, JavaRDD<PlacedResult> next, AgentJob<R> job, Function<R, AgentReport> report) {
+    private <R> List<AgentReport> awaitAll(
+            RoundPlan plan, JavaRDD<PlacedResult> next, AgentJob<R> job, Function<R, AgentReport> report) {
         watch.round(plan.round() + 1L, job, DeadlineWatch.ALL);
         if (lineage.cutIsDue()) {
             watch.await("checkpoint of the lineage", CheckpointWork.begin(context, labels.runId(), next, all));

@@ -153,9 +153,12 @@ public record Experiment(
                 + graph;
     }
 
-
     /** In which one agent tells its position in a round. */
-    public long bytesOfAnAgent() { return agentRules().compression().bytes(workload().parameters()); }
+    public long bytesOfAnAgent() {
+        return agentRules().compression().bytes(workload().parameters());
+    }
 
-    public boolean compresses() { return !agentRules().compression().isNone(); }
+    public boolean compresses() {
+        return !agentRules().compression().isNone();
+    }
 }

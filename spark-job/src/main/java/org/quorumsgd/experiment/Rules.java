@@ -1,11 +1,11 @@
 package org.quorumsgd.experiment;
 
-import org.quorumsgd.compress.Quantizer;
-import org.quorumsgd.compress.Compression;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.AgentRules;
 import org.quorumsgd.agent.WeightDecay;
+import org.quorumsgd.compress.Compression;
+import org.quorumsgd.compress.Quantizer;
 import org.quorumsgd.config.Algorithm;
 import org.quorumsgd.config.BatchNormEvaluation;
 import org.quorumsgd.config.Configuration;
@@ -64,10 +64,16 @@ final class Rules {
                         .orElse(GradientClip.NONE),
                 configuration.value(Keys.OPTIMISER_NAME) == OptimiserName.ADAMW
                         ? new WeightDecay(configuration.value(Keys.OPTIMISER_WEIGHT_DECAY))
-                        : WeightDecay.NONE, new Compression(quantizer(configuration), configuration.value(Keys.EXCHANGE_TOP_K))); }
+                        : WeightDecay.NONE,
+                new Compression(quantizer(configuration), configuration.value(Keys.EXCHANGE_TOP_K)));
+    }
 
- private static Quantizer quantizer(Configuration configuration) {
- return switch (configuration.value(Keys.EXCHANGE_PRECISION)) { case FLOAT32 -> Quantizer.FLOAT32; case BFLOAT16 -> Quantizer.BFLOAT16; case INT8 -> Quantizer.INT8; };
+    private static Quantizer quantizer(Configuration configuration) {
+        return switch (configuration.value(Keys.EXCHANGE_PRECISION)) {
+            case FLOAT32 -> Quantizer.FLOAT32;
+            case BFLOAT16 -> Quantizer.BFLOAT16;
+            case INT8 -> Quantizer.INT8;
+        };
     }
 
     static QuorumRules quorumRules(Configuration configuration, RunLength length) {

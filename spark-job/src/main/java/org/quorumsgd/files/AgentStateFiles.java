@@ -40,7 +40,8 @@ public final class AgentStateFiles {
                 vector(fileSystem, new Path(path, name(agent, "position"))),
                 vector(fileSystem, new Path(path, name(agent, "velocity"))),
                 ifWritten(fileSystem, new Path(path, name(agent, "squares"))),
-                vector(fileSystem, new Path(path, name(agent, "statistics"))), ifWritten(fileSystem, new Path(path, name(agent, "estimate"))));
+                vector(fileSystem, new Path(path, name(agent, "statistics"))),
+                ifWritten(fileSystem, new Path(path, name(agent, "estimate"))));
     }
 
     private static Map<String, float[]> vectors(AgentState state) {
@@ -51,7 +52,10 @@ public final class AgentStateFiles {
         if (state.squares().length() > 0) {
             vectors.put(name(state.agent(), "squares"), state.squares().hostValues());
         }
-        if (state.estimate().length() > 0) { vectors.put(name(state.agent(), "estimate"), state.estimate().hostValues()); } return vectors;
+        if (state.estimate().length() > 0) {
+            vectors.put(name(state.agent(), "estimate"), state.estimate().hostValues());
+        }
+        return vectors;
     }
 
     /** Not every agent has squares, or an estimate. */

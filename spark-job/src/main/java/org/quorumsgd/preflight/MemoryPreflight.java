@@ -73,12 +73,17 @@ public record MemoryPreflight(
                 experiment.agents(),
                 (double) experiment.workload().parameters() * Float.BYTES,
                 driverVectors(configuration),
-                withEstimates(experiment, experiment.workload().agentMemory(), 1), granted); }
+                withEstimates(experiment, experiment.workload().agentMemory(), 1),
+                granted);
+    }
 
- /** An agent that compresses has its old and its new estimate and a message on the heap, for a share of the time. */
- private static MemoryEstimate withEstimates(Experiment experiment, MemoryEstimate agent, double share) {
- double more = experiment.compresses() ? 2.0 * Float.BYTES * experiment.workload().parameters() + experiment.bytesOfAnAgent() : 0;
- return new MemoryEstimate(agent.heapBytes() + share * more, agent.nativeBytes()); }
+    /** An agent that compresses has its old and its new estimate and a message on the heap, for a share of the time. */
+    private static MemoryEstimate withEstimates(Experiment experiment, MemoryEstimate agent, double share) {
+        double more = experiment.compresses()
+                ? 2.0 * Float.BYTES * experiment.workload().parameters() + experiment.bytesOfAnAgent()
+                : 0;
+        return new MemoryEstimate(agent.heapBytes() + share * more, agent.nativeBytes());
+    }
 
     /**
      * 6 of its own, 1.2 an agent, and the results of a round as they come in; twice as many where velocities are coupled. Where rounds may end

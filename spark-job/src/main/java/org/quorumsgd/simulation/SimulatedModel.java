@@ -1,6 +1,5 @@
 package org.quorumsgd.simulation;
 
-import org.quorumsgd.vector.Sums;
 import java.text.ParseException;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,6 +28,7 @@ import org.quorumsgd.simulate.Simulation;
 import org.quorumsgd.simulate.SimulationRules;
 import org.quorumsgd.simulate.UniformNoise;
 import org.quorumsgd.simulate.WavyDoubleWell;
+import org.quorumsgd.vector.Sums;
 
 /** The simulations that a configuration describes. */
 public record SimulatedModel(
@@ -36,10 +36,6 @@ public record SimulatedModel(
     private static final double HALF = 0.5;
     /** Characters of an expression in a message. */
     private static final int MOST_SHOWN = 200;
-
-    
-
-    
 
     /** What the JVMs of driver and executors are started with. */
     public static final String JVM_OPTION = Sums.JVM_OPTION;

@@ -59,7 +59,7 @@ public record Comparisons(Launcher launcher, boolean quick, int repetitions, Lis
     public Comparison named(String name) {
         return switch (name) {
             case "training" -> new TrainingComparison(launcher, quick, overrides).of(repetitions(3, 5));
-            case "long-rounds" -> TrainingComparison.ofLongRounds(launcher, repetitions(1, 5));
+            case "long-rounds" -> TrainingComparison.ofLongRounds(launcher, repetitions(1, 15));
             case "round" -> round();
             case "small-round" -> smallRound();
             case "driver" -> driver();

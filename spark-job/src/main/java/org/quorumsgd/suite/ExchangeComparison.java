@@ -4,10 +4,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Supplier;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.IntStream;
+import org.apache.commons.math3.stat.regression.SimpleRegression;
 import org.quorumsgd.bench.Claim;
 import org.quorumsgd.bench.Comparison;
 import org.quorumsgd.bench.Entrant;
 import org.quorumsgd.bench.Launcher;
+import org.quorumsgd.bench.Target;
 import org.quorumsgd.config.AgentPlacement;
 import org.quorumsgd.contender.Contender;
 
@@ -22,6 +26,10 @@ record ExchangeComparison(Launcher launcher) {
     static final List<Case> CASES = cases();
 
     record Case(int parameters, int agents, AgentPlacement placement) {
+        String name() {
+            return placement.label() + ", " + size();
+        }
+
         String size() {
             return String.format(Locale.ROOT, "n = %,d, p = %d", parameters, agents);
         }
@@ -47,7 +55,7 @@ record ExchangeComparison(Launcher launcher) {
         List<Entrant> entrants = new ArrayList<>();
         List<Claim> claims = new ArrayList<>();
         for (Case each : CASES) {
-            Entrant entrant = new Entrant(each.placement.label() + ", " + each.size(), "ms", 0, entrants.size(), job);
+            Entrant entrant = new Entrant(each.name(), "ms", 0, entrants.size(), job);
             claims.add(Claim.of(entrant, null));
             if (each.placement == AgentPlacement.SPREAD) {
                 claims.add(Claim.ratio(
@@ -55,11 +63,71 @@ record ExchangeComparison(Launcher launcher) {
             }
             entrants.add(entrant);
         }
+        for (RoundCost.Part part : RoundCost.Part.values()) {
+            Entrant entrant = new Entrant(part.text, part.unit, 0, entrants.size(), job);
+            entrants.add(entrant);
+            claims.add(Claim.of(entrant, null));
+        }
+        for (Case each : CASES) {
+            if (each.placement == AgentPlacement.SHARDED) {
+                claims.add(over(
+                        "predicted", each, parts -> RoundCost.millis(parts, each.parameters, each.agents, EXECUTORS)));
+                claims.add(over(
+                        "bare copies",
+                        each,
+                        parts -> 1e-6
+                                * parts.applyAsDouble(RoundCost.Part.BARE)
+                                * each.parameters
+                                * (each.agents + 1)
+                                / EXECUTORS));
+            }
+        }
+        claims.add(slope());
         return new Comparison(
                 "exchange",
                 "a round beyond the agents' steps, two executor JVMs of one core",
                 repetitions,
                 entrants,
                 claims);
+    }
+
+    /** A case's time over what follows from the parts of the same repetition. */
+    private static Claim over(String what, Case each, ToDoubleFunction<ToDoubleFunction<RoundCost.Part>> millis) {
+        return new Claim(
+                "sharded / " + what + ", " + each.size(),
+                "ratio",
+                measured -> {
+                    List<Double> times = measured.apply(each.name());
+                    return IntStream.range(0, times.size())
+                            .mapToObj(i -> times.get(i)
+                                    / millis.applyAsDouble(
+                                            part -> measured.apply(part.text).get(i)))
+                            .toList();
+                },
+                null);
+    }
+
+    /** Of the time in n p, by least squares over the sharded cases, over that of the bare copies. */
+    private static Claim slope() {
+        return new Claim(
+                "slope in n p / that of the bare copies",
+                "ratio",
+                measured -> {
+                    List<Double> bare = measured.apply(RoundCost.Part.BARE.text);
+                    return IntStream.range(0, bare.size())
+                            .mapToObj(i -> {
+                                SimpleRegression line = new SimpleRegression();
+                                CASES.stream()
+                                        .filter(each -> each.placement == AgentPlacement.SHARDED)
+                                        .forEach(each -> line.addData(
+                                                (double) each.parameters * each.agents,
+                                                1e6
+                                                        * measured.apply(each.name())
+                                                                .get(i)));
+                                return line.getSlope() * EXECUTORS / bare.get(i);
+                            })
+                            .toList();
+                },
+                Target.atMost(2));
     }
 }

@@ -6,9 +6,11 @@ import java.util.Optional;
 import org.apache.spark.SparkConf;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.quorumsgd.agent.AgentReport;
+import org.quorumsgd.config.AgentPlacement;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.contender.Contender;
+import org.quorumsgd.coupling.Coupled;
 import org.quorumsgd.engine.JobLabels;
 import org.quorumsgd.experiment.Experiment;
 import org.quorumsgd.experiment.NoiseWorkload;
@@ -17,19 +19,26 @@ import org.quorumsgd.session.Exchange;
 
 /**
  * Rounds of QSGD on the noisy quadratic. The amount says which of {@link ExchangeComparison#CASES}; the answer is the median of a
- * round's milliseconds less the steps of an executor's agents, which leaves cuts of the lineage out.
+ * round's milliseconds less the steps of an executor's agents, which leaves cuts of the lineage out. Amounts beyond the
+ * cases ask for the parts of {@link RoundCost}.
  */
 public final class ExchangeContender implements Contender {
     private static final int WARM_UP_ROUNDS = 100;
 
     /** Coordinates that all agents step through in the rounds of one answer, about. */
-    private static final double COORDINATES = 2e8;
+    private static final double COORDINATES = 5e8;
+
+    private static final ExchangeComparison.Case OF_PARTS =
+            new ExchangeComparison.Case(RoundParts.PARAMETERS, RoundParts.AGENTS, AgentPlacement.SHARDED);
+    private static final int FEW = 2;
+    private static final int MANY = 32;
 
     private final JavaSparkContext context = JobContender.openContext(
             "exchange", new SparkConf().set("spark.executor.memory", ExchangeComparison.EXECUTOR_MIB + "m"));
 
     public ExchangeContender() {
         ExchangeComparison.CASES.subList(0, 2).forEach(each -> millis(each, WARM_UP_ROUNDS));
+        millis(OF_PARTS, 10);
     }
 
     @Override
@@ -44,21 +53,53 @@ public final class ExchangeContender implements Contender {
 
     @Override
     public double run(int amount) {
+        if (amount >= ExchangeComparison.CASES.size()) {
+            return measure(RoundCost.Part.values()[amount - ExchangeComparison.CASES.size()]);
+        }
         ExchangeComparison.Case asked = ExchangeComparison.CASES.get(amount);
-        return millis(asked, (int) Math.max(3, Math.min(15, COORDINATES / asked.parameters() / asked.agents())));
+        return millis(asked, (int) Math.max(3, Math.min(25, COORDINATES / asked.parameters() / asked.agents())));
+    }
+
+    private double measure(RoundCost.Part part) {
+        return switch (part) {
+            case JOBS -> (MANY * withoutBytes(FEW) - FEW * withoutBytes(MANY)) / (MANY - FEW);
+            case TASK -> (withoutBytes(MANY) - withoutBytes(FEW)) / (MANY - FEW);
+            case BARE -> BareCopies.nanos();
+            case READ, FETCH, WRITE, SUM -> {
+                Experiment experiment = experiment(OF_PARTS);
+                try (RoundParts parts = new RoundParts(ensembles(experiment)
+                        .together(
+                                experiment.workload().loadHere().problem(),
+                                experiment.agentRules(),
+                                Coupled.POSITION))) {
+                    yield parts.nanos(part);
+                }
+            }
+        };
+    }
+
+    private double withoutBytes(int agents) {
+        return millis(new ExchangeComparison.Case(1, agents, AgentPlacement.SHARDED), 15);
+    }
+
+    private static Experiment experiment(ExchangeComparison.Case size) {
+        List<String> settings = Comparisons.quadratic(size.agents(), size.parameters(), size.placement());
+        Configuration configuration = ConfigurationLoader.fromText("optimiser.name = sgd", "bench", settings);
+        return new Experiment(configuration, NoiseWorkload.of(configuration));
+    }
+
+    /** No gradient begins early. */
+    private Ensembles ensembles(Experiment experiment) {
+        return Ensembles.of(context, new JobLabels("exchange", "bench", 0), experiment);
     }
 
     private double millis(ExchangeComparison.Case size, int rounds) {
-        List<String> settings = Comparisons.quadratic(size.agents(), size.parameters(), size.placement());
-        Configuration configuration = ConfigurationLoader.fromText("optimiser.name = sgd", "bench", settings);
-        Experiment experiment = new Experiment(configuration, NoiseWorkload.of(configuration));
-        Ensembles ensembles =
-                Ensembles.of(context, new JobLabels("exchange", "bench", 0), experiment); // no gradient begins early
+        Experiment experiment = experiment(size);
         double[] millis = new double[rounds];
         try (Exchange exchange = Exchange.begin(
                 experiment,
                 experiment.workload().loadHere().problem(),
-                ensembles,
+                ensembles(experiment),
                 Optional.empty(),
                 Optional.empty())) {
             for (int round = 0; round < rounds; round++) {

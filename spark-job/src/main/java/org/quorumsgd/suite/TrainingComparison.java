@@ -30,6 +30,9 @@ public final class TrainingComparison {
 
     private static final int LONG_ROUND = 64;
 
+    /** Long ones; in the first, compilers take 4 % of the cores. */
+    private static final int WARM_UP_ROUNDS = 10;
+
     private final Launcher launcher;
     private final boolean quick;
     private final List<String> settings;
@@ -89,11 +92,11 @@ public final class TrainingComparison {
         Entrant job = new Entrant(
                 "Spark job, two executor JVMs",
                 "images/s",
-                4,
-                2,
+                WARM_UP_ROUNDS,
+                1,
                 () -> launcher.jobOnExecutors(
                         "long rounds", "local-cluster[2,1,2048]", ContenderKind.JOB.arguments(training.settings)));
-        Entrant bare = training.bare(2 * LONG_ROUND);
+        Entrant bare = training.bare(WARM_UP_ROUNDS * LONG_ROUND, LONG_ROUND);
         return new Comparison(
                 "long-rounds",
                 "DiLoCo in rounds of " + LONG_ROUND + " steps, minibatch " + training.batchSize + ", " + training.agents
@@ -108,7 +111,7 @@ public final class TrainingComparison {
 
     Comparison of(int repetitions) {
         Entrant job = job();
-        Entrant bare = bare(steps);
+        Entrant bare = bare(4, steps);
         List<Entrant> entrants = new ArrayList<>(List.of(job, bare));
         List<Claim> claims = new ArrayList<>(List.of(
                 Claim.of(job, null),
@@ -151,11 +154,11 @@ public final class TrainingComparison {
                 () -> launcher.job("Spark job", master, ContenderKind.JOB.arguments(settings)));
     }
 
-    private Entrant bare(int amount) {
+    private Entrant bare(int warmUp, int amount) {
         return new Entrant(
                 "bare gradient loop",
                 "images/s",
-                4,
+                warmUp,
                 amount,
                 () -> launcher.job("bare gradient loop", master, ContenderKind.BARE_LOOP.arguments(settings)));
     }

@@ -75,7 +75,11 @@ final class DeviceResidence implements Residence, AutoCloseable {
 
     /** But for its estimate, which never comes here. */
     private static boolean isSame(AgentState one, AgentState other) {
-        return one.step() == other.step() && one.position() == other.position() && one.velocity() == other.velocity() && one.squares() == other.squares() && one.statistics() == other.statistics();
+        return one.step() == other.step()
+                && one.position() == other.position()
+                && one.velocity() == other.velocity()
+                && one.squares() == other.squares()
+                && one.statistics() == other.statistics();
     }
 
     private static List<Vector> vectors(AgentState state) {

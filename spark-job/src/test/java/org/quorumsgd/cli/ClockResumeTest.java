@@ -156,10 +156,9 @@ final class ClockResumeTest {
         write(REAL);
         assertThat(train("local[4]", "recording", "--set", "rounds=120").exitCode())
                 .isZero();
-        String[] replay = {
-            "--set=rounds=120", "--replay=" + directory.resolve("recording") };
- // Without a job a commit it could be over before the signal.
- RunFiles run = interruptedBy(12, replay[0], replay[1], "--set=placement=spread");
+        String[] replay = {"--set=rounds=120", "--replay=" + directory.resolve("recording")};
+        // Without a job a commit it could be over before the signal.
+        RunFiles run = interruptedBy(12, replay[0], replay[1], "--set=placement=spread");
         InProcess forgotten = train("local[2]", "run", "--resume", "--set", "rounds=120");
         assertThat(forgotten.exitCode()).isEqualTo(ExitCode.INVALID_INPUT.code);
         assertThat(forgotten.err())

@@ -1,46 +1,59 @@
 package org.quorumsgd.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.api.io.TempDir;
-import org.quorumsgd.driver.ExitCode;
-import java.nio.file.Path;
-import org.junit.jupiter.params.provider.CsvSource;
 import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.quorumsgd.driver.ExitCode;
+
 final class CompressedRunTest {
     @TempDir
     private Path directory;
 
     @ParameterizedTest
     @CsvSource({"qsgd, spread, sharded", "diloco, sharded, spread"})
-    void whatAgentsHaveNotToldYetIsInTheCheckpoint(String algorithm, String before, String after) throws IOException, InterruptedException {
+    void whatAgentsHaveNotToldYetIsInTheCheckpoint(String algorithm, String before, String after)
+            throws IOException, InterruptedException {
         RunFiles files = new RunFiles(directory.resolve("run"));
         Path file = write("rounds = 1000000, algorithm = " + algorithm + ", placement = " + before);
         String out = "--out=" + directory;
         InProcess.interruptedAfter(3, files, () -> InProcess.run("train", file.toString(), out, "--run-id=run"));
-        String rest = "rounds = " + (files.summary().rounds() + 4) + ", algorithm = " + algorithm + ", placement = " + after;
+        String rest =
+                "rounds = " + (files.summary().rounds() + 4) + ", algorithm = " + algorithm + ", placement = " + after;
 
         InProcess resumed = InProcess.run("train", write(rest).toString(), out, "--run-id=run", "--resume");
 
         assertThat(resumed.exitCode()).as("%s", resumed).isZero();
         assertThat(files.manifest().resumptions()).singleElement().matches(each -> each.afterRound() >= 3);
-        assertThat(files.summary().quorumSha256()).isEqualTo(Oracle.sha256(file))
-            .isNotEqualTo(Oracle.sha256(write(rest + ", exchange.precision = float32")))
-            .isNotEqualTo(Oracle.sha256(write(rest + ", exchange.top-k = 1")));
+        assertThat(files.summary().quorumSha256())
+                .isEqualTo(Oracle.sha256(file))
+                .isNotEqualTo(Oracle.sha256(write(rest + ", exchange.precision = float32")))
+                .isNotEqualTo(Oracle.sha256(write(rest + ", exchange.top-k = 1")));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"spread", "sharded"})
     void anAgentThatDivergesSendsNoMessageAndEndsTheRun(String placement) throws IOException {
-        InProcess run = InProcess.run("train", write("learning-rate.initial = 1e30, placement = " + placement).toString(), "--out=" + directory);
+        InProcess run = InProcess.run(
+                "train",
+                write("learning-rate.initial = 1e30, placement = " + placement).toString(),
+                "--out=" + directory);
 
         assertThat(run.exitCode()).as("%s", run).isEqualTo(ExitCode.DIVERGED.code);
     }
 
     @ParameterizedTest
-    @CsvSource({"exchange.top-k = 0, exchange.top-k: 0", "exchange.top-k = 100, exchange.top-k: 100", "clock = virtual, exchange.precision", "deadline.action = quorum-fraction, deadline.action"})
+    @CsvSource({
+        "exchange.top-k = 0, exchange.top-k: 0",
+        "exchange.top-k = 100, exchange.top-k: 100",
+        "clock = virtual, exchange.precision",
+        "deadline.action = quorum-fraction, deadline.action"
+    })
     void whatCannotBeIsRefused(String setting, String named) throws IOException {
         InProcess check = InProcess.run("check", write(setting).toString());
 

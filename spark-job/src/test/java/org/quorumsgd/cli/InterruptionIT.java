@@ -1,11 +1,11 @@
 package org.quorumsgd.cli;
 
-import java.nio.file.StandardOpenOption;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -24,7 +24,6 @@ import org.quorumsgd.run.Summary;
 /** A signal to {@code bin/quorum} ends the run after its round, with everything written that resuming it needs. */
 final class InterruptionIT {
     private static final int AGENTS = 2;
-    
 
     @TempDir
     private Path directory;
@@ -48,7 +47,7 @@ final class InterruptionIT {
         Summary summary = run.summary();
         assertThat(summary.status()).isEqualTo(RunStatus.INTERRUPTED);
         assertThat(run.manifest().status()).isEqualTo(RunStatus.INTERRUPTED);
-        
+
         assertThat(summary.quorumSha256()).isEqualTo(QuorumHash.sha256(run.quorum()));
         assertThat(run.rows(RoundsTable.SCHEMA))
                 .extracting(row -> row.whole(RoundsTable.ROUND))
@@ -63,7 +62,9 @@ final class InterruptionIT {
                 .allMatch(name -> name.startsWith(checkpoint) || name.startsWith("checkpoints/rows"));
         assertThat(run.names()).noneMatch(name -> name.startsWith(".") || name.endsWith(".crc"));
 
-        long rounds = summary.rounds() + 7; Files.writeString(configuration, ", rounds = " + rounds, StandardOpenOption.APPEND); assertThat(finish(configuration)).isEqualTo(Oracle.sha256(configuration));
+        long rounds = summary.rounds() + 7;
+        Files.writeString(configuration, ", rounds = " + rounds, StandardOpenOption.APPEND);
+        assertThat(finish(configuration)).isEqualTo(Oracle.sha256(configuration));
         assertThat(run.rows(RoundsTable.SCHEMA))
                 .extracting(row -> row.whole(RoundsTable.ROUND))
                 .containsExactlyElementsOf(

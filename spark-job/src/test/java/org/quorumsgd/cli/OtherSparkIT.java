@@ -1,11 +1,11 @@
 package org.quorumsgd.cli;
 
-import java.nio.file.StandardOpenOption;
-import java.io.IOException;
-import java.nio.file.Files;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -23,7 +23,8 @@ final class OtherSparkIT {
     private Path directory;
 
     @Test
-    void aRunOfTheDigitsPassesToAndFroAndEndsWithTheBitsOfTheOracle() throws IOException { Path configuration = Files.copy(DIGITS, directory.resolve("digits.conf"));
+    void aRunOfTheDigitsPassesToAndFroAndEndsWithTheBitsOfTheOracle() throws IOException {
+        Path configuration = Files.copy(DIGITS, directory.resolve("digits.conf"));
         RunFiles run = new RunFiles(directory.resolve("digits"));
         for (String spark : List.of("4", "3.5")) {
             long before = run.roundsSoFar();
@@ -35,7 +36,8 @@ final class OtherSparkIT {
             assertThat(run.manifest().versions().get("spark")).startsWith(spark + ".");
         }
 
-        Files.writeString(configuration, "rounds = " + (run.roundsSoFar() + 20), StandardOpenOption.APPEND); try (JobProcess job = train(HOME_OF_4)) {
+        Files.writeString(configuration, "rounds = " + (run.roundsSoFar() + 20), StandardOpenOption.APPEND);
+        try (JobProcess job = train(HOME_OF_4)) {
             job.endsWith(ExitCode.DONE);
         }
 
@@ -60,8 +62,13 @@ final class OtherSparkIT {
     }
 
     private JobProcess train(String home, String... options) {
-        List<String> command =
-                new ArrayList<>(List.of("env", "QUORUM_SPARK=", home, QUORUM, "train", directory.resolve("digits.conf").toString()));
+        List<String> command = new ArrayList<>(List.of(
+                "env",
+                "QUORUM_SPARK=",
+                home,
+                QUORUM,
+                "train",
+                directory.resolve("digits.conf").toString()));
         command.addAll(List.of("--out", directory.toString(), "--run-id", "digits", "--resume"));
         command.addAll(List.of(options));
         return JobProcess.start(directory, command.toArray(String[]::new));

@@ -25,8 +25,8 @@ import org.quorumsgd.vector.Slices;
 final class SameBitsIT {
     private static final int ROUNDS = 40;
 
-/** Where no fault has to strike: beyond two cuts of the lineage. */
-private static final String SHORT = "rounds = 16\n";
+    /** Where no fault has to strike: beyond two cuts of the lineage. */
+    private static final String SHORT = "rounds = 16\n";
 
     /** Of those that were over when executors were killed. */
     private static final int LAST_WHOLE_ROUND = 8;
@@ -43,7 +43,8 @@ private static final String SHORT = "rounds = 16\n";
 
     private static final String GAIN = "coupling.gain = 2.0\n";
 
-    private static final String TOGETHER = COMMON + GAIN + "lineage.cut-every-rounds = 7, probe.every-epochs = 5, theory.lanczos-steps = 2\n";
+    private static final String TOGETHER =
+            COMMON + GAIN + "lineage.cut-every-rounds = 7, probe.every-epochs = 5, theory.lanczos-steps = 2\n";
 
     /** Running statistics of batch norm, dropout, a quorum filtered in second order, learning rates that plateau. */
     private static final String FILTERED = """
@@ -129,7 +130,8 @@ private static final String SHORT = "rounds = 16\n";
 
     @Test
     void localModeGivesTheBitsOfTheOracleForAnyNumberOfThreads() throws IOException {
-        String byDeeplearning4j = Training.of(Files.createDirectory(directory.resolve("deeplearning4j")), BATCH_NORM + SHORT)
+        String byDeeplearning4j = Training.of(
+                        Files.createDirectory(directory.resolve("deeplearning4j")), BATCH_NORM + SHORT)
                 .assertEveryMasterGivesTheBitsOfTheOracle();
         String byLibtorch = Training.of(Files.createDirectory(directory.resolve("libtorch")), TORCH + SHORT)
                 .assertEveryMasterGivesTheBitsOfTheOracle();

@@ -17,8 +17,6 @@ final class StoppedExecutorIT {
     private static final int ROUNDS = 50;
     private static final int FLOOR_SECONDS = 1;
 
-    
-
     private static final String CONFIGURATION = """
             name = stopped
             seed = 7
@@ -57,7 +55,7 @@ final class StoppedExecutorIT {
 
         try (JobProcess job = submit(train(configuration, "speculate", "speculate"))) {
             stopAnExecutor(job, "speculate");
-            
+
             job.endsWith(ExitCode.DONE);
             assertThat(job.err()).as("before Spark would").noneMatch(line -> line.contains("no recent heartbeats"));
             assertThat(job.err()).anyMatch(line -> line.contains("giving up executors ["));
@@ -71,10 +69,13 @@ final class StoppedExecutorIT {
         ProcessHandle executor = job.executors().get(0);
         RunFiles run = new RunFiles(directory.resolve(id));
         job.await("round 9", () -> run.roundsSoFar() >= 9);
-        int before = job.err().size(); job.signal("STOP", executor);
+        int before = job.err().size();
+        job.signal("STOP", executor);
         job.await(
                 "the late agents are named",
-                () -> job.err().stream().skip(before).anyMatch(line -> LATE.matcher(line).find()));
+                () -> job.err().stream()
+                        .skip(before)
+                        .anyMatch(line -> LATE.matcher(line).find()));
         assertThat(run.roundsSoFar()).as("rounds done when it was stopped").isLessThan(ROUNDS);
         return executor;
     }

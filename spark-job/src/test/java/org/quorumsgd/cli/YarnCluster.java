@@ -76,9 +76,12 @@ final class YarnCluster implements AutoCloseable {
     }
 
     /** Of a job with two small executors. */
-    List<String> sparkOptions() { return sparkOptions(JobProcess.sparkOptions()); }
+    List<String> sparkOptions() {
+        return sparkOptions(JobProcess.sparkOptions());
+    }
 
- List<String> sparkOptions(List<String> ofAnyCluster) { List<String> options = new ArrayList<>(ofAnyCluster);
+    List<String> sparkOptions(List<String> ofAnyCluster) {
+        List<String> options = new ArrayList<>(ofAnyCluster);
         Map<String, String> yarn = Map.of(
                 "spark.yarn.jars", "local:" + JobProcess.sparkHome(directory) + "/jars/*",
                 "spark.executor.instances", "2",

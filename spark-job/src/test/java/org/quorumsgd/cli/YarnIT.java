@@ -1,6 +1,5 @@
 package org.quorumsgd.cli;
 
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -14,6 +13,7 @@ import java.util.Objects;
 import org.apache.hadoop.yarn.api.records.ApplicationReport;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorumsgd.driver.ExitCode;
@@ -115,20 +115,23 @@ final class YarnIT {
         }
     }
 
-    @Tag("long") @Test void divergenceComesThroughInBothModes() throws IOException {
+    @Tag("long")
+    @Test
+    void divergenceComesThroughInBothModes() throws IOException {
         Path diverging = write("diverging.conf", SHORT + "rounds = 50, learning-rate.initial = 1e9");
-        
 
         try (JobProcess here = submit("client", ONE_EXECUTOR, train(diverging.toString(), "client-3"));
                 JobProcess there = quorum(ONE_EXECUTOR, train(diverging.toString(), "cluster-3"))) {
             cluster.endsWith(here, ExitCode.DIVERGED);
             cluster.endsWith(there, ExitCode.DIVERGED);
         }
-        assertThat(cluster.copyOf("/runs/cluster-3").manifest().status()).isEqualTo(RunStatus.DIVERGED); }
+        assertThat(cluster.copyOf("/runs/cluster-3").manifest().status()).isEqualTo(RunStatus.DIVERGED);
+    }
 
- @Test void exitCodesComeThroughInBothModes() throws IOException {
- Path noData = write("no-data.conf", noData());
- Path invalid = write("invalid.conf", "coupling.gian = 1, agents = 0");
+    @Test
+    void exitCodesComeThroughInBothModes() throws IOException {
+        Path noData = write("no-data.conf", noData());
+        Path invalid = write("invalid.conf", "coupling.gian = 1, agents = 0");
 
         try (JobProcess here = submit("client", List.of(), train(noData.toString(), "client-2"));
                 JobProcess there = quorum(List.of(), train(noData.toString(), "cluster-2"))) {
@@ -184,13 +187,16 @@ final class YarnIT {
     }
 
     /** With {@code bin/quorum}, in cluster mode as conf/yarn has it. */
-    private static JobProcess quorum(List<String> options, List<String> job) { return quorum(JobProcess.localOptions(), options, job); }
+    private static JobProcess quorum(List<String> options, List<String> job) {
+        return quorum(JobProcess.localOptions(), options, job);
+    }
 
- private static JobProcess quorum(List<String> ofAnyCluster, List<String> options, List<String> job) {
+    private static JobProcess quorum(List<String> ofAnyCluster, List<String> options, List<String> job) {
         List<String> command = new ArrayList<>(environment());
         command.add(JobProcess.REPOSITORY.resolve("bin/quorum").toString());
         command.addAll(job);
-        command.addAll(List.of("--", "--properties-file", properties("cpu"))); command.addAll(cluster.sparkOptions(ofAnyCluster));
+        command.addAll(List.of("--", "--properties-file", properties("cpu")));
+        command.addAll(cluster.sparkOptions(ofAnyCluster));
         command.addAll(options);
         return JobProcess.start(directory, command.toArray(String[]::new));
     }

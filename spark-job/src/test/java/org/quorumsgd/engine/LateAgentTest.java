@@ -137,7 +137,8 @@ final class LateAgentTest {
             while (loop.reports().get(LATE).staleness() > 0) {
                 assertThat(loop.rounds())
                         .as("the last round waits for everyone")
-                        .isLessThan(ROUNDS - 1); Thread.sleep(100L << Math.min(5, loop.rounds() - STUCK_IN - 1));
+                        .isLessThan(ROUNDS - 1);
+                Thread.sleep(100L << Math.min(5, loop.rounds() - STUCK_IN - 1));
                 loop.advance();
             }
             advance(loop, ROUNDS - loop.rounds());

@@ -103,7 +103,8 @@ final class RealClockTest {
                     }
                 }
             });
-            DeadlineRule rule = new DeadlineRule(DeadlineAction.WAIT, 10, 2, 0.5); try (SparkAsynchronousEnsemble ensemble = ensemble(context, "straggler", held, rule)) {
+            DeadlineRule rule = new DeadlineRule(DeadlineAction.WAIT, 10, 2, 0.5);
+            try (SparkAsynchronousEnsemble ensemble = ensemble(context, "straggler", held, rule)) {
                 try {
                     AsynchronousLoop loop = loop(ensemble, new ArrivalOrder());
                     List<Integer> agents = new ArrayList<>();

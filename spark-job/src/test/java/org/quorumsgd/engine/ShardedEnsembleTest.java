@@ -62,10 +62,13 @@ final class ShardedEnsembleTest {
     }
 
     @ParameterizedTest
- @MethodSource("org.quorumsgd.engine.SparkEnsembleTest#elasticAndOuter")
- void soWithCompressedMessages(QuorumRules rules) { assertSameBits(SparkEnsembleTest.COMPRESSING, rules); }
+    @MethodSource("org.quorumsgd.engine.SparkEnsembleTest#elasticAndOuter")
+    void soWithCompressedMessages(QuorumRules rules) {
+        assertSameBits(SparkEnsembleTest.COMPRESSING, rules);
+    }
 
- @Test void soWithAdamInsideAndOutside() {
+    @Test
+    void soWithAdamInsideAndOutside() {
         assertSameBits(
                 new AgentRules(new Adam(0.9, 0.999, 1e-8), NESTEROV.learningRate()),
                 QuorumRules.of(new EqualGains(new ConstantSchedule(0)), new OuterAdam(0.1, 0.9, 0.99, 1e-3)));

@@ -1,11 +1,5 @@
 package org.quorumsgd.engine;
 
-import java.util.concurrent.TimeoutException;
-import org.quorumsgd.compress.Quantizer;
-import java.util.concurrent.CopyOnWriteArrayList;
-import org.quorumsgd.compress.Compression;
-import org.apache.spark.scheduler.SparkListenerTaskEnd;
-import org.apache.spark.scheduler.SparkListener;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -15,11 +9,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.apache.spark.SparkEnv;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.rdd.RDD;
+import org.apache.spark.scheduler.SparkListener;
+import org.apache.spark.scheduler.SparkListenerTaskEnd;
 import org.apache.spark.serializer.SerializerInstance;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,6 +30,8 @@ import org.quorumsgd.agent.Objective;
 import org.quorumsgd.agent.Problem;
 import org.quorumsgd.agent.Split;
 import org.quorumsgd.agent.WeightDecay;
+import org.quorumsgd.compress.Compression;
+import org.quorumsgd.compress.Quantizer;
 import org.quorumsgd.coupling.EqualGains;
 import org.quorumsgd.coupling.Gains;
 import org.quorumsgd.coupling.SpikingGains;
@@ -69,8 +69,13 @@ final class SparkEnsembleTest {
     private static final AtomicInteger RUNS = new AtomicInteger();
     private static final AgentRules RULES = new AgentRules(new Nesterov(0.9), new ConstantSchedule(0.05));
 
-    static final AgentRules COMPRESSING = new AgentRules(RULES.optimiser(), RULES.learningRate(), GradientClip.NONE, WeightDecay.NONE, new Compression(Quantizer.INT8, 0.1));
- private static final Gains GAINS = new EqualGains(new ConstantSchedule(0.5));
+    static final AgentRules COMPRESSING = new AgentRules(
+            RULES.optimiser(),
+            RULES.learningRate(),
+            GradientClip.NONE,
+            WeightDecay.NONE,
+            new Compression(Quantizer.INT8, 0.1));
+    private static final Gains GAINS = new EqualGains(new ConstantSchedule(0.5));
     private static final QuorumRules QSGD = QuorumRules.of(GAINS, new InstantMean());
 
     /** One of everything that the driver decides: dynamics, gains, velocities, learning rates, averages. */
@@ -135,26 +140,41 @@ final class SparkEnsembleTest {
     }
 
     static Stream<QuorumRules> elasticAndOuter() {
- return Stream.of(QSGD, QuorumRules.of(new EqualGains(new ConstantSchedule(0)), new OuterMomentum(0.7, 0.9, OuterMomentum.Form.NESTEROV))); }
+        return Stream.of(
+                QSGD,
+                QuorumRules.of(
+                        new EqualGains(new ConstantSchedule(0)),
+                        new OuterMomentum(0.7, 0.9, OuterMomentum.Form.NESTEROV)));
+    }
 
- @ParameterizedTest
- @MethodSource("elasticAndOuter")
- void compressedMessagesTravelInPlaceOfPositionsAndGiveTheBitsOfTheOracle(QuorumRules rules) throws TimeoutException {
- Problem problem = quadratic(40_000);
- List<RoundRecord> expected = run(new LocalEnsemble(problem, AGENTS, COMPRESSING, rules.coupled()), rules);
- List<Long> results = new CopyOnWriteArrayList<>();
- try (JavaSparkContext context = LocalSpark.context("local[3]")) {
- context.sc().addSparkListener(new SparkListener() { @Override public void onTaskEnd(SparkListenerTaskEnd end) { results.add(end.taskMetrics().resultSize()); } });
- assertSameBits(run(spark(context, problem, COMPRESSING, rules, 4), rules), expected);
- assertSameBits(run(packed(context, problem, COMPRESSING, rules), rules), expected);
- context.sc().listenerBus().waitUntilEmpty();
- }
- long message = COMPRESSING.compression().bytes(problem.dimension());
- assertThat(results).filteredOn(bytes -> bytes > message).hasSize(AGENTS * (ROUNDS + 1));
- assertThat(results).as("whole, at the start").filteredOn(bytes -> bytes > 2 * message).hasSize(AGENTS);
- }
+    @ParameterizedTest
+    @MethodSource("elasticAndOuter")
+    void compressedMessagesTravelInPlaceOfPositionsAndGiveTheBitsOfTheOracle(QuorumRules rules)
+            throws TimeoutException {
+        Problem problem = quadratic(40_000);
+        List<RoundRecord> expected = run(new LocalEnsemble(problem, AGENTS, COMPRESSING, rules.coupled()), rules);
+        List<Long> results = new CopyOnWriteArrayList<>();
+        try (JavaSparkContext context = LocalSpark.context("local[3]")) {
+            context.sc().addSparkListener(new SparkListener() {
+                @Override
+                public void onTaskEnd(SparkListenerTaskEnd end) {
+                    results.add(end.taskMetrics().resultSize());
+                }
+            });
+            assertSameBits(run(spark(context, problem, COMPRESSING, rules, 4), rules), expected);
+            assertSameBits(run(packed(context, problem, COMPRESSING, rules), rules), expected);
+            context.sc().listenerBus().waitUntilEmpty();
+        }
+        long message = COMPRESSING.compression().bytes(problem.dimension());
+        assertThat(results).filteredOn(bytes -> bytes > message).hasSize(AGENTS * (ROUNDS + 1));
+        assertThat(results)
+                .as("whole, at the start")
+                .filteredOn(bytes -> bytes > 2 * message)
+                .hasSize(AGENTS);
+    }
 
- @Test void whatGradientsTellIsTheSameOnAClusterAndInOneThread() {
+    @Test
+    void whatGradientsTellIsTheSameOnAClusterAndInOneThread() {
         Problem problem = quadratic(40_000);
         Ensemble oracle = local(problem, QSGD);
         QuorumLoop expected = new QuorumLoop(oracle, RULES, QSGD, 1);

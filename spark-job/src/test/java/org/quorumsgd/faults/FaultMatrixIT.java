@@ -75,10 +75,11 @@ final class FaultMatrixIT {
         try (FaultyRun run = FaultyRun.start(directory, configuration)) {
             run.awaitRound(9);
             while (run.logged("ExecutorLostFailure") == 0) { // a task may end just before it is struck
- long ended = run.executorsEnded();
- new KilledAtWork(10).strike(run, random);
- run.job().await("Spark has seen it", () -> run.executorsEnded() > ended);
- run.awaitRound(run.roundsSoFar() + 2); }
+                long ended = run.executorsEnded();
+                new KilledAtWork(10).strike(run, random);
+                run.job().await("Spark has seen it", () -> run.executorsEnded() > ended);
+                run.awaitRound(run.roundsSoFar() + 2);
+            }
             for (Fault fault : List.of(new KilledAfterCut(), new KilledAfterCheckpoint())) {
                 run.awaitExecutors(2);
                 long lost = run.executorsEnded();
@@ -118,7 +119,8 @@ final class FaultMatrixIT {
     @Test
     void anExecutorThatHoldsSlicesKilled() throws IOException {
         String wide = COMMON
-                + "model { preset = mlp, hidden = [700, 700], dropout = 0.3 }, algorithm = easgd, checkpoint.every-rounds = 5\n" + "exchange.precision = bfloat16\n";
+                + "model { preset = mlp, hidden = [700, 700], dropout = 0.3 }, algorithm = easgd, checkpoint.every-rounds = 5\n"
+                + "exchange.precision = bfloat16\n";
         Path configuration = write(wide, WITHOUT_END, "placement = spread");
         try (FaultyRun run = FaultyRun.start(
                 directory,
@@ -178,9 +180,11 @@ final class FaultMatrixIT {
             run.awaitRound(random.nextInt(1, 30));
             new KilledExecutors(1).strike(run, random);
             run.job().await("Spark has seen it", () -> run.executorsEnded() > 0);
-            run.awaitRound(run.roundsSoFar() + random.nextInt(5, 10)); int rounds = run.endSoon();
+            run.awaitRound(run.roundsSoFar() + random.nextInt(5, 10));
+            int rounds = run.endSoon();
 
- run.assertEndsWhole(rounds, AGENTS); assertThat(run.files().manifest().resumptions()).hasSize(1).allMatch(each -> each.afterRound() > 0);
+            run.assertEndsWhole(rounds, AGENTS);
+            assertThat(run.files().manifest().resumptions()).hasSize(1).allMatch(each -> each.afterRound() > 0);
             assertThat(run.sha256()).isEqualTo(Oracle.sha256(configuration));
         }
     }
@@ -252,7 +256,8 @@ final class FaultMatrixIT {
             assertThat(run.logged("\tat org.quorumsgd.cli."))
                     .as("no stack trace of ours")
                     .isZero();
-            disk.makeRoom(); int rounds = run.resumeToAnEndNearBy();
+            disk.makeRoom();
+            int rounds = run.resumeToAnEndNearBy();
             run.assertEndsWhole(rounds, AGENTS);
             assertThat(run.sha256()).isEqualTo(Oracle.sha256(configuration));
         }
@@ -274,7 +279,8 @@ final class FaultMatrixIT {
                     .filteredOn(line -> line.startsWith("Invalid checkpoints of the run to resume: "))
                     .hasSize(1);
             assertThat(run.files().manifest().status()).isEqualTo(RunStatus.RUNNING);
-            Files.setPosixFilePermissions(checkpoints, PosixFilePermissions.fromString("rwxr-xr-x")); int rounds = run.resumeToAnEndNearBy();
+            Files.setPosixFilePermissions(checkpoints, PosixFilePermissions.fromString("rwxr-xr-x"));
+            int rounds = run.resumeToAnEndNearBy();
             run.assertEndsWhole(rounds, AGENTS);
             assertThat(run.job().out()).anyMatch(line -> line.startsWith("Resuming after round "));
             assertThat(run.sha256()).isEqualTo(Oracle.sha256(configuration));

@@ -245,13 +245,14 @@ final class FaultyRun implements AutoCloseable {
     }
 
     /** In one process; tells the round at which it will end. */
- int resumeToAnEndNearBy() throws IOException {
- int rounds = ((int) roundsSoFar() / 10 + 2) * 10;
- Files.writeString(configuration, "\nrounds = " + rounds, StandardOpenOption.APPEND);
- resume(List.of("--master", "local[2]"));
- return rounds; }
+    int resumeToAnEndNearBy() throws IOException {
+        int rounds = ((int) roundsSoFar() / 10 + 2) * 10;
+        Files.writeString(configuration, "\nrounds = " + rounds, StandardOpenOption.APPEND);
+        resume(List.of("--master", "local[2]"));
+        return rounds;
+    }
 
- long logged(String text) {
+    long logged(String text) {
         return job.err().stream().filter(line -> line.contains(text)).count();
     }
 

@@ -1,6 +1,5 @@
 package org.quorumsgd.kubernetes;
 
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
@@ -22,6 +21,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorumsgd.cli.JobProcess;
@@ -73,7 +73,9 @@ final class KubernetesIT {
         try (JobProcess submission = submit("run.conf", "run", gpu())) {
             submission.await("two executors", () -> executors("Running").size() == 2);
             submission.await("round 3", () -> run.roundsSoFar() >= 3);
-            Pod executor = executors("Running").get(0); delete(executor); assertIsOfTheTemplate(driver());
+            Pod executor = executors("Running").get(0);
+            delete(executor);
+            assertIsOfTheTemplate(driver());
             assertIsOfTheTemplate(executor);
             assertThat(executor.getSpec().getTopologySpreadConstraints())
                     .singleElement()
@@ -81,7 +83,6 @@ final class KubernetesIT {
             assertThat(container(executor).getResources().getLimits())
                     .containsEntry("nvidia.com/gpu", new Quantity("1"));
 
-            
             assertThat(submission.exitCode()).as(said(submission)).isZero();
             assertThat(submission.err()).as("what schedulers read").anyMatch(line -> line.endsWith(" exit code: 0"));
             assertThat(kubelet.log(driver().getMetadata().getName())).contains("Lost executor");
@@ -92,17 +93,17 @@ final class KubernetesIT {
 
     @Test
     void theWrapperEndsWithTheDriversExitCode() throws IOException {
-        configure(Map.of(
-                "bad.conf",
-                "coupling.gian = 1"));
+        configure(Map.of("bad.conf", "coupling.gian = 1"));
         try (JobProcess submission = submit("bad.conf", "bad", List.of())) {
             assertThat(submission.exitCode()).as(said(submission)).isEqualTo(2);
             assertThat(kubelet.log(driver().getMetadata().getName())).contains("did you mean coupling.gain?");
         }
-        }
+    }
 
- @Tag("long") @Test void soItDoesOnceExecutorsHaveRun() throws IOException {
- configure(Map.of("fast.conf", "agents = 2, rounds = 50, learning-rate.initial = 1e9, model.hidden = [16]"));
+    @Tag("long")
+    @Test
+    void soItDoesOnceExecutorsHaveRun() throws IOException {
+        configure(Map.of("fast.conf", "agents = 2, rounds = 50, learning-rate.initial = 1e9, model.hidden = [16]"));
         try (JobProcess submission = submit("fast.conf", "fast", List.of())) {
             assertThat(submission.exitCode()).as(said(submission)).isEqualTo(3);
         }

@@ -1,7 +1,5 @@
 package org.quorumsgd.torch;
 
-import org.quorumsgd.compress.Quantizer;
-import org.quorumsgd.compress.Compression;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
@@ -20,6 +18,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.quorumsgd.agent.AgentReport;
 import org.quorumsgd.agent.AgentRules;
 import org.quorumsgd.agent.Problem;
+import org.quorumsgd.compress.Compression;
+import org.quorumsgd.compress.Quantizer;
 import org.quorumsgd.coupling.EqualGains;
 import org.quorumsgd.coupling.Gains;
 import org.quorumsgd.engine.DeadlineRule;
@@ -95,17 +95,23 @@ final class DeviceRoundTest {
     }
 
     @Test
- void soAreAgentsThatCompress() {
- AgentRules whole = rules(new Nesterov(0.9));
- AgentRules rules = new AgentRules(whole.optimiser(), whole.learningRate(), whole.clip(), whole.decay(), new Compression(Quantizer.INT8, 0.1));
+    void soAreAgentsThatCompress() {
+        AgentRules whole = rules(new Nesterov(0.9));
+        AgentRules rules = new AgentRules(
+                whole.optimiser(),
+                whole.learningRate(),
+                whole.clip(),
+                whole.decay(),
+                new Compression(Quantizer.INT8, 0.1));
 
- List<RoundRecord> onDevice = run(local(NETWORK.onDevice(), rules, QSGD), rules, QSGD, 1);
+        List<RoundRecord> onDevice = run(local(NETWORK.onDevice(), rules, QSGD), rules, QSGD, 1);
 
- assertSameBits(onDevice, run(local(NETWORK.torch(), rules, QSGD), rules, QSGD, 1));
- assertThat(bytes(onDevice)).isEqualTo(formula(QSGD, whole.optimiser(), 1));
- }
+        assertSameBits(onDevice, run(local(NETWORK.torch(), rules, QSGD), rules, QSGD, 1));
+        assertThat(bytes(onDevice)).isEqualTo(formula(QSGD, whole.optimiser(), 1));
+    }
 
- @Test void onACluster() {
+    @Test
+    void onACluster() {
         try (JavaSparkContext context = spark()) {
             algorithms().map(Arguments::get).forEach(each -> {
                 QuorumRules quorum = (QuorumRules) each[0];

@@ -138,10 +138,18 @@ public final class Chromium implements AutoCloseable {
     }
 
     /** Not yet, where the browser refuses the question because it is between two pages. */
- private boolean holds(String expression) {
- try { return evaluate("Boolean(" + expression + ")").booleanValue(); } catch (IllegalStateException e) { if (e.getCause() instanceof ExecutionException) { return false; } throw e; } }
+    private boolean holds(String expression) {
+        try {
+            return evaluate("Boolean(" + expression + ")").booleanValue();
+        } catch (IllegalStateException e) {
+            if (e.getCause() instanceof ExecutionException) {
+                return false;
+            }
+            throw e;
+        }
+    }
 
- /** Drags the mouse across the middle of an element, from one share of its width to another. */
+    /** Drags the mouse across the middle of an element, from one share of its width to another. */
     void drag(String selector, double from, double to) {
         JsonNode box = evaluate("(() => { const element = document.querySelector('" + selector + "');"
                 + " element.scrollIntoView({block: 'center'});"

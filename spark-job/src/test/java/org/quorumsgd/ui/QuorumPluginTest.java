@@ -142,7 +142,9 @@ final class QuorumPluginTest {
     void timeOfARoundIsSplitByWhatSparkSaysOfItsTasks() throws Exception {
         post(Rounds.started("times", 2, 10));
         job("times", "round 1/10", 300);
-        long begin = System.nanoTime(); job("times", "evaluation on the test split", 100); double took = (System.nanoTime() - begin) * 1e-9;
+        long begin = System.nanoTime();
+        job("times", "evaluation on the test split", 100);
+        double took = (System.nanoTime() - begin) * 1e-9;
         job("times", "checkpoint", 500);
         post(Rounds.roundOf("times", 1, List.of(0.001, 0.3), 0.08));
         RoundRow row = reader().rounds("times", 1, 1).get(0);

@@ -12,7 +12,6 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.StringWriter;
-import java.time.Duration;
 import java.util.List;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
@@ -71,7 +70,7 @@ final class RunListenerTest {
 
         StringWriter out = new StringWriter();
         RunJson.writeRun(out, reader.run("r").orElseThrow(), reader.rounds("r", 0, ALL), 300);
-        
+
         int page = 0;
         for (PageFile file : PageFile.values()) {
             page += file.text().getBytes(UTF_8).length;

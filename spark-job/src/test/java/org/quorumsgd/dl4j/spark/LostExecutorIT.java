@@ -1,6 +1,5 @@
 package org.quorumsgd.dl4j.spark;
 
-import org.quorumsgd.cli.JobProcess;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -12,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import org.apache.spark.launcher.JavaModuleOptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.quorumsgd.cli.JobProcess;
 
 final class LostExecutorIT {
     @Test
@@ -22,7 +22,9 @@ final class LostExecutorIT {
         Files.createSymbolicLink(home.resolve("jars"), Path.of(System.getProperty("quorum.spark.home"), "jars"));
         List<String> command = new ArrayList<>(
                 List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx1g"));
-        command.addAll(List.of(JobProcess.LIGHT_JVM.split(" "))); command.add("-Dspark.executor.extraJavaOptions=" + JobProcess.LIGHT_JVM); command.addAll(List.of(JavaModuleOptions.defaultModuleOptions().split(" ")));
+        command.addAll(List.of(JobProcess.LIGHT_JVM.split(" ")));
+        command.add("-Dspark.executor.extraJavaOptions=" + JobProcess.LIGHT_JVM);
+        command.addAll(List.of(JavaModuleOptions.defaultModuleOptions().split(" ")));
         command.addAll(List.of(
                 "-cp",
                 System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),

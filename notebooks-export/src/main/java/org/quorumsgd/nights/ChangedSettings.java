@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.quorumsgd.config.Configuration;
 import org.quorumsgd.report.BatchRun;
 import org.quorumsgd.report.ConfigurationText;
 import org.quorumsgd.report.Directory;
@@ -44,26 +45,60 @@ final class ChangedSettings {
         return differences;
     }
 
+    /** Those of tonight's runs that have the configuration of last night's run of the same name. */
+    static List<BatchRun> configuredAlike(Night last, Night tonight, List<BatchRun> runs) throws IOException {
+        Map<String, Directory> before = begun(last);
+        Map<String, Directory> now = begun(tonight);
+        List<BatchRun> alike = new ArrayList<>();
+        for (BatchRun run : runs) {
+            Directory one = before.get(run.run());
+            Directory other = now.get(run.run());
+            if (one != null && other != null && keys(manifest(one)).equals(keys(manifest(other)))) {
+                alike.add(run);
+            }
+        }
+        return alike;
+    }
+
     /** Of each group's first run that has a manifest. */
     private static Map<String, Map<String, String>> ofGroups(Night night) throws IOException {
-        Map<String, Directory> directories = new HashMap<>();
-        for (Directory run : night.directory().subdirectories()) {
-            directories.put(run.name(), run);
-        }
+        Map<String, Directory> directories = begun(night);
         Map<String, Map<String, String>> settings = new LinkedHashMap<>();
         for (BatchRun each : night.runs()) {
             Directory run = directories.get(each.run());
-            if (run != null && run.has(MANIFEST) && !settings.containsKey(each.group())) {
-                try (InputStream in = run.open(MANIFEST)) {
-                    settings.put(each.group(), of(Manifest.fromJson(run + "/" + MANIFEST, in.readAllBytes())));
-                }
+            if (run != null && !settings.containsKey(each.group())) {
+                settings.put(each.group(), of(manifest(run)));
             }
         }
         return settings;
     }
 
+    private static Map<String, Directory> begun(Night night) throws IOException {
+        Map<String, Directory> directories = new HashMap<>();
+        for (Directory run : night.directory().subdirectories()) {
+            if (run.has(MANIFEST)) {
+                directories.put(run.name(), run);
+            }
+        }
+        return directories;
+    }
+
+    private static Manifest manifest(Directory run) throws IOException {
+        try (InputStream in = run.open(MANIFEST)) {
+            return Manifest.fromJson(run + "/" + MANIFEST, in.readAllBytes());
+        }
+    }
+
+    /** Those that its version did not know have their defaults. */
+    private static Map<String, String> keys(Manifest manifest) {
+        Map<String, String> keys =
+                new TreeMap<>(ConfigurationText.flat(Configuration.defaults().asMap()));
+        keys.putAll(ConfigurationText.flat(manifest.configuration()));
+        return keys;
+    }
+
     private static Map<String, String> of(Manifest manifest) {
-        Map<String, String> settings = new TreeMap<>(ConfigurationText.flat(manifest.configuration()));
+        Map<String, String> settings = keys(manifest);
         settings.remove("seed");
         settings.put("commit", shortened(Objects.requireNonNullElse(manifest.commit(), "unknown")));
         manifest.versions().forEach((component, version) -> settings.put("version of " + component, version));

@@ -1,5 +1,6 @@
 package org.quorumsgd.nights;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -65,7 +66,7 @@ record NightComparison(
     }
 
     /** @param earlier oldest first, at least one */
-    static NightComparison of(List<Night> earlier, Night tonight) {
+    static NightComparison of(List<Night> earlier, Night tonight) throws IOException {
         Night last = earlier.get(earlier.size() - 1);
         Map<String, String> bits = new HashMap<>();
         last.runs().stream()
@@ -213,17 +214,28 @@ record NightComparison(
                 .toList();
     }
 
-    private static List<BatchRun> otherBits(Night last, Night tonight) {
-        Map<String, String> before = new HashMap<>();
+    /** A version with new keys has other cells: then runs are told by their names and manifests. */
+    private static List<BatchRun> otherBits(Night last, Night tonight) throws IOException {
+        Map<String, String> byCell = new HashMap<>();
+        Map<String, String> byName = new HashMap<>();
         for (BatchRun run : last.runs()) {
             if (run.isDone() && run.cell() != null && run.quorumSha256() != null) {
-                before.put(run.cell(), run.quorumSha256());
+                byCell.put(run.cell(), run.quorumSha256());
+                byName.put(run.run(), run.quorumSha256());
             }
         }
-        return tonight.runs().stream()
-                .filter(run -> run.isDone() && before.containsKey(run.cell()))
-                .filter(run -> !Objects.equals(before.get(run.cell()), run.quorumSha256()))
-                .toList();
+        List<BatchRun> other = new ArrayList<>();
+        List<BatchRun> namesakes = new ArrayList<>();
+        for (BatchRun run : tonight.runs()) {
+            String before = byCell.getOrDefault(run.cell(), byName.get(run.run()));
+            if (run.isDone() && before != null && !before.equals(run.quorumSha256())) {
+                (byCell.containsKey(run.cell()) ? other : namesakes).add(run);
+            }
+        }
+        if (!namesakes.isEmpty()) {
+            other.addAll(ChangedSettings.configuredAlike(last, tonight, namesakes));
+        }
+        return other;
     }
 
     private static double[] array(List<Double> values) {

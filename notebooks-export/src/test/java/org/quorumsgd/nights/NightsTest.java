@@ -46,7 +46,7 @@ final class NightsTest {
      * than 25 have a certain one with probability 2e-5 at a rate of 0.02, more than 55 any at 0.06 with 1e-5. The seed is fixed.
      */
     @Test
-    void honestNightsRaiseAlarmsNoMoreOftenThanSaid() {
+    void honestNightsRaiseAlarmsNoMoreOftenThanSaid() throws IOException {
         SplittableRandom random = new SplittableRandom(1);
         int certain = 0;
         int any = 0;
@@ -63,7 +63,7 @@ final class NightsTest {
 
     /** Three standard errors of the difference in one of four settings, three seeds each: a doubtful change, but often named. */
     @Test
-    void threeStandardErrorsAreNamedTwiceInFiveNights() {
+    void threeStandardErrorsAreNamedTwiceInFiveNights() throws IOException {
         SplittableRandom random = new SplittableRandom(11);
         double planted = 1 + 3 * 0.04 * Math.sqrt(2.0 / 3);
         int named = 0;

@@ -39,6 +39,9 @@ final class RunListener extends SparkListener {
 
     private static final Pattern OTHER_JOB = Pattern.compile("(checkpoint|start|end|agent \\d+)$");
 
+    /** What belongs to a sharded round behind the agents' steps. */
+    private static final Pattern EXCHANGE_JOB = Pattern.compile("· (messages|exchange|lag of the quorum)$");
+
     private static final class Known {
         private final KeptRounds<RoundRow> kept;
         private final AlarmRules rules = new AlarmRules();
@@ -80,6 +83,8 @@ final class RunListener extends SparkListener {
             List<StageInfo> stages = JavaConverters.seqAsJavaList(start.stageInfos());
             known.clock.roundBegan(Long.parseLong(round.group(1)), start.jobId(), start.time());
             stages.forEach(stage -> jobOfStage.put(stage.stageId(), start.jobId()));
+        } else if (EXCHANGE_JOB.matcher(description).find()) {
+            known.clock.exchangeBegan(start.jobId(), start.time());
         } else if (!OTHER_JOB.matcher(description).find()) {
             known.clock.otherBegan(start.jobId(), start.time());
         } else {

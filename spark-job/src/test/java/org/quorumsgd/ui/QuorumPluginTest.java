@@ -137,6 +137,18 @@ final class QuorumPluginTest {
         }
     }
 
+    @Test
+    void theExchangeOfSlicesIsPartOfItsRound() throws Exception {
+        post(Rounds.started("slices", 2, 10));
+        job("slices", "round 1/10", 1);
+        job("slices", "exchange", 200);
+        post(Rounds.roundOf("slices", 1, List.of(0.001, 0.001), 0.3));
+        RoundRow row = reader().rounds("slices", 1, 1).get(0);
+        assertThat(row.value(Measures.GATHER_SECONDS)).isGreaterThanOrEqualTo(0.2);
+        assertThat(row.value(Measures.EVALUATION_SECONDS)).isNaN();
+        post(new RunEnded("slices", "done", "", 1));
+    }
+
     /** Two agents side by side, one of which computes for 300 ms, and then an evaluation of 100 ms. */
     @Test
     void timeOfARoundIsSplitByWhatSparkSaysOfItsTasks() throws Exception {

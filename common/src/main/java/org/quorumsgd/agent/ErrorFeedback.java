@@ -12,9 +12,11 @@ import org.quorumsgd.vector.Vector;
  *   e'    = D + e - Q(D + e)      = x' - xhat', so it takes no vector of its own
  * </pre>
  *
- * An agent that steps on from where it stands has b = xhat, and x' - b is D + e as it is (Koloskova et al. 2019). One that begins
- * at the quorum has b = q and begins at q + e (error reset, Xie et al. 2020): from q it would go the untold way once more in
- * every round, and overshoot when all of that is told.
+ * An agent that steps on from where it stands has b = xhat, and x' - b is D + e as it is. The pull is part of D and acts on x, so it takes
+ * the share alpha off the agents' mean e; acting on xhat it would lose nothing, but be unstable for large alpha.
+ *
+ * <p>One that begins at the quorum has b = q and begins at q + e (error reset, Xie et al. 2020): from q it would go the untold way once
+ * more in every round, and overshoot when all of that is told.
  */
 public final class ErrorFeedback {
     private ErrorFeedback() {}

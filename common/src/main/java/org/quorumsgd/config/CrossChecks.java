@@ -21,12 +21,7 @@ final class CrossChecks {
                     !look.value(Keys.OPTIMISER_NAME).hasMomentum() && look.value(Keys.COUPLING_VELOCITY_GAIN) != 0,
                     Keys.COUPLING_VELOCITY_GAIN,
                     "0 with optimiser.name = " + look.value(Keys.OPTIMISER_NAME).label() + ", which has no velocity"),
-            look -> look.refuse(
-                    look.is(Keys.DEADLINE_ACTION, DeadlineAction.QUORUM_FRACTION)
-                            && !(look.is(Keys.EXCHANGE_PRECISION, ExchangePrecision.FLOAT32)
-                                    && look.is(Keys.EXCHANGE_TOP_K, 1.0)),
-                    Keys.DEADLINE_ACTION,
-                    "wait or speculate with exchange.precision or exchange.top-k, where no message may be left out"),
+            CrossChecks::messagesAreOfAllPositionsAndNothingElse,
             CrossChecks::judgingNeedsValidationData,
             look -> look.refuse(
                     look.value(Keys.LEARNING_RATE_FLOOR) > look.value(Keys.LEARNING_RATE_INITIAL),
@@ -180,5 +175,19 @@ final class CrossChecks {
                 gains.isEmpty() || Set.copyOf(gains).size() != gains.size(),
                 Keys.SIMULATION_GAINS,
                 "at least one gain, none twice");
+    }
+
+    private static void messagesAreOfAllPositionsAndNothingElse(Inspection look) {
+        if (!look.is(Keys.EXCHANGE_PRECISION, ExchangePrecision.FLOAT32) || !look.is(Keys.EXCHANGE_TOP_K, 1.0)) {
+            String with = " with exchange.precision or exchange.top-k, ";
+            look.refuse(
+                    look.is(Keys.DEADLINE_ACTION, DeadlineAction.QUORUM_FRACTION),
+                    Keys.DEADLINE_ACTION,
+                    "wait or speculate" + with + "where no message may be left out");
+            look.refuse(
+                    look.value(Keys.COUPLING_VELOCITY_GAIN) != 0,
+                    Keys.COUPLING_VELOCITY_GAIN,
+                    "0" + with + "which shorten positions only");
+        }
     }
 }

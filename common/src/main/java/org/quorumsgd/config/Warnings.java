@@ -12,8 +12,31 @@ final class Warnings {
     static List<String> of(Configuration configuration) {
         List<String> warnings = new ArrayList<>();
         coupling(configuration).ifPresent(warnings::add);
+        topK(configuration).ifPresent(warnings::add);
         Keys.all().forEach(key -> unused(configuration, key).ifPresent(warnings::add));
         return List.copyOf(warnings);
+    }
+
+    /** A coordinate is told about once in 1 / share rounds. Meanwhile pulls take back what is not told, and outer momentum goes on unchecked. */
+    private static Optional<String> topK(Configuration configuration) {
+        double share = configuration.value(Keys.EXCHANGE_TOP_K);
+        Algorithm algorithm = configuration.value(Keys.ALGORITHM);
+        if (share == 1) {
+            return Optional.empty();
+        }
+        if (algorithm.hasOuterStep()) {
+            double momentum = configuration.value(Keys.OUTER_MOMENTUM);
+            return share + momentum >= 1 || configuration.value(Keys.OUTER_LEARNING_RATE) < 2 * (1 - momentum)
+                    ? Optional.empty()
+                    : Optional.of("exchange.top-k = " + share
+                            + " may make the outer step unstable over hundreds of rounds: it tells a parameter less often than outer.momentum = "
+                            + momentum + " forgets it");
+        }
+        double alpha = CouplingStrength.largest(configuration);
+        return algorithm.hasGain() && alpha > share
+                ? Optional.of("exchange.top-k = " + share + " slows learning: a coupling of learning rate x gain = "
+                        + rounded(alpha) + " pulls moves back before they are told (little up to " + share + ")")
+                : Optional.empty();
     }
 
     /** A key away from its default that belongs to another choice than the configuration's. */

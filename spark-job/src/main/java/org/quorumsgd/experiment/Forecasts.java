@@ -72,10 +72,11 @@ public final class Forecasts {
 
     /**
      * nu at the edge for the eigenvalue up to the largest that a round takes farthest; where agents move otherwise than by SGD, for one at
-     * whose minimum they come to rest within a round.
+     * whose minimum they come to rest within a round. None is known with top-k, which delays moves.
      */
     private static @Nullable Double outerLimit(Experiment experiment, double h) {
-        if (!(experiment.quorumRules().dynamics() instanceof OuterMomentum outer)) {
+        if (!(experiment.quorumRules().dynamics() instanceof OuterMomentum outer)
+                || experiment.configuration().value(Keys.EXCHANGE_TOP_K) < 1) {
             return null;
         }
         double share = 1;

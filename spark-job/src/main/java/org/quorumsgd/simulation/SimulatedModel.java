@@ -8,6 +8,7 @@ import java.util.Optional;
 import org.quorumsgd.config.Algorithm;
 import org.quorumsgd.config.ClockName;
 import org.quorumsgd.config.Configuration;
+import org.quorumsgd.config.Key;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.LossName;
 import org.quorumsgd.config.PlainLine;
@@ -71,6 +72,11 @@ public record SimulatedModel(
             problems.invalid(configuration, Keys.ALGORITHM, "qsgd or easgd in a simulation; gain 0 couples nothing");
         } else if (configuration.value(Keys.CLOCK) != ClockName.NONE) {
             problems.invalid(configuration, Keys.CLOCK, "none in a simulation, whose agents step together");
+        }
+        for (Key<?> key : List.of(Keys.EXCHANGE_PRECISION, Keys.EXCHANGE_TOP_K)) {
+            if (!configuration.value(key).equals(key.defaultValue())) {
+                problems.invalid(configuration, key, "the default in a simulation, whose agents send no messages");
+            }
         }
     }
 

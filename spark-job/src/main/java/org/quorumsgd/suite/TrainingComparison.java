@@ -30,7 +30,7 @@ public final class TrainingComparison {
 
     private static final int LONG_ROUND = 64;
 
-    /** Long ones; in the first, compilers take 4 % of the cores. */
+    /** Long ones, of both contenders. */
     private static final int WARM_UP_ROUNDS = 10;
 
     private final Launcher launcher;

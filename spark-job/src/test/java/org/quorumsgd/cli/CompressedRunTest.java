@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.driver.ExitCode;
 
 final class CompressedRunTest {
@@ -52,6 +54,7 @@ final class CompressedRunTest {
         "exchange.top-k = 0, exchange.top-k: 0",
         "exchange.top-k = 100, exchange.top-k: 100",
         "clock = virtual, exchange.precision",
+        "coupling.velocity-gain = 1, coupling.velocity-gain",
         "deadline.action = quorum-fraction, deadline.action"
     })
     void whatCannotBeIsRefused(String setting, String named) throws IOException {
@@ -59,6 +62,19 @@ final class CompressedRunTest {
 
         assertThat(check.exitCode()).isEqualTo(ExitCode.INVALID_INPUT.code);
         assertThat(check.err()).anyMatch(line -> line.startsWith("Invalid " + named));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"qsgd, slows learning", "diloco, may make the outer step unstable"})
+    void tooSmallAShareIsWarnedOf(String algorithm, String warning) throws IOException {
+        Path file = write("learning-rate.initial = 0.05, algorithm = " + algorithm);
+
+        assertThat(ConfigurationLoader.fromFile(file, List.of()).warnings()).isEmpty();
+        assertThat(ConfigurationLoader.fromFile(file, List.of("exchange.top-k=0.01"))
+                        .warnings())
+                .singleElement()
+                .asString()
+                .contains(warning);
     }
 
     private Path write(String more) throws IOException {

@@ -23,7 +23,7 @@ import org.quorumsgd.vector.Slices;
 
 /** One configuration and seed give one quorum, wherever the agents live and whatever happens to them there. */
 final class SameBitsIT {
-    private static final int ROUNDS = 40;
+    private static final int ROUNDS = 50;
 
     /** Where no fault has to strike: beyond two cuts of the lineage. */
     private static final String SHORT = "rounds = 16\n";
@@ -35,7 +35,7 @@ final class SameBitsIT {
             seed = 7
             agents = 4
             batch-size = 8
-            rounds = 40
+            rounds = 50
             evaluation.every-epochs = 4
             coupling.period = 2
             learning-rate.initial = 0.02

@@ -44,8 +44,8 @@ final class MaxPoolingTest {
         assertThat(network.getLayer(0)).isInstanceOf(MaxPooling.class);
 
         for (int examples : List.of(2, 5, 1)) {
-            INDArray maps = drawn(examples, 3, height, width);
-            INDArray gradient = drawn(examples, 3, height / 2, width / 2);
+            INDArray maps = drawn(examples, 4, height, width);
+            INDArray gradient = drawn(examples, 4, height / 2, width / 2);
 
             assertThat(thereAndBack(network.getLayer(0), maps.dup(order), gradient.dup(order)))
                     .isEqualTo(thereAndBack(theirs, maps, gradient));
@@ -93,7 +93,7 @@ final class MaxPoolingTest {
                         .nOut(2)
                         .activation(Activation.SOFTMAX)
                         .build())
-                .setInputType(InputType.convolutional(height, width, 3))
+                .setInputType(InputType.convolutional(height, width, 4))
                 .build());
         network.init();
         return network;

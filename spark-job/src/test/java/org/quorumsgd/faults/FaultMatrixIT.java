@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -74,7 +75,8 @@ final class FaultMatrixIT {
         Path configuration = write(SMALL, WITHOUT_END, "checkpoint.every-rounds = 25");
         try (FaultyRun run = FaultyRun.start(directory, configuration)) {
             run.awaitRound(9);
-            while (run.logged("ExecutorLostFailure") == 0) { // a task may end just before it is struck
+            for (int kills = 0; run.logged("ExecutorLostFailure") == 0; kills++) {
+                assertThat(kills).as("at which the task had just ended").isLessThan(4);
                 long ended = run.executorsEnded();
                 new KilledAtWork(10).strike(run, random);
                 run.job().await("Spark has seen it", () -> run.executorsEnded() > ended);
@@ -115,12 +117,22 @@ final class FaultMatrixIT {
         }
     }
 
-    /** Two slices and their messages, in encrypted blocks. The run begins and ends with whole vectors, so that checkpoints pass both ways. */
+    /** Two slices, in encrypted blocks. The run begins and ends with whole vectors, so that checkpoints pass both ways. */
     @Test
     void anExecutorThatHoldsSlicesKilled() throws IOException {
+        killAHolderOfSlices("float32");
+    }
+
+    @Tag("long")
+    @Test
+    void anExecutorThatHoldsCompressedMessagesKilled() throws IOException {
+        killAHolderOfSlices("int8");
+    }
+
+    private void killAHolderOfSlices(String precision) throws IOException {
         String wide = COMMON
                 + "model { preset = mlp, hidden = [700, 700], dropout = 0.3 }, algorithm = easgd, checkpoint.every-rounds = 5\n"
-                + "exchange.precision = bfloat16\n";
+                + "exchange.precision = " + precision + "\n";
         Path configuration = write(wide, WITHOUT_END, "placement = spread");
         try (FaultyRun run = FaultyRun.start(
                 directory,
@@ -168,20 +180,23 @@ final class FaultMatrixIT {
 
     /** Moments of AdamW, an outer momentum, and checkpoints between two exchanges. */
     @Test
-    void anExecutorOfCompressedDilocoKilledAtARandomRound() throws IOException {
+    void anExecutorOfCompressedDilocoKilledAndThenItsDriver() throws IOException {
         Path configuration = write(
                 SMALL,
                 WITHOUT_END,
+                "checkpoint.every-rounds = 21",
                 "exchange { precision = int8, top-k = 0.1 }",
                 "algorithm = diloco",
                 "optimiser.name = adamw",
                 "coupling { period = 3, every-rounds = 5 }");
         try (FaultyRun run = FaultyRun.start(directory, configuration)) {
-            run.awaitRound(random.nextInt(1, 30));
+            run.awaitRound(random.nextInt(1, 15));
             new KilledExecutors(1).strike(run, random);
             run.job().await("Spark has seen it", () -> run.executorsEnded() > 0);
-            run.awaitRound(run.roundsSoFar() + random.nextInt(5, 10));
-            int rounds = run.endSoon();
+            run.awaitRound(run.roundsSoFar() + 2);
+            run.awaitCheckpoint();
+            run.killDriver();
+            int rounds = run.resumeToAnEndNearBy();
 
             run.assertEndsWhole(rounds, AGENTS);
             assertThat(run.files().manifest().resumptions()).hasSize(1).allMatch(each -> each.afterRound() > 0);

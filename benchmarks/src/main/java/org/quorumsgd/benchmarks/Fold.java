@@ -1,13 +1,12 @@
 package org.quorumsgd.benchmarks;
 
-import org.quorumsgd.vector.Sums;
-import org.openjdk.jmh.annotations.Fork;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
+import org.openjdk.jmh.annotations.Fork;
 import org.openjdk.jmh.annotations.Mode;
 import org.openjdk.jmh.annotations.OutputTimeUnit;
 import org.openjdk.jmh.annotations.Param;
@@ -17,6 +16,7 @@ import org.openjdk.jmh.annotations.State;
 import org.quorumsgd.measure.CentreOfMass;
 import org.quorumsgd.measure.Synchronization;
 import org.quorumsgd.vector.HeapVector;
+import org.quorumsgd.vector.Sums;
 import org.quorumsgd.vector.Vector;
 
 /** What the driver makes of the agents' positions in every round. */

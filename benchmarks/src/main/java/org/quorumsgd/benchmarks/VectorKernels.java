@@ -1,10 +1,9 @@
 package org.quorumsgd.benchmarks;
 
-import org.quorumsgd.vector.Sums;
-import org.openjdk.jmh.annotations.Fork;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
+import org.openjdk.jmh.annotations.Fork;
 import org.openjdk.jmh.annotations.Mode;
 import org.openjdk.jmh.annotations.OutputTimeUnit;
 import org.openjdk.jmh.annotations.Param;
@@ -18,6 +17,7 @@ import org.quorumsgd.optimise.Nesterov;
 import org.quorumsgd.optimise.Optimiser;
 import org.quorumsgd.optimise.Sgd;
 import org.quorumsgd.vector.HeapVector;
+import org.quorumsgd.vector.Sums;
 import org.quorumsgd.vector.Vector;
 
 /**

@@ -39,7 +39,7 @@ public record Dl4jNetwork(
     @Override
     public List<ParameterBlock> blocks() {
         Dl4jAcceleration.enable();
-        return ParameterLayout.of(configuration()).parameters();
+        return ParameterLayout.of(json).parameters();
     }
 
     @Override
@@ -48,7 +48,7 @@ public record Dl4jNetwork(
         int drawnFor = start == StartPoint.COMMON ? 0 : agent;
         MultiLayerConfiguration configuration = configuration();
         float[] flat = InitialParameters.draw(configuration, streams.key(Purpose.START, drawnFor, 0));
-        ParameterLayout layout = ParameterLayout.of(configuration);
+        ParameterLayout layout = ParameterLayout.of(json);
         float[] position = new float[layout.count(ParameterLayout.Kind.PARAMETER)];
         float[] statistics = new float[layout.count(ParameterLayout.Kind.STATISTIC)];
         layout.split(flat, position, statistics);
@@ -72,6 +72,11 @@ public record Dl4jNetwork(
 
     @Override
     public NetworkComputation open(Loss loss) {
+return PreparedComputation.of(this, loss).orElseGet(() -> openLayers(loss));
+}
+
+/** By Deeplearning4j's own layers, which can do any network. */
+public NetworkComputation openLayers(Loss loss) {
         Dl4jAcceleration.enable();
         return new Dl4jComputation(configuration(), input, loss, batchNormEvaluation);
     }
@@ -89,7 +94,7 @@ public record Dl4jNetwork(
         NativeMemory.free(model);
     }
 
-    private MultiLayerConfiguration configuration() {
+    MultiLayerConfiguration configuration() {
         return MultiLayerConfiguration.fromJson(json);
     }
 }

@@ -1,5 +1,15 @@
 package org.quorumsgd.dl4j;
 
+import org.apache.commons.rng.UniformRandomProvider;
+import org.quorumsgd.learning.CrossEntropy;
+import org.quorumsgd.random.Purpose;
+import org.quorumsgd.config.BatchNormEvaluation;
+import org.quorumsgd.vector.Vector;
+import org.quorumsgd.agent.AgentState;
+import org.quorumsgd.random.RandomStreams;
+import org.quorumsgd.learning.NetworkComputation;
+import org.quorumsgd.config.StartPoint;
+import org.quorumsgd.learning.Batch;
 import org.deeplearning4j.nn.conf.MultiLayerConfiguration;
 import org.deeplearning4j.nn.multilayer.MultiLayerNetwork;
 import org.nd4j.linalg.api.ndarray.INDArray;
@@ -7,40 +17,33 @@ import org.nd4j.linalg.factory.Nd4j;
 import org.quorumsgd.data.ImageShape;
 
 /**
- * The gradient of a network on one and the same minibatch, again and again, by the layers that agents have: the speed that everything
+ * The gradient of a network on one and the same minibatch, again and again, as agents compute it: the speed that everything
  * around it is measured against. Not thread-safe; one loop a thread.
  */
 public final class GradientLoop implements AutoCloseable {
-    private final MultiLayerNetwork network;
-    private final INDArray features;
-    private final INDArray labels;
+    private final NetworkComputation computation;
+private final AgentState start;
+private final Batch batch;
 
-    /** @param json the network's configuration */
-    public GradientLoop(String json, ImageShape shape, int classes, int batchSize) {
-        Dl4jAcceleration.enable();
-        MultiLayerConfiguration configuration = MultiLayerConfiguration.fromJson(json);
-        network = new MultiLayerNetwork(configuration);
-        Temporaries.keptDuring(network::init);
-        MaxPooling.putInto(network);
-        features = Nd4j.rand(Networks.inputArrayShape(configuration, shape, batchSize));
-        labels = Nd4j.zeros(batchSize, classes);
-        for (int b = 0; b < batchSize; b++) {
-            labels.putScalar(b, b % classes, 1);
-        }
-    }
+/** @param json the network's configuration */
+public GradientLoop(String json, ImageShape shape, int classes, int batchSize) {
+Dl4jAcceleration.enable();
+RandomStreams streams = new RandomStreams(1);
+Dl4jNetwork network = new Dl4jNetwork(ParameterLayout.of(json).count(ParameterLayout.Kind.PARAMETER), json, shape, streams, StartPoint.COMMON, BatchNormEvaluation.RUNNING);
+computation = network.open(new CrossEntropy(classes));
+start = network.start(0);
+batch = new Batch(new float[batchSize * shape.pixels()], new float[batchSize]);
+UniformRandomProvider random = streams.stream(Purpose.LAYERS, 0, 0);
+for (int j = 0; j < batch.features().length; j++) { batch.features()[j] = random.nextFloat(); }
+for (int b = 0; b < batchSize; b++) { batch.targets()[b] = b % classes; }
+}
 
-    public void run(int steps) {
-        for (int step = 0; step < steps; step++) {
-            network.setInput(features);
-            network.setLabels(labels);
-            Temporaries.keptDuring(network::computeGradientAndScore);
-        }
-    }
+public void run(int steps) {
+Vector gradient = start.position().zeros();
+Vector statistics = start.statistics().copy();
+for (int step = 1; step <= steps; step++) { computation.gradient(batch, step, start.position(), statistics, gradient); }
+}
 
-    @Override
-    public void close() {
-        network.close();
-        features.close();
-        labels.close();
-    }
+@Override
+public void close() { computation.close(); }
 }

@@ -37,7 +37,10 @@ public final class InitialParameters {
                 Nd4j.rand(layer.getParam(BIAS_KEY), Nd4j.getDistributions().createUniform(-bound, bound));
             }
         }
-        return network.params().toFloatVector();
+        float[] flat = new float[Math.toIntExact(network.numParams())];
+HostTransfer.read(network.params(), flat);
+NativeMemory.free(network);
+return flat;
     }
 
     private static boolean drawsBias(BaseLayer rule) {

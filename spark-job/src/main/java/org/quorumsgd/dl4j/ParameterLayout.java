@@ -25,7 +25,8 @@ record ParameterLayout(List<Block> blocks) {
     /** Of any Java array. */
     static final int LONGEST = Integer.MAX_VALUE - 8;
 
-    private static final Set<String> STATISTICS = Set.of(
+    private static final Remembered<String, ParameterLayout> KNOWN = new Remembered<>();
+private static final Set<String> STATISTICS = Set.of(
             BatchNormalizationParamInitializer.GLOBAL_MEAN,
             BatchNormalizationParamInitializer.GLOBAL_VAR,
             BatchNormalizationParamInitializer.GLOBAL_LOG_STD);
@@ -54,7 +55,10 @@ record ParameterLayout(List<Block> blocks) {
                 : Optional.of(length + " parameters (expected at most " + LONGEST + ")");
     }
 
-    static ParameterLayout of(MultiLayerConfiguration configuration) {
+    /** Of a configuration as JSON. */
+static ParameterLayout of(String json) { return KNOWN.of(json, () -> of(MultiLayerConfiguration.fromJson(json))); }
+
+static ParameterLayout of(MultiLayerConfiguration configuration) {
         MultiLayerNetwork network = new MultiLayerNetwork(configuration.clone());
         Temporaries.keptDuring(network::init);
         ParameterLayout layout = of(network);

@@ -67,7 +67,8 @@ final class LearningObjective implements Objective {
             Batch batch = range(shard, begin, Math.min(shard.size(), begin + problem.evaluationBatchSize()));
             sums = sums.plus(problem.loss().evaluate(computation.outputs(batch, begin), batch));
         }
-        return sums;
+        computation.unload();
+return sums;
     }
 
     /** Examples are cut, in their order, into as few minibatches of at most the agent's size as will do, equal in size up to one example. */
@@ -80,10 +81,12 @@ final class LearningObjective implements Objective {
         int largest = examples.sampler().batchSize();
         long minibatches = (share.size() + largest - 1L) / largest;
         computation.load(model);
-        return HeapVector.owning(computation.recalibratedStatistics(() -> IntStream.range(0, (int) minibatches)
+        float[] statistics = computation.recalibratedStatistics(() -> IntStream.range(0, (int) minibatches)
                 .mapToObj(i -> range(share, (int) (i * (long) share.size() / minibatches), (int)
                         ((i + 1L) * share.size() / minibatches)))
-                .iterator()));
+                .iterator());
+computation.unload();
+return HeapVector.owning(statistics);
     }
 
     private Batch training(Examples held, int[] positions) {

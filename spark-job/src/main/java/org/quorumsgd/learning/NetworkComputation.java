@@ -13,8 +13,11 @@ public interface NetworkComputation extends AutoCloseable {
      */
     double gradient(Batch batch, long key, Vector parameters, Vector statistics, Vector gradient);
 
-    /** Takes over the model that is judged until the next call. */
-    void load(Model model);
+    /** Takes over the model that is judged until the next call; it must not change meanwhile. */
+void load(Model model);
+
+/** That model is no longer needed. */
+default void unload() {}
 
     /**
      * What the loss judges, example after example, without dropout.

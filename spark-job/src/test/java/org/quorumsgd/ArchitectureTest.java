@@ -36,7 +36,7 @@ final class ArchitectureTest {
             "learning -> agent vector random config data",
             "table -> compat random config data learning",
             "dl4j.prepared -> agent vector config learning",
-"dl4j -> agent vector random config data learning run dl4j.prepared",
+            "dl4j -> agent vector random config data learning run dl4j.prepared",
             "dl4j.spark -> agent config coupling ensemble optimise quorum random schedule vector dl4j engine",
             "torch -> agent vector random config data learning",
             "engine -> compat agent asynchronous compress config coupling ensemble optimise simulate vector event",
@@ -55,7 +55,7 @@ final class ArchitectureTest {
                     + " files tracking driver experiment preflight",
             "batch -> config run files nights report driver experiment session",
             "simulation -> config random run schedule simulate vector engine files driver session",
-            "suite -> compat agent config contender coupling ensemble measure run simulate vector bench dl4j torch engine experiment score session simulation ml random",
+            "suite -> compat agent config contender coupling ensemble measure run simulate vector bench dl4j torch engine experiment score session simulation ml random asynchronous data learning driver files",
             "cli -> compat config contender run data report export nights files bench driver experiment preflight session batch simulation"
                     + " suite score");
 

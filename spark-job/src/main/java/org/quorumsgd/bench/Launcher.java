@@ -91,6 +91,16 @@ public record Launcher(Path jar, Path sparkHome, Path root, Path logs, Path scra
         return start(name, words, arguments, THREADS_AS_IT_COMES);
     }
 
+    /** With the {@code bin/quorum} of another checkout. */
+    public Launcher in(Path checkout) {
+        return new Launcher(jar, sparkHome, checkout, logs, scratch);
+    }
+
+    /** A file that ships in {@code conf}. */
+    public Path configuration(String name) {
+        return root.resolve("conf").resolve(name);
+    }
+
     String quorum() {
         return root.resolve("bin/quorum").toString();
     }

@@ -12,8 +12,12 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** A command of {@code bin/quorum} as a user types it, in a JVM of its own. */
-record WholeCommand(Launcher launcher, String command, Path configuration) {
+record WholeCommand(Launcher launcher, String command, Path configuration, List<String> options) {
     private static final String ID = "run";
+
+    WholeCommand(Launcher launcher, String command, Path configuration) {
+        this(launcher, command, configuration, List.of());
+    }
 
     /**
      * Runs it to its end.
@@ -30,8 +34,17 @@ record WholeCommand(Launcher launcher, String command, Path configuration) {
             List<String> words = new ArrayList<>(List.of(launcher.quorum(), command, configuration.toString()));
             words.addAll(List.of("--out", out.toString(), "--run-id", ID));
             settings.forEach(setting -> words.addAll(List.of("--set", setting)));
-            Process process = new ProcessBuilder(words)
-                    .redirectError(ProcessBuilder.Redirect.appendTo(errors.toFile()))
+            words.addAll(options);
+            ProcessBuilder typed = new ProcessBuilder(words);
+            // What bin/quorum has told this process, it would take for the user's own.
+            typed.environment().remove("LOG4J_CONFIGURATION_FILE");
+            if (launcher.sparkHome().endsWith("target/spark-home")) {
+                typed.environment().remove("SPARK_HOME");
+                if (launcher.sparkHome().endsWith("spark-4/target/spark-home")) {
+                    typed.environment().put("QUORUM_SPARK", "4");
+                }
+            }
+            Process process = typed.redirectError(ProcessBuilder.Redirect.appendTo(errors.toFile()))
                     .start();
             try (BufferedReader printed =
                     new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8))) {

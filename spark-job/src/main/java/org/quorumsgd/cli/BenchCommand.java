@@ -13,6 +13,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -51,9 +53,15 @@ final class BenchCommand implements Callable<Integer> {
             split = ",",
             description =
                     "These comparisons, of: training, long-rounds, round, small-round, driver, memory, start, evaluation,"
-                            + " machine, simulation, score, tables, exchange. Default: all; --quick leaves long-rounds, memory"
-                            + " and the last six out.")
+                            + " machine, simulation, score, tables, exchange, small-runs, checkout. Default: all, the last with --against;"
+                            + " --quick leaves out long-rounds, memory, and those from evaluation to small-runs.")
     private List<String> only = List.of();
+
+    @Option(
+            names = "--against",
+            paramLabel = "DIR",
+            description = "Another checkout of Quorum, already built, whose commands are timed beside ours.")
+    private @Nullable Path against;
 
     @Option(names = "--repetitions", paramLabel = "N", description = "Of every comparison; default: its own number.")
     private int repetitions;
@@ -92,7 +100,14 @@ final class BenchCommand implements Callable<Integer> {
         try {
             Launcher launcher = new Launcher(
                     jar(), Path.of(System.getenv("SPARK_HOME")), root.toAbsolutePath(), logs.toAbsolutePath(), scratch);
-            BenchReport report = run(new Comparisons(launcher, quick, repetitions, overrides), start);
+            BenchReport report = run(
+                    new Comparisons(
+                            launcher,
+                            quick,
+                            repetitions,
+                            overrides,
+                            Optional.ofNullable(against).map(Path::toAbsolutePath)),
+                    start);
             write(report, directory);
             new BenchText(report).lines().forEach(console::println);
             console.println("Written to " + directory);
@@ -109,6 +124,9 @@ final class BenchCommand implements Callable<Integer> {
         only.stream()
                 .filter(name -> !Comparisons.NAMES.contains(name))
                 .forEach(name -> problems.invalid("--only", name, "one of " + String.join(", ", Comparisons.NAMES)));
+        if (against == null ? only.contains("checkout") : !Files.isExecutable(against.resolve("bin/quorum"))) {
+            problems.invalid("--against", Objects.toString(against, "none"), "a checkout of Quorum, with bin/quorum");
+        }
         if (repetitions < 0) {
             problems.invalid("--repetitions", repetitions, "at least 1, or none");
         }

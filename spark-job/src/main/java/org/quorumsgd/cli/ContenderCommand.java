@@ -1,8 +1,10 @@
 package org.quorumsgd.cli;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.contender.Contender;
@@ -14,9 +16,11 @@ import org.quorumsgd.suite.EmptyJobContender;
 import org.quorumsgd.suite.EstimatorContender;
 import org.quorumsgd.suite.ExchangeContender;
 import org.quorumsgd.suite.JobContender;
+import org.quorumsgd.suite.OracleContender;
 import org.quorumsgd.suite.ScoringContender;
 import org.quorumsgd.suite.SimulationJobContender;
 import org.quorumsgd.suite.ThreadsContender;
+import org.quorumsgd.suite.WholeRunContender;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -30,6 +34,9 @@ final class ContenderCommand implements Callable<Integer> {
     @Option(names = "--set", paramLabel = "path=value")
     private List<String> settings = new ArrayList<>();
 
+    @Option(names = "--file", paramLabel = "CONF")
+    private @Nullable Path file;
+
     @Option(names = "--threads", paramLabel = "N")
     private int threads = 1;
 
@@ -40,7 +47,9 @@ final class ContenderCommand implements Callable<Integer> {
     }
 
     private Contender contender() {
-        Configuration configuration = ConfigurationLoader.fromText("", "bench", settings);
+        Configuration configuration = file != null
+                ? ConfigurationLoader.fromFile(file, settings)
+                : ConfigurationLoader.fromText("", "bench", settings);
         return switch (kind) {
             case JOB -> new JobContender(configuration, JobContender.Measure.IMAGES_PER_SECOND);
             case OVERHEAD -> new JobContender(configuration, JobContender.Measure.OVERHEAD_MILLIS);
@@ -58,6 +67,10 @@ final class ContenderCommand implements Callable<Integer> {
             case STREAM_COPY -> ThreadsContender.streamCopies(threads);
             case SIMULATIONS -> ThreadsContender.simulations(configuration, threads);
             case SIMULATION_JOB -> new SimulationJobContender(configuration);
+            case WHOLE_RUN -> new WholeRunContender(configuration);
+            case ORACLE -> OracleContender.of(configuration);
+            case ORACLE_OF_LAYERS -> OracleContender.of(configuration).byLayers();
+            case IMAGE_PERCEPTRON -> new EstimatorContender(configuration);
             case QUORUM, PERCEPTRON, LOGISTIC_REGRESSION, BOOSTED_TREES -> new EstimatorContender(kind, configuration);
         };
     }

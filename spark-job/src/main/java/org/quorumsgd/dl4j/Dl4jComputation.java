@@ -36,7 +36,7 @@ final class Dl4jComputation implements NetworkComputation {
         this.evaluator = new NetworkEvaluator(configuration, input, batchNorm);
         this.network = new MultiLayerNetwork(configuration);
         Temporaries.keptDuring(network::init);
-        
+
         this.gradient = new NetworkGradient(network, network.getLayers());
         this.outputLoss = CrossEntropy.isOfBackend(loss) ? null : new OutputLoss(loss);
         if (outputLoss != null) {

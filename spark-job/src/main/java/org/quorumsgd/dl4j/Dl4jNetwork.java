@@ -72,11 +72,11 @@ public record Dl4jNetwork(
 
     @Override
     public NetworkComputation open(Loss loss) {
-return PreparedComputation.of(this, loss).orElseGet(() -> openLayers(loss));
-}
+        return PreparedComputation.of(this, loss).orElseGet(() -> openLayers(loss));
+    }
 
-/** By Deeplearning4j's own layers, which can do any network. */
-public NetworkComputation openLayers(Loss loss) {
+    /** By Deeplearning4j's own layers, which can do any network. */
+    public NetworkComputation openLayers(Loss loss) {
         Dl4jAcceleration.enable();
         return new Dl4jComputation(configuration(), input, loss, batchNormEvaluation);
     }

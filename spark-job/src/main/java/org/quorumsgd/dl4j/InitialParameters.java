@@ -38,9 +38,9 @@ public final class InitialParameters {
             }
         }
         float[] flat = new float[Math.toIntExact(network.numParams())];
-HostTransfer.read(network.params(), flat);
-NativeMemory.free(network);
-return flat;
+        HostTransfer.read(network.params(), flat);
+        NativeMemory.free(network);
+        return flat;
     }
 
     private static boolean drawsBias(BaseLayer rule) {

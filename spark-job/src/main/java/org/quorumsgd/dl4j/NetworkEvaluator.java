@@ -27,7 +27,7 @@ final class NetworkEvaluator implements AutoCloseable {
     NetworkEvaluator(MultiLayerConfiguration configuration, ImageShape input, BatchNormEvaluation batchNorm) {
         this.network = new MultiLayerNetwork(withoutNoise(configuration));
         Temporaries.keptDuring(network::init);
-        
+
         this.layout = ParameterLayout.of(network);
         this.input = input;
         this.batchStatistics = batchNorm == BatchNormEvaluation.BATCH;

@@ -26,7 +26,7 @@ record ParameterLayout(List<Block> blocks) {
     static final int LONGEST = Integer.MAX_VALUE - 8;
 
     private static final Remembered<String, ParameterLayout> KNOWN = new Remembered<>();
-private static final Set<String> STATISTICS = Set.of(
+    private static final Set<String> STATISTICS = Set.of(
             BatchNormalizationParamInitializer.GLOBAL_MEAN,
             BatchNormalizationParamInitializer.GLOBAL_VAR,
             BatchNormalizationParamInitializer.GLOBAL_LOG_STD);
@@ -56,9 +56,11 @@ private static final Set<String> STATISTICS = Set.of(
     }
 
     /** Of a configuration as JSON. */
-static ParameterLayout of(String json) { return KNOWN.of(json, () -> of(MultiLayerConfiguration.fromJson(json))); }
+    static ParameterLayout of(String json) {
+        return KNOWN.of(json, () -> of(MultiLayerConfiguration.fromJson(json)));
+    }
 
-static ParameterLayout of(MultiLayerConfiguration configuration) {
+    static ParameterLayout of(MultiLayerConfiguration configuration) {
         MultiLayerNetwork network = new MultiLayerNetwork(configuration.clone());
         Temporaries.keptDuring(network::init);
         ParameterLayout layout = of(network);

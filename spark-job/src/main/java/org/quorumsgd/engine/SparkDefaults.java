@@ -21,6 +21,11 @@ public final class SparkDefaults {
     private static final Map<String, String> KEEPS_MEMORY =
             Map.of("MALLOC_MMAP_THRESHOLD_", "33554432", "MALLOC_TRIM_THRESHOLD_", "1073741824");
 
+    /** Ten times the JVM's own thresholds, as bin/quorum has them: its optimizing compiler works on the cores of the gradients. */
+    private static final String OPTIMIZES_LATE =
+            "-XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000"
+                    + " -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000";
+
     private SparkDefaults() {}
 
     /** Fills the gaps of a configuration before the context is made. */
@@ -56,7 +61,7 @@ public final class SparkDefaults {
         KEEPS_MEMORY.forEach(
                 (variable, value) -> defaults.put("spark.executorEnv." + variable, said(environment, variable, value)));
         // A vector of more than half a region of G1 makes it mark the whole heap, in every round.
-        String options = "-XX:G1HeapRegionSize=32m";
+        String options = "-XX:G1HeapRegionSize=32m " + OPTIMIZES_LATE;
         if (ModuleFinder.ofSystem().find(Sums.MODULE).isPresent()) {
             options += " " + Sums.JVM_OPTION;
         }

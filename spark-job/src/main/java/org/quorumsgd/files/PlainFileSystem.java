@@ -1,10 +1,14 @@
 package org.quorumsgd.files;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.attribute.PosixFilePermissions;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.LocalFileSystem;
 import org.apache.hadoop.fs.Path;
+import org.apache.hadoop.fs.RawLocalFileSystem;
+import org.apache.hadoop.fs.permission.FsPermission;
 
 /** Hadoop's local file system keeps checksums: .crc files beside ours, lines held back in 512-byte chunks. Not this one. */
 final class PlainFileSystem {
@@ -17,6 +21,29 @@ final class PlainFileSystem {
         } catch (RuntimeException e) { // a client that is configured but not on the class path
             throw new IOException(e.getMessage(), e);
         }
-        return found instanceof LocalFileSystem local ? local.getRawFileSystem() : found;
+        FileSystem plain = found instanceof LocalFileSystem local ? local.getRawFileSystem() : found;
+        if (plain.getClass() != RawLocalFileSystem.class) {
+            return plain;
+        }
+        FileSystem disk = new Disk();
+        disk.initialize(plain.getUri(), plain.getConf());
+        return disk;
+    }
+
+    /** Without its native library Hadoop starts a process, chmod, for every file that it makes. */
+    private static final class Disk extends RawLocalFileSystem {
+        @Override
+        public void setPermission(Path path, FsPermission rights) throws IOException {
+            java.nio.file.Path file = pathToFile(path).toPath();
+            if (rights.getStickyBit() || Files.isDirectory(file)) { // whose set-group-ID bit chmod keeps
+                super.setPermission(path, rights);
+            } else {
+                Files.setPosixFilePermissions(
+                        file,
+                        PosixFilePermissions.fromString(rights.getUserAction().SYMBOL
+                                + rights.getGroupAction().SYMBOL
+                                + rights.getOtherAction().SYMBOL));
+            }
+        }
     }
 }

@@ -68,7 +68,7 @@ final class LearningObjective implements Objective {
             sums = sums.plus(problem.loss().evaluate(computation.outputs(batch, begin), batch));
         }
         computation.unload();
-return sums;
+        return sums;
     }
 
     /** Examples are cut, in their order, into as few minibatches of at most the agent's size as will do, equal in size up to one example. */
@@ -85,8 +85,8 @@ return sums;
                 .mapToObj(i -> range(share, (int) (i * (long) share.size() / minibatches), (int)
                         ((i + 1L) * share.size() / minibatches)))
                 .iterator());
-computation.unload();
-return HeapVector.owning(statistics);
+        computation.unload();
+        return HeapVector.owning(statistics);
     }
 
     private Batch training(Examples held, int[] positions) {

@@ -14,10 +14,10 @@ public interface NetworkComputation extends AutoCloseable {
     double gradient(Batch batch, long key, Vector parameters, Vector statistics, Vector gradient);
 
     /** Takes over the model that is judged until the next call; it must not change meanwhile. */
-void load(Model model);
+    void load(Model model);
 
-/** That model is no longer needed. */
-default void unload() {}
+    /** That model is no longer needed. */
+    default void unload() {}
 
     /**
      * What the loss judges, example after example, without dropout.

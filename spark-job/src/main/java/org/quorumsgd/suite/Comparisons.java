@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.bench.Claim;
 import org.quorumsgd.bench.Comparison;
@@ -21,8 +22,10 @@ import org.quorumsgd.config.AgentPlacement;
  *
  * @param repetitions 0 for each comparison's own number
  * @param overrides of the network and the agents in the comparison {@code training}
+ * @param against the other of the comparison {@code checkout}
  */
-public record Comparisons(Launcher launcher, boolean quick, int repetitions, List<String> overrides) {
+public record Comparisons(
+        Launcher launcher, boolean quick, int repetitions, List<String> overrides, Optional<Path> against) {
     /** The parameters of the network that the targets were set for. */
     private static final int PARAMETERS = 361_610;
 
@@ -44,15 +47,26 @@ public record Comparisons(Launcher launcher, boolean quick, int repetitions, Lis
             "simulation",
             "score",
             "tables",
-            "exchange");
+            "exchange",
+            "small-runs",
+            "checkout");
 
-    private static final List<String> LEFT_OUT_WHEN_QUICK =
-            List.of("long-rounds", "memory", "evaluation", "machine", "simulation", "score", "tables", "exchange");
+    private static final List<String> LEFT_OUT_WHEN_QUICK = List.of(
+            "long-rounds",
+            "memory",
+            "evaluation",
+            "machine",
+            "simulation",
+            "score",
+            "tables",
+            "exchange",
+            "small-runs");
 
     /** What is compared when the user does not choose. */
     public List<String> names() {
         return NAMES.stream()
                 .filter(name -> !quick || !LEFT_OUT_WHEN_QUICK.contains(name))
+                .filter(name -> against.isPresent() || !name.equals("checkout"))
                 .toList();
     }
 
@@ -71,6 +85,8 @@ public record Comparisons(Launcher launcher, boolean quick, int repetitions, Lis
             case "score" -> new ScoringComparison(launcher, quick).of(repetitions(3, 7));
             case "tables" -> new TableComparison(launcher).of(repetitions(1, 3));
             case "exchange" -> new ExchangeComparison(launcher).of(repetitions(1, 3));
+            case "small-runs" -> new SmallRunComparison(launcher).of(repetitions(1, 5));
+            case "checkout" -> new CheckoutComparison(launcher, against.orElseThrow()).of(repetitions(1, 1), quick);
             default -> throw new IllegalArgumentException(name);
         };
     }
@@ -209,7 +225,7 @@ public record Comparisons(Launcher launcher, boolean quick, int repetitions, Lis
     }
 
     private Comparison start() {
-        Path digits = configurationFile("digits.conf");
+        Path digits = launcher.configuration("digits.conf");
         Entrant start =
                 new Entrant("start to first round, digits", "s", 0, 3, () -> new StartToFirstRound(launcher, digits));
         return new Comparison(
@@ -236,7 +252,7 @@ public record Comparisons(Launcher launcher, boolean quick, int repetitions, Lis
     }
 
     private void addEvaluation(String data, String file, int epochs, List<Entrant> entrants, List<Claim> claims) {
-        Path configuration = configurationFile(file);
+        Path configuration = launcher.configuration(file);
         Entrant entrant = new Entrant(
                 "share of evaluation, " + data,
                 "of wall time",
@@ -288,17 +304,14 @@ public record Comparisons(Launcher launcher, boolean quick, int repetitions, Lis
                 "learning-rate.initial=0.01");
     }
 
-    private Path configurationFile(String name) {
-        return launcher.root().resolve("conf").resolve(name);
-    }
-
     /** Why a comparison cannot be made here, or null when it can. */
     @Nullable
     public String obstacle(String name) {
         if (name.equals("simulation") && !launcher.hasNumpy()) {
             return "no NumPy for /usr/bin/python3 or no sources; bin/install-tools numpy installs it";
         }
-        boolean types = List.of("start", "evaluation", "simulation").contains(name);
+        boolean types = List.of("start", "evaluation", "simulation", "small-runs", "checkout")
+                .contains(name);
         return types && !Files.isExecutable(launcher.root().resolve("bin/quorum"))
                 ? "no bin/quorum in " + launcher.root()
                 : null;

@@ -37,6 +37,11 @@ public enum ContenderKind {
     SIMULATIONS,
     /** Seconds for 1e9 updates of agents in a Spark job. */
     SIMULATION_JOB,
+    /** Of these seconds to train on images. */
+    WHOLE_RUN,
+    ORACLE,
+    ORACLE_OF_LAYERS,
+    IMAGE_PERCEPTRON,
     /** Of these seconds to train on a table, or the error. */
     QUORUM,
     PERCEPTRON,

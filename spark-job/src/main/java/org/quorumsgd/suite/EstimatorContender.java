@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.ml.Pipeline;
@@ -18,23 +19,31 @@ import org.apache.spark.ml.feature.OneHotEncoder;
 import org.apache.spark.ml.feature.StandardScaler;
 import org.apache.spark.ml.feature.StringIndexer;
 import org.apache.spark.ml.feature.VectorAssembler;
+import org.apache.spark.ml.linalg.SQLDataTypes;
 import org.apache.spark.ml.linalg.Vector;
+import org.apache.spark.ml.linalg.Vectors;
 import org.apache.spark.ml.param.ParamMap;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
+import org.apache.spark.sql.RowFactory;
 import org.apache.spark.sql.SparkSession;
+import org.apache.spark.sql.types.DataTypes;
+import org.apache.spark.sql.types.StructType;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.Choice;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.Key;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.contender.Contender;
+import org.quorumsgd.data.AgentExamples;
+import org.quorumsgd.data.Examples;
+import org.quorumsgd.learning.LearningProblem;
 import org.quorumsgd.ml.QuorumClassifier;
 
 /**
- * An estimator on the {@link IncomeTable}, whose features Spark ML has prepared once and keeps in memory. The amount is the question:
+ * An estimator on images or on the {@link IncomeTable}, whose features Spark ML has prepared once and keeps in memory. The amount is the question:
  * {@link #JUDGE} tells the percentage of test rows that the last model gets wrong, any other trains and tells the seconds; Quorum for so many
- * epochs.
+ * epochs, others so many times.
  */
 public final class EstimatorContender implements Contender {
     static final int JUDGE = 0;
@@ -70,6 +79,47 @@ public final class EstimatorContender implements Contender {
             case QUORUM -> tuned(quorum(configuration), training);
             default -> throw new IllegalArgumentException(kind.name());
         };
+    }
+
+    /** Spark ML's perceptron with the layers of a configuration, on the images that its agents have. */
+    public EstimatorContender(Configuration configuration) {
+        context = JobContender.openContext("perceptron");
+        LearningProblem problem = OracleContender.of(configuration).problem();
+        List<AgentExamples> agents = IntStream.range(0, configuration.value(Keys.AGENTS))
+                .mapToObj(agent -> problem.examples().read(agent, problem.probeBatchSize()))
+                .toList();
+        int pixels = problem.examples().shape().pixels();
+        training = rows(context, agents.stream().map(AgentExamples::trainingShare), pixels);
+        test = rows(context, agents.stream().map(AgentExamples::test), pixels);
+        estimator = new MultilayerPerceptronClassifier()
+                .setLayers(Stream.of(
+                                List.of(pixels),
+                                configuration.value(Keys.MODEL_HIDDEN),
+                                List.of(problem.loss().outputs()))
+                        .flatMap(List::stream)
+                        .mapToInt(Integer::intValue)
+                        .toArray());
+    }
+
+    private static Dataset<Row> rows(JavaSparkContext context, Stream<Examples> shares, int pixels) {
+        float[] image = new float[pixels];
+        List<Row> rows = shares.flatMap(share -> IntStream.range(0, share.size())
+                        .mapToObj(i -> {
+                            share.copyFeatures(i, image, 0);
+                            return RowFactory.create(
+                                    Vectors.dense(IntStream.range(0, pixels)
+                                            .mapToDouble(j -> image[j])
+                                            .toArray()),
+                                    (double) share.target(i));
+                        }))
+                .toList();
+        StructType columns =
+                new StructType().add(FEATURES, SQLDataTypes.VectorType()).add(LABEL, DataTypes.DoubleType);
+        return SparkSession.builder()
+                .sparkContext(context.sc())
+                .getOrCreate()
+                .createDataFrame(rows, columns)
+                .localCheckpoint();
     }
 
     /** With the minibatch and learning rate that err least on a fifth of the training rows, trained on the rest. */
@@ -152,9 +202,12 @@ public final class EstimatorContender implements Contender {
         if (estimator instanceof QuorumClassifier quorum) {
             quorum.option(Keys.EPOCHS.name(), (double) amount);
         }
+        int fits = estimator instanceof QuorumClassifier ? 1 : amount;
         long begin = System.nanoTime();
-        model = (org.apache.spark.ml.Model<?>) estimator.fit(training);
-        return (System.nanoTime() - begin) * 1e-9;
+        for (int i = 0; i < fits; i++) {
+            model = (org.apache.spark.ml.Model<?>) estimator.fit(training);
+        }
+        return (System.nanoTime() - begin) * 1e-9 / fits;
     }
 
     @Override

@@ -30,7 +30,7 @@ record TableComparison(Launcher launcher) {
 
     /** One process that answers both questions. */
     private record Classifier(Entrant seconds, Entrant error) {
-        /** @param epochs of Quorum; of others it does not matter */
+        /** @param epochs of Quorum; 1 for others */
         static Classifier of(String name, int epochs, Supplier<Contender> process) {
             return new Classifier(
                     new Entrant(name, "s", epochs, epochs, process),

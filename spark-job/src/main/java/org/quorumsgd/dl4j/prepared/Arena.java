@@ -1,36 +1,44 @@
 package org.quorumsgd.dl4j.prepared;
 
+import java.nio.ByteOrder;
 import java.nio.FloatBuffer;
 import java.util.ArrayList;
-import org.bytedeco.javacpp.Pointer;
 import java.util.List;
-import java.nio.ByteOrder;
+import org.bytedeco.javacpp.Pointer;
+
 /** Native memory that is freed together. What is never written takes none of the machine's. */
 final class Arena implements AutoCloseable {
-/** Floats of one piece: a buffer has less than 2 GiB. */
-static final int LONGEST = 500_000_000;
-private static final int ALIGNMENT = 64;
+    /** Floats of one piece: a buffer has less than 2 GiB. */
+    static final int LONGEST = 500_000_000;
 
-private final List<Pointer> taken = new ArrayList<>();
-private final List<FloatBuffer> pieces = new ArrayList<>();
+    private static final int ALIGNMENT = 64;
 
-/** The same memory for the same index; indices come in their order, each with its greatest length first. */
-FloatBuffer piece(int index, int length) {
-if (index == pieces.size()) {
-long bytes = (long) Float.BYTES * length + 2 * ALIGNMENT;
-Pointer memory = Pointer.calloc(bytes, 1);
-if (memory == null) { throw new OutOfMemoryError("No " + bytes + " bytes of native memory for a network"); }
-taken.add(memory);
-pieces.add(memory.capacity(bytes).asByteBuffer().alignedSlice(ALIGNMENT).order(ByteOrder.nativeOrder()).asFloatBuffer());
-}
-return pieces.get(index).slice(0, length);
-}
+    private final List<Pointer> taken = new ArrayList<>();
+    private final List<FloatBuffer> pieces = new ArrayList<>();
 
-/** It is empty afterwards, and may be used again. */
-@Override
-public void close() {
-taken.forEach(Pointer::free);
-taken.clear();
-pieces.clear();
-}
+    /** The same memory for the same index; indices come in their order, each with its greatest length first. */
+    FloatBuffer piece(int index, int length) {
+        if (index == pieces.size()) {
+            long bytes = (long) Float.BYTES * length + 2 * ALIGNMENT;
+            Pointer memory = Pointer.calloc(bytes, 1);
+            if (memory == null) {
+                throw new OutOfMemoryError("No " + bytes + " bytes of native memory for a network");
+            }
+            taken.add(memory);
+            pieces.add(memory.capacity(bytes)
+                    .asByteBuffer()
+                    .alignedSlice(ALIGNMENT)
+                    .order(ByteOrder.nativeOrder())
+                    .asFloatBuffer());
+        }
+        return pieces.get(index).slice(0, length);
+    }
+
+    /** It is empty afterwards, and may be used again. */
+    @Override
+    public void close() {
+        taken.forEach(Pointer::free);
+        taken.clear();
+        pieces.clear();
+    }
 }

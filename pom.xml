@@ -74,7 +74,9 @@
     <palantir.format.version>2.103.0</palantir.format.version>
 
     <jvm.opens>"@${maven.multiModuleProjectDirectory}/conf/jvm.options"</jvm.opens>
-    <jvm.tests>-Xmx2g</jvm.tests>
+    <jvm.tests>-Xmx2g -XX:+UseSerialGC</jvm.tests>
+    <!-- Most of what tests with Spark load runs a few times only: the optimising compiler would cost more than it saves. -->
+    <jvm.spark-tests>-Xmx2g -Xms512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:MetaspaceSize=512m</jvm.spark-tests>
   </properties>
 
   <dependencyManagement>

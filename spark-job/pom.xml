@@ -17,9 +17,7 @@
     <quorum.spark.home>${project.basedir}/embedded-spark/target/spark-home</quorum.spark.home>
     <quorum.tarball>${project.build.directory}/quorum-${project.version}.tar.gz</quorum.tarball>
     <quorum.minicluster>${project.build.directory}/minicluster</quorum.minicluster>
-    <!-- Most of what these tests load runs a few times only: the optimising compiler waits ten times as long as usual. -->
-    <jvm.tests>-Xmx2g -XX:+UseParallelGC -XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000
-      -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000</jvm.tests>
+    <jvm.tests>${jvm.spark-tests}</jvm.tests>
   </properties>
 
   <dependencies>

@@ -39,8 +39,7 @@
     <!-- Which tests run here too; bin/test chooses fewer unit tests. -->
     <spark4.tests>*Test</spark4.tests>
     <spark4.its>JobJarIT,OtherSparkIT,QuorumTabOfARunIT#pageShows*,YarnIT#clusterModeReads*</spark4.its>
-    <jvm.tests>-Xmx2g -XX:+UseParallelGC -XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000
-      -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000</jvm.tests>
+    <jvm.tests>${jvm.spark-tests}</jvm.tests>
   </properties>
 
   <dependencies>

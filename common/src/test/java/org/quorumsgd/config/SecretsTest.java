@@ -117,8 +117,8 @@ class SecretsTest {
     void maskingTakesTimeThatGrowsWithTheTextNotWithItsSquare() {
         for (String repeated : List.of(
                 "a.", "secret", "://", "secret=", "'", "token:", "://a:b", "bearer ", "authorization: ", " -u a:")) {
-            String text = repeated.repeat(300_000);
-            assertTimeoutPreemptively(Duration.ofSeconds(30), () -> Secrets.masked(text));
+            String text = repeated.repeat(150_000);
+            assertTimeoutPreemptively(Duration.ofSeconds(15), () -> Secrets.masked(text));
         }
     }
 }

@@ -1,5 +1,6 @@
 package org.quorumsgd.cli;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
@@ -100,9 +101,21 @@ final class ExportIT {
         }
     }
 
-    /** Diverged with a checkpoint, still running with half a line, not begun yet, without any evaluation: each alone and all. */
-    @Test
-    void noCellFailsOnRunsThatAreNotLikeOthers() throws IOException, InterruptedException {
+    @Tag("long")
+@Test
+void noCellFailsOnAnUnusualRunAlone() throws IOException, InterruptedException {
+        for (Path run : unusualRuns()) {
+            ExecutedNotebook notebook = execute("alone-" + names(List.of(run)).get(0), run.toString());
+            assertThat(notebook.table(0))
+                    .extracting(row -> row.get("index 0"))
+                    .containsExactlyElementsOf(names(List.of(run)));
+        }
+}
+
+/** Diverged with a checkpoint, without any evaluation, still running with half a line, not begun yet. */
+private List<Path> unusualRuns() throws IOException {
+List<Path> runs = Stream.of("diverged", "quadratic", "_running $1$ NA", "NA").map(directory::resolve).toList();
+if (Files.exists(runs.get(0))) { return runs; }
         train("diverged", ExitCode.DIVERGED, NETWORK + """
                 rounds = 50, learning-rate.initial = 1e9, checkpoint.every-rounds = 1
                 """);
@@ -118,13 +131,12 @@ final class ExportIT {
         for (String table : List.of("rounds", "agents", "layers")) {
             Files.delete(begun.resolve(table + ".csv"));
         }
-        List<Path> runs = List.of(directory.resolve("diverged"), directory.resolve("quadratic"), running, begun);
-        for (Path run : runs) {
-            ExecutedNotebook notebook = execute("alone-" + names(List.of(run)).get(0), run.toString());
-            assertThat(notebook.table(0))
-                    .extracting(row -> row.get("index 0"))
-                    .containsExactlyElementsOf(names(List.of(run)));
-        }
+return runs;
+}
+
+    @Test
+    void noCellFailsOnRunsThatAreNotLikeOthers() throws IOException, InterruptedException {
+        List<Path> runs = unusualRuns();
         ExecutedNotebook all = execute("all", runs.stream().map(Path::toString).toArray(String[]::new));
         assertThat(all.table(0))
                 .extracting(row -> row.get("status"))

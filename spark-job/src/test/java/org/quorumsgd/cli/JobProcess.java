@@ -32,7 +32,7 @@ public final class JobProcess implements AutoCloseable {
     private static final long POLL_MILLIS = 40;
 
     /** Short-lived JVMs spend most of their time compiling themselves. */
-    public static final String LIGHT_JVM = "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC";
+    public static final String LIGHT_JVM = "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=256m";
 
     private final Path directory;
     private final Process process;

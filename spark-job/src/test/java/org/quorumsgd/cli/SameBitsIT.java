@@ -148,17 +148,16 @@ final class SameBitsIT {
     }
 
     /** What was right before and after the loss is right without one. */
-    @ParameterizedTest
-    @ValueSource(strings = {DROPOUT, TORCH, ASYNCHRONOUS})
-    void executorsInJvmsOfTheirOwnGiveTheBitsOfTheOracleThoughAllAreLost(String text) throws IOException {
-        assertTheLossOfAllExecutorsChangesNoBit(text);
+    @Test
+void executorsInJvmsOfTheirOwnGiveTheBitsOfTheOracleThoughAllAreLost() throws IOException {
+assertTheLossOfAllExecutorsChangesNoBit(ASYNCHRONOUS);
     }
 
-    /** The works that are lost are done anew whatever rule takes them; what the rules do with them needs no executor. */
+    /** What is lost is done anew whatever rule takes it; FaultMatrixIT loses all executors of agents in step. */
     @Tag("long")
     @ParameterizedTest
-    @ValueSource(strings = {GEM, DECENTRALIZED})
-    void soDoesEveryOtherRuleOfAgentsInTheirOwnTime(String text) throws IOException {
+    @ValueSource(strings = {GEM, DECENTRALIZED, DROPOUT, TORCH})
+    void soDoOtherRulesAndBackends(String text) throws IOException {
         assertTheLossOfAllExecutorsChangesNoBit(text);
     }
 
@@ -211,15 +210,16 @@ final class SameBitsIT {
 
     @Test
     void theJarAndATorchScriptTravelToJvmsOfTheirOwnAndGiveTheBitsOfTheOracle() throws IOException {
-        Path configuration = write(SCRIPT + SHORT);
+        Path configuration = write(SCRIPT + "rounds = 8");
         try (JobProcess job = submitJar("local-cluster[2,2,1024]", train(configuration, "script"))) {
             job.endsWith(ExitCode.DONE);
         }
         assertThat(sha256("script")).isEqualTo(Oracle.sha256(configuration));
     }
 
-    @Test
-    void aStandaloneClusterGivesTheBitsOfTheOracleThoughAnExecutorIsLost() throws IOException {
+    @Tag("long")
+@Test
+void aStandaloneClusterGivesTheBitsOfTheOracleThoughAnExecutorIsLost() throws IOException {
         Path configuration = write(BATCH_NORM);
         try (Standalone cluster = Standalone.start(directory);
                 JobProcess first = cluster.worker();

@@ -1,5 +1,6 @@
 package org.quorumsgd.cli;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -40,10 +41,10 @@ final class StoppedExecutorIT {
     @TempDir
     private Path directory;
 
-    @Test
-    void itIsNamedAndThenEitherWaitedForOrGivenUpAndNoBitChanges() throws IOException {
-        Path configuration = Files.writeString(directory.resolve("stopped.conf"), CONFIGURATION);
-        String expected = Oracle.sha256(configuration);
+    @Tag("long")
+@Test
+void itIsNamedAndWaitedForAndNoBitChanges() throws IOException {
+Path configuration = Files.writeString(directory.resolve("stopped.conf"), CONFIGURATION);
 
         try (JobProcess job = submit(train(configuration, "wait", "wait"))) {
             ProcessHandle stopped = stopAnExecutor(job, "wait");
@@ -51,7 +52,12 @@ final class StoppedExecutorIT {
             job.endsWith(ExitCode.DONE);
             assertThat(job.err()).noneMatch(line -> line.contains("Lost executor"));
         }
-        assertThat(sha256("wait")).isEqualTo(expected);
+        assertThat(sha256("wait")).isEqualTo(Oracle.sha256(configuration));
+}
+
+@Test
+void itIsNamedAndGivenUpAndNoBitChanges() throws IOException {
+Path configuration = Files.writeString(directory.resolve("stopped.conf"), CONFIGURATION);
 
         try (JobProcess job = submit(train(configuration, "speculate", "speculate"))) {
             stopAnExecutor(job, "speculate");
@@ -60,7 +66,7 @@ final class StoppedExecutorIT {
             assertThat(job.err()).as("before Spark would").noneMatch(line -> line.contains("no recent heartbeats"));
             assertThat(job.err()).anyMatch(line -> line.contains("giving up executors ["));
         }
-        assertThat(sha256("speculate")).isEqualTo(expected);
+        assertThat(sha256("speculate")).isEqualTo(Oracle.sha256(configuration));
     }
 
     /** Stops one in the middle of the run and waits until the job has said which agents are late, where and why. */

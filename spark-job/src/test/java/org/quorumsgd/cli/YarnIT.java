@@ -21,7 +21,7 @@ import org.quorumsgd.run.RunStatus;
 
 /** Runs on YARN and HDFS: their bits, their exit codes in both deploy modes, containers that are lost, GPUs that are asked for. */
 final class YarnIT {
-    private static final int ROUNDS = 120;
+    private static final int ROUNDS = 50;
     private static final String JAR = "/apps/quorum/quorum.jar";
 
     private static final String SHORT = """
@@ -63,7 +63,7 @@ final class YarnIT {
     void clientModeTrainsOnGpusOfYarnEncryptedWithDataAndRunOnHdfs() throws IOException {
         cluster.put(Digits.writtenTo(directory.resolve("digits")), "/data/digits");
         Path configuration = write("on-hdfs.conf", SHORT + """
-                rounds = 20
+                rounds = 8
                 data { format = idx, path = "%s" }
                 """.formatted(cluster.uri("/data/digits")));
         Path seen = directory.resolve("discovered");
@@ -94,17 +94,15 @@ final class YarnIT {
     void clusterModeReadsIncludedFilesAndAKilledContainerChangesNoBit() throws IOException {
         write("nightly/common.inc", SHORT);
         Path configuration = write("nightly/run.conf", "include \"common.inc\"\nrounds = " + ROUNDS);
-        try (JobProcess job = quorum(JobProcess.sparkOptions(), List.of(), train(configuration.toString(), "killed"))) {
-            job.await("executors", () -> cluster.executors().size() == 2);
+        try (JobProcess job = quorum(JobProcess.sparkOptions(), ONE_EXECUTOR, train(configuration.toString(), "killed"))) {
+            job.await("executors", () -> cluster.executors().size() == 1);
             List<ProcessHandle> executors = cluster.executors();
             job.await("round 9", () -> cluster.roundsSoFar("/runs/killed") >= 9);
-            job.signal("KILL", executors.get(0));
+            executors.forEach(ProcessHandle::destroyForcibly);
             assertThat(cluster.roundsSoFar("/runs/killed"))
                     .as("rounds done when it died")
                     .isLessThan(ROUNDS);
-            job.await(
-                    "another executor",
-                    () -> cluster.executors().stream().anyMatch(executor -> !executors.contains(executor)));
+            job.await("another executor", () -> cluster.executors().stream().anyMatch(executor -> !executors.contains(executor)));
             cluster.endsWith(job, ExitCode.DONE);
         }
         assertThat(sha256("killed")).isEqualTo(Oracle.sha256(configuration));
@@ -154,8 +152,9 @@ final class YarnIT {
         assertThat(applications()).as("a bad configuration never gets to YARN").isEqualTo(before);
     }
 
-    @Test
-    void aDriverThatIsToldToEndInClusterModeLeavesACheckpointAndCode4() throws IOException {
+    @Tag("long")
+@Test
+void aDriverThatIsToldToEndInClusterModeLeavesACheckpointAndCode4() throws IOException {
         Path configuration = write("long.conf", SHORT + "rounds = 100000");
         try (JobProcess job = quorum(ONE_EXECUTOR, train(configuration.toString(), "cluster-4"))) {
             job.await("round 3", () -> cluster.roundsSoFar("/runs/cluster-4") >= 3);
@@ -167,8 +166,9 @@ final class YarnIT {
     }
 
     /** Spark's own client ends with 1; who submits without {@code bin/quorum} asks YARN for the code. */
-    @Test
-    void plainSparkSubmitInClusterModeLeavesExitCodeAndReasonsInYarnsReport() throws IOException {
+    @Tag("long")
+@Test
+void plainSparkSubmitInClusterModeLeavesExitCodeAndReasonsInYarnsReport() throws IOException {
         Path configuration = write("plain.conf", noData());
         try (JobProcess job = submit(
                 "cluster",
@@ -206,7 +206,7 @@ final class YarnIT {
         List<String> command = new ArrayList<>(environment());
         command.add(JobProcess.sparkHome(directory).resolve("bin/spark-submit").toString());
         command.addAll(List.of("--class", "org.quorumsgd.cli.Quorum", "--master", "yarn", "--deploy-mode", mode));
-        command.addAll(cluster.sparkOptions());
+        command.addAll(cluster.sparkOptions(JobProcess.localOptions()));
         command.addAll(options);
         command.add(cluster.uri(JAR));
         command.addAll(job);

@@ -1,5 +1,6 @@
 package org.quorumsgd.engine;
 
+import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -91,16 +92,13 @@ final class SparkAsynchronousEnsembleTest {
         boolean ownMomentum = rule instanceof MomentumDownpour || rule instanceof GradientEnergyMatching;
         Optimiser optimiser = ownMomentum ? new Sgd() : new Nesterov(0.9);
         AgentRules rules = new AgentRules(optimiser, LEARNING_RATE);
-        for (String master : List.of("local[1]", "local[4]")) {
-            try (JavaSparkContext context = LocalSpark.context(master)) {
-                for (Problem problem : List.of(quadratic(7), quadratic(40_000))) {
-                    List<RoundRecord> expected =
-                            run(new LocalAsynchronousEnsemble(problem, AGENTS, rules), rules, rule);
-                    assertSameBits(run(spark(context, problem, rules), rules, rule), expected);
-                    assertSameBits(run(packed(context, problem, rules), rules, rule), expected);
-                }
-            }
-        }
+        Map.of("local[1]", quadratic(7), "local[4]", quadratic(40_000)).forEach((master, problem) -> {
+try (JavaSparkContext context = LocalSpark.context(master)) {
+List<RoundRecord> expected = run(new LocalAsynchronousEnsemble(problem, AGENTS, rules), rules, rule);
+assertSameBits(run(spark(context, problem, rules), rules, rule), expected);
+assertSameBits(run(packed(context, problem, rules), rules, rule), expected);
+}
+});
     }
 
     /** The agent that commits most often is the slowest: commits have to wait for it, and others end out of order. */

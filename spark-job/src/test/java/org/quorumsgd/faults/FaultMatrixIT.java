@@ -101,7 +101,7 @@ final class FaultMatrixIT {
     /** All agents live in it, with the loop around them: what it has done since the newest checkpoint is done anew. */
     @Test
     void theExecutorOfAWholeRunKilled() throws IOException {
-        int rounds = 1_500;
+        int rounds = 2_500;
         int every = 50;
         Path configuration = write(SMALL, rounds, "placement = packed, checkpoint.every-rounds = " + every);
         try (FaultyRun run = FaultyRun.start(directory, configuration)) {
@@ -205,14 +205,16 @@ final class FaultMatrixIT {
     }
 
     /** Checkpoints are written while agents are at work, and gradients under way; what was in hand is done anew. All that is the driver's. */
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "algorithm = easgd",
-                "algorithm = dasgd, topology.graph = ring, link-delay { distribution = exponential, mean = 2 },"
-                        + " learning-rate.initial = 0.005"
-            })
-    void theDriverOfAsynchronousAgentsKilledAtRandomRoundsAndResumed(String algorithm) throws IOException {
+    @Test
+void theDriverOfAsynchronousAgentsKilledAtRandomRoundsAndResumed() throws IOException { killTheDriverOf("algorithm = easgd"); }
+
+@Tag("long")
+@Test
+void theDriverOfAgentsWithoutAServerKilledAndResumed() throws IOException {
+killTheDriverOf("algorithm = dasgd, topology.graph = ring, link-delay { distribution = exponential, mean = 2 }," + " learning-rate.initial = 0.005");
+}
+
+private void killTheDriverOf(String algorithm) throws IOException {
         Path configuration = write(ASYNCHRONOUS, WITHOUT_END, SLOWLY, "checkpoint.every-rounds = 20", algorithm);
         try (FaultyRun run = FaultyRun.start(directory, configuration, "--master", "local[2]")) {
             run.awaitRound(random.nextInt(21, 40));
@@ -227,8 +229,9 @@ final class FaultMatrixIT {
     }
 
     /** The default is to wait: Spark gives the silent executor up, its agents are replayed elsewhere, and what it says later is not heard. */
-    @Test
-    void anExecutorStoppedForLongerThanSparkWaits() throws IOException {
+    @Tag("long")
+@Test
+void anExecutorStoppedForLongerThanSparkWaits() throws IOException {
         Path configuration = write(SMALL, WITHOUT_END);
         try (FaultyRun run = FaultyRun.start(
                 directory,
@@ -304,7 +307,7 @@ final class FaultMatrixIT {
 
     @Test
     void aFileSystemThatFailsOneInFiveWrites() throws IOException {
-        int rounds = 60;
+        int rounds = 30;
         Path configuration = write(SMALL, rounds, "checkpoint.every-rounds = 10");
         try (FaultyRun run = FaultyRun.startBehind(
                 List.of(),

@@ -1,5 +1,6 @@
 package org.quorumsgd.faults;
 
+import org.quorumsgd.cli.InProcess;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -43,6 +44,7 @@ final class FaultyRun implements AutoCloseable {
     private final Storage storage;
     private final List<ProcessHandle> orphans = new ArrayList<>();
     private JobProcess job;
+private boolean endedHere;
 
     private FaultyRun(
             Path directory, Path configuration, List<String> prefix, List<String> sparkOptions, Storage storage) {
@@ -236,7 +238,7 @@ final class FaultyRun implements AutoCloseable {
         Signals.send("TERM", job.pid());
         assertThat(job.exitCode()).as(job::logs).isEqualTo(ExitCode.INTERRUPTED.code);
         int rounds = resumeToAnEndNearBy();
-        assertThat(job.exitCode()).as(job::logs).isZero();
+assertEndedWell();
         assertThat(files().manifest().resumptions())
                 .as("no round that met a fault is done anew")
                 .last()
@@ -244,13 +246,23 @@ final class FaultyRun implements AutoCloseable {
         return rounds;
     }
 
-    /** In one process; tells the round at which it will end. */
+    /** In one process, this one where it sees the same files; tells the round at which it will end. */
     int resumeToAnEndNearBy() throws IOException {
         int rounds = ((int) roundsSoFar() / 10 + 2) * 10;
         Files.writeString(configuration, "\nrounds = " + rounds, StandardOpenOption.APPEND);
-        resume(List.of("--master", "local[2]"));
-        return rounds;
-    }
+        if (prefix.isEmpty() && storage.out().equals(directory.toString())) {
+InProcess train = InProcess.run("train", configuration.toString(), "--out", storage.out(), "--run-id", Storage.ID, "--resume");
+assertThat(train.exitCode()).as("%s", train).isZero();
+endedHere = true;
+} else {
+resume(List.of("--master", "local[2]"));
+}
+return rounds;
+}
+
+private void assertEndedWell() {
+if (!endedHere) { assertThat(job.exitCode()).as(job::logs).isZero(); }
+}
 
     long logged(String text) {
         return job.err().stream().filter(line -> line.contains(text)).count();
@@ -299,7 +311,7 @@ final class FaultyRun implements AutoCloseable {
 
     /** Waits for the end; then every row is there once, every file is what it says, and nothing is left over. */
     void assertEndsWhole(int rounds, int agents) {
-        assertThat(job.exitCode()).as(job.logs()).isZero();
+        assertEndedWell();
         assertThat(files().manifest().status()).isEqualTo(RunStatus.DONE);
         assertThat(files().summary().status()).isEqualTo(RunStatus.DONE);
         assertThat(files().summary().rounds()).isEqualTo(rounds);

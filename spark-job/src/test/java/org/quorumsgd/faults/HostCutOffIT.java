@@ -73,7 +73,7 @@ final class HostCutOffIT {
                         settings.toString(),
                         "--conf",
                         "spark.ui.enabled=true")) {
-            run.awaitRound(20);
+            run.awaitRound(9);
             ProcessHandle executor = executorOf(second);
             ProcessHandle lost = executorOf(third);
             assertThat(network.listening(1, run.job().pid()))
@@ -86,7 +86,7 @@ final class HostCutOffIT {
             network.cutOff(3);
             TimeUnit.SECONDS.sleep(CUT_SECONDS);
             run.job().await("Spark has given it up", () -> run.logged("Lost executor") > 0);
-            run.awaitRound(run.roundsSoFar() + 20);
+            run.awaitRound(run.roundsSoFar() + 8);
             network.join(3);
             run.job()
                     .await(

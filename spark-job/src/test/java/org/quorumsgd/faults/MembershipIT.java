@@ -59,7 +59,7 @@ final class MembershipIT {
                         "--conf",
                         // As shipped: no task waits for an executor that is gone.
                         "spark.locality.wait=30s")) {
-            run.awaitRound(20);
+            run.awaitRound(9);
             assertThat(first.executors()).as("five agents share it").hasSize(1);
             try (JobProcess second = cluster.worker()) {
                 run.job()

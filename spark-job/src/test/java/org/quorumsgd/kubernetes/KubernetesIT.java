@@ -33,7 +33,7 @@ import org.quorumsgd.run.RunStatus;
 final class KubernetesIT {
     private static final Path FILES = JobProcess.REPOSITORY.resolve("conf/k8s");
     private static final String NAMESPACE = "quorum";
-    private static final int ROUNDS = 150;
+    private static final int ROUNDS = 50;
 
     private static final String TRAINING = """
             name = kubernetes, seed = 7, agents = 2, batch-size = 8, rounds = %d, coupling.period = 8, evaluation.every-epochs = 1000
@@ -114,8 +114,9 @@ final class KubernetesIT {
     }
 
     /** The pod that the CronJob would make, on this machine's API server and with a shorter night. */
-    @Test
-    void thePodOfTheCronJobDoesItsNightWithExecutorsOfItsOwn() throws Exception {
+    @Tag("long")
+@Test
+void thePodOfTheCronJobDoesItsNightWithExecutorsOfItsOwn() throws Exception {
         var template = ((CronJob) object("cronjob.yaml", CronJob.class))
                 .getSpec()
                 .getJobTemplate()

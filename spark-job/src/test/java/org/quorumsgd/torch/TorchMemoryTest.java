@@ -1,5 +1,6 @@
 package org.quorumsgd.torch;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -24,9 +25,10 @@ final class TorchMemoryTest {
     private static final long MOST_BYTES = 16L << 20;
 
     /** In a process whose heap is touched from the beginning, so that it cannot grow. */
-    @ParameterizedTest
-    @ValueSource(strings = {"boffi-cnn", "script"})
-    void thousandsOfStepsTakeNoMoreMemory(String network) throws IOException, InterruptedException {
+    @Tag("long")
+@ParameterizedTest
+@ValueSource(strings = {"boffi-cnn", "script"})
+void thousandsOfStepsTakeNoMoreMemory(String network) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xms192m",

@@ -6,8 +6,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.bytedeco.javacpp.Pointer;
 import org.deeplearning4j.nn.conf.ConvolutionMode;
 import org.deeplearning4j.nn.conf.MultiLayerConfiguration;
 import org.deeplearning4j.nn.conf.NeuralNetConfiguration;
@@ -22,6 +24,7 @@ import org.deeplearning4j.nn.conf.layers.PoolingType;
 import org.deeplearning4j.nn.conf.layers.SubsamplingLayer;
 import org.deeplearning4j.nn.conf.weightnoise.DropConnect;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.nd4j.linalg.activations.Activation;
@@ -120,6 +123,18 @@ final class PreparedComputationTest {
                         0.5,
                         0,
                         s -> Networks.boffiCnn(s, new BoffiCnn(List.of(16, 32, 16), 16, BoffiCnn.Normalization.BATCH))),
+                new Case(
+                        "images as rows",
+                        DIGIT,
+                        CLASSES,
+                        new NeuralNetConfiguration.Builder()
+                                .activation(Activation.RELU)
+                                .list(
+                                        convolution().build(),
+                                        pooling().build(),
+                                        output().dropOut(0.5).build())
+                                .setInputType(InputType.convolutionalFlat(8, 8, 1))
+                                .build()),
                 Case.of(
                         "one's own",
                         pooling(),
@@ -172,6 +187,25 @@ final class PreparedComputationTest {
             assertThat(HeapVector.owning(sound.outputs(batch, 1))).isEqualTo(before.get(3));
             assertThat(numbers(sound, batch, model)).isEqualTo(before);
         }
+    }
+
+    /** Each has 40 MB of parameters, so 20 that stay would take 800; the heap does not grow, for the model is the same. */
+    @Test
+    void agentsShareANetworkWhichGoesWithTheLast() {
+        Case wide = Case.of("wide", DIGIT, CLASSES, 0, 0, s -> Networks.mlp(s, List.of(3100, 3100)));
+        Dl4jNetwork network = wide.network(BatchNormEvaluation.RUNNING);
+        Model model = new Model(HeapVector.zeros(65 * 3100 + 3101 * 3110), HeapVector.zeros(0));
+        Supplier<NetworkComputation> used = () -> {
+            NetworkComputation computation = network.open(CLASSES);
+            computation.load(model);
+            computation.outputs(batch(wide, 1), 1);
+            return computation;
+        };
+        long before = Pointer.physicalBytes();
+        Stream.generate(used).limit(20).forEach(NetworkComputation::close);
+        List<NetworkComputation> agents = Stream.generate(used).limit(20).toList();
+        assertThat(Pointer.physicalBytes() - before).isLessThan(400_000_000);
+        agents.forEach(NetworkComputation::close);
     }
 
     static Stream<Case> others() {

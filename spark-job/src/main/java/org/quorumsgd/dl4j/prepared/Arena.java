@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.bytedeco.javacpp.Pointer;
 
-/** Native memory that is freed together. What is never written takes none of the machine's. */
+/** Native memory that is freed together. It is not cleared, so pages that are never written take none of the machine's. */
 final class Arena implements AutoCloseable {
     /** Floats of one piece: a buffer has less than 2 GiB. */
     static final int LONGEST = 500_000_000;
@@ -20,7 +20,7 @@ final class Arena implements AutoCloseable {
     FloatBuffer piece(int index, int length) {
         if (index == pieces.size()) {
             long bytes = (long) Float.BYTES * length + 2 * ALIGNMENT;
-            Pointer memory = Pointer.calloc(bytes, 1);
+            Pointer memory = Pointer.malloc(bytes);
             if (memory == null) {
                 throw new OutOfMemoryError("No " + bytes + " bytes of native memory for a network");
             }

@@ -22,6 +22,7 @@ import org.deeplearning4j.nn.conf.layers.OutputLayer;
 import org.deeplearning4j.nn.conf.layers.PoolingType;
 import org.deeplearning4j.nn.conf.layers.SubsamplingLayer;
 import org.deeplearning4j.nn.conf.preprocessor.CnnToFeedForwardPreProcessor;
+import org.deeplearning4j.nn.conf.preprocessor.FeedForwardToCnnPreProcessor;
 import org.jspecify.annotations.Nullable;
 import org.nd4j.linalg.activations.impl.ActivationIdentity;
 import org.nd4j.linalg.activations.impl.ActivationReLU;
@@ -42,7 +43,7 @@ public final class Blueprint {
     private static final int[] WINDOW = {2, 2};
 
     private final List<Stage> stages = new ArrayList<>();
-    private final long[] example;
+    private long[] example;
     private boolean ofMaps;
     private boolean softmax;
     private boolean crossEntropy;
@@ -85,6 +86,11 @@ public final class Blueprint {
                 && flattening.getFormat() == CNN2DFormat.NCHW
                 && step.getClass() == CnnToFeedForwardPreProcessor.class) {
             ofMaps = false;
+            return true;
+        }
+        if (step instanceof FeedForwardToCnnPreProcessor images && stages.isEmpty()) {
+            example = new long[] {1, images.getNumChannels(), images.getInputHeight(), images.getInputWidth()};
+            ofMaps = true;
             return true;
         }
         return step == null;

@@ -15,7 +15,7 @@ record Dense(int units, double lambda) implements Stage {
         Variable b = tape.parameters(units);
         Variable z = tape.activations(examples, units);
 
-        Tensor columns = tape.scratch('f', examples, units);
+        Tensor columns = Tensor.over(z.value().values(), 'f', examples, units);
         Operator product = Operator.product(x.value().array(), w.value().array(), columns.array());
         tape.there(mode -> {
             product.run();

@@ -46,33 +46,28 @@ final class LateAgents {
     /** What an executor that is new does, in its first round. */
     static final String LOADING = "loading data and model";
 
+    private static final String COMPUTING = "computing its round";
+    private static final String ANSWERING = "answering a question";
     private static final String WAITING = "waiting for a core";
     private static final String SENDING = "sending its report";
     private static final String RUNNING = "running its task";
     private static final String SILENT = "its executor does not answer";
 
     /** What a thread with such a frame does; the innermost counts. */
-    private static final Map<String, String> STAGES = Map.of(
-            ExecutorObjectives.class.getName() + ".take(",
-            LOADING,
-            PackedAgent.class.getName() + ".objective(",
-            LOADING,
-            PrefetchingObjective.class.getName() + ".prefetch(",
-            "computing its round",
-            PackedEnsemble.class.getName() + ".answer(",
-            "answering a question",
-            SentSignal.class.getName() + ".received(",
-            "receiving the common signal",
-            AgentRound.class.getName() + ".run(",
-            "computing its round",
-            SentWork.class.getName() + ".received(",
-            "receiving its work",
-            QuestionTask.class.getName() + ".call(",
-            "answering a question",
-            ModelQuestionTask.class.getName() + ".call(",
-            "answering a question",
-            "org.apache.spark.rdd.ReliableCheckpointRDD$.writePartitionToCheckpointFile(",
-            "writing its checkpoint");
+    private static final Map<String, String> STAGES = Map.ofEntries(
+            Map.entry(ExecutorObjectives.class.getName() + ".take(", LOADING),
+            Map.entry(PackedAgent.class.getName() + ".objective(", LOADING),
+            Map.entry(AgentRound.class.getName() + ".run(", COMPUTING),
+            Map.entry(PrefetchingObjective.class.getName() + ".prefetch(", COMPUTING),
+            Map.entry(PrefetchingObjective.class.getName() + ".onOneThread(", COMPUTING),
+            Map.entry(SentSignal.class.getName() + ".received(", "receiving the common signal"),
+            Map.entry(SentWork.class.getName() + ".received(", "receiving its work"),
+            Map.entry(PackedEnsemble.class.getName() + ".answer(", ANSWERING),
+            Map.entry(QuestionTask.class.getName() + ".call(", ANSWERING),
+            Map.entry(ModelQuestionTask.class.getName() + ".call(", ANSWERING),
+            Map.entry(
+                    "org.apache.spark.rdd.ReliableCheckpointRDD$.writePartitionToCheckpointFile(",
+                    "writing its checkpoint"));
 
     private LateAgents() {}
 

@@ -29,6 +29,8 @@ final class PrefetchingObjective implements Objective {
     private final Executor threads;
     private CompletableFuture<?> busy = CompletableFuture.completedFuture(null);
     private @Nullable Prefetched prefetched;
+    private volatile @Nullable Thread holder;
+    private volatile boolean closed;
     private long waitedNanos;
     private long computedNanos;
 
@@ -46,6 +48,21 @@ final class PrefetchingObjective implements Objective {
         CompletableFuture<Computed<Double>> loss =
                 begin(() -> objective.gradient(at.step(), point, statistics, gradient));
         prefetched = new Prefetched(at, point, statistics, gradient, loss);
+    }
+
+    /**
+     * Does many steps on one of the threads: woken anew for each gradient, they change cores and wait behind each other. After {@link #close} the
+     * steps end at their next gradient.
+     */
+    <T> T onOneThread(Supplier<T> steps) {
+        return compute(() -> {
+            holder = Thread.currentThread();
+            try {
+                return steps.get();
+            } finally {
+                holder = null;
+            }
+        });
     }
 
     /** Work from here on is this round's; what questions between the rounds took is not. */
@@ -110,10 +127,17 @@ final class PrefetchingObjective implements Objective {
     /** When the work in hand is done: at once if there is none. */
     @Override
     public void close() {
+        closed = true;
         busy.whenComplete((done, failure) -> objective.close());
     }
 
     private <T> T compute(Supplier<T> work) {
+        if (Thread.currentThread().equals(holder)) {
+            if (closed) {
+                throw new CancellationException("The task was cancelled");
+            }
+            return work.get();
+        }
         long begin = System.nanoTime();
         return await(begin(work), begin);
     }

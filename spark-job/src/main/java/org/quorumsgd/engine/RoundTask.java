@@ -1,6 +1,7 @@
 package org.quorumsgd.engine;
 
 import java.io.Serializable;
+import java.util.function.Supplier;
 import org.apache.spark.broadcast.Broadcast;
 import org.quorumsgd.agent.AgentRound;
 import org.quorumsgd.agent.AgentRules;
@@ -28,7 +29,9 @@ record RoundTask(
             CommonSignal received = signal.received(); // its way here is not compute
             objective.beginRound();
             long begin = System.nanoTime();
-            RoundResult result = AgentRound.run(state, plan, received, rules, objective);
+            Supplier<RoundResult> round = () -> AgentRound.run(state, plan, received, rules, objective);
+            // A single step has its gradient already, and would queue behind those of other agents.
+            RoundResult result = plan.localSteps() > 1 ? objective.onOneThread(round) : round.get();
             double seconds = objective.workSeconds(System.nanoTime() - begin);
             if (nextGradient == NextGradient.EARLY && result.divergence() == null) {
                 objective.prefetch(result.state(), rules.optimiser());

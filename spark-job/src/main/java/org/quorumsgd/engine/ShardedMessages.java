@@ -64,7 +64,7 @@ record ShardedMessages(
                 .mapToObj(agent -> new SliceBlocks.Wanted(
                         senders.get(agent),
                         ShardedVector.block(sent, agent, coordinates(), slice),
-                        in -> new DataInputStream(in).readFully(parts[agent])))
+                        (in, bytes) -> new DataInputStream(in).readFully(parts[agent])))
                 .toList());
         return parts;
     }

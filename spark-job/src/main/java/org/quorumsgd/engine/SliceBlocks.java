@@ -55,17 +55,31 @@ final class SliceBlocks {
 
     /** Takes the bytes of a block. */
     interface Reader {
-        void read(InputStream in) throws IOException;
+        void read(InputStream in, long bytes) throws IOException;
     }
 
     record Wanted(Holder holder, RDDBlockId block, Reader into) {}
 
     private SliceBlocks() {}
 
+    /** Zeros, as the velocities of plain SGD, are one byte. */
     static void write(RDDBlockId block, FloatBuffer values) {
+        if (isZero(values)) {
+            write(block, ByteBuffer.allocate(1));
+            return;
+        }
         ByteBuffer bytes = OUTGOING.get().clear().limit(values.remaining() * Float.BYTES);
         bytes.asFloatBuffer().put(values);
         write(block, bytes);
+    }
+
+    private static boolean isZero(FloatBuffer values) {
+        for (int j = values.position(); j < values.limit(); j++) {
+            if (Float.floatToRawIntBits(values.get(j)) != 0) {
+                return false;
+            }
+        }
+        return true;
     }
 
     static void write(RDDBlockId block, ByteBuffer bytes) {
@@ -106,13 +120,16 @@ final class SliceBlocks {
 
     private static void decode(ManagedBuffer data, Reader into) throws IOException {
         try (InputStream in = data.createInputStream()) {
-            into.read(in);
+            into.read(in, data.size());
         }
     }
 
     /** @param into has room for exactly the block's values */
     static Reader floats(FloatBuffer into) {
-        return in -> {
+        return (in, bytes) -> {
+            while (bytes == 1 && into.hasRemaining()) {
+                into.put(0);
+            }
             ByteBuffer chunk = (in instanceof FileInputStream ? FROM_FILE : FROM_STREAM).get();
             while (into.hasRemaining()) {
                 fill(chunk.clear().limit(Math.min(CHUNK_BYTES, into.remaining() * Float.BYTES)), in);

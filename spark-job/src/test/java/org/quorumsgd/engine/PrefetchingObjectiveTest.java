@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
@@ -48,6 +49,21 @@ final class PrefetchingObjectiveTest {
         assertThat(ask(prefetching, STATE, actual)).isEqualTo(expectedLoss);
         assertThat(actual).isEqualTo(expected);
         assertThat(calls).containsExactly("gradient 3");
+    }
+
+    @Test
+    void stepsOnOneThreadTakeThePrefetchedGradientAndEndOnceTheirTaskIsGone() {
+        PrefetchingObjective prefetching = new PrefetchingObjective(noted(QUADRATIC.open(0)), threads);
+        prefetching.prefetch(STATE, NESTEROV);
+        Vector gradient = STATE.position().zeros();
+        assertThatThrownBy(() -> prefetching.onOneThread(() -> {
+                    ask(prefetching, STATE, gradient);
+                    ask(prefetching, STATE, gradient);
+                    prefetching.close();
+                    return ask(prefetching, STATE, gradient);
+                }))
+                .isInstanceOf(CancellationException.class);
+        assertThat(calls).filteredOn("gradient 3"::equals).hasSize(2);
     }
 
     /** As after a replay of the agent from an older state. */

@@ -1,11 +1,11 @@
 package org.quorumsgd.engine;
 
-import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -93,12 +93,12 @@ final class SparkAsynchronousEnsembleTest {
         Optimiser optimiser = ownMomentum ? new Sgd() : new Nesterov(0.9);
         AgentRules rules = new AgentRules(optimiser, LEARNING_RATE);
         Map.of("local[1]", quadratic(7), "local[4]", quadratic(40_000)).forEach((master, problem) -> {
-try (JavaSparkContext context = LocalSpark.context(master)) {
-List<RoundRecord> expected = run(new LocalAsynchronousEnsemble(problem, AGENTS, rules), rules, rule);
-assertSameBits(run(spark(context, problem, rules), rules, rule), expected);
-assertSameBits(run(packed(context, problem, rules), rules, rule), expected);
-}
-});
+            try (JavaSparkContext context = LocalSpark.context(master)) {
+                List<RoundRecord> expected = run(new LocalAsynchronousEnsemble(problem, AGENTS, rules), rules, rule);
+                assertSameBits(run(spark(context, problem, rules), rules, rule), expected);
+                assertSameBits(run(packed(context, problem, rules), rules, rule), expected);
+            }
+        });
     }
 
     /** The agent that commits most often is the slowest: commits have to wait for it, and others end out of order. */

@@ -1,6 +1,5 @@
 package org.quorumsgd.engine;
 
-import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -116,14 +116,14 @@ final class SparkEnsembleTest {
     @ParameterizedTest
     @MethodSource("algorithms")
     void clusterGivesTheBitsOfTheOracle(QuorumRules rules) {
-Map.of("local[1]", quadratic(7), "local[4]", quadratic(40_000)).forEach((master, problem) -> {
-try (JavaSparkContext context = LocalSpark.context(master)) {
-List<RoundRecord> expected = run(local(problem, rules), rules);
-assertSameBits(run(spark(context, problem, RULES, rules, 4), rules), expected);
-assertSameBits(run(packed(context, problem, RULES, rules), rules), expected);
-}
-});
-}
+        Map.of("local[1]", quadratic(7), "local[4]", quadratic(40_000)).forEach((master, problem) -> {
+            try (JavaSparkContext context = LocalSpark.context(master)) {
+                List<RoundRecord> expected = run(local(problem, rules), rules);
+                assertSameBits(run(spark(context, problem, RULES, rules, 4), rules), expected);
+                assertSameBits(run(packed(context, problem, RULES, rules), rules), expected);
+            }
+        });
+    }
 
     @Test
     void adamWithClippedGradientsAndDecayGivesTheBitsOfTheOracle() {

@@ -31,13 +31,13 @@ public record Launcher(Path jar, Path sparkHome, Path root, Path logs, Path scra
     private static final Map<String, String> THREADS_AS_IT_COMES = Map.of("OMP_NUM_THREADS", "");
 
     /** Something that quorum.jar measures. */
-    public Contender job(String name, String master, List<String> arguments) {
+    public ContenderProcess job(String name, String master, List<String> arguments) {
         List<String> words = submit(sparkHome, master, COMMAND_LINE, jar.toString());
         return start(name, words, arguments, ONE_THREAD_AN_AGENT);
     }
 
     /** The same with executors in JVMs of their own, which leave their work directories in a Spark home that goes. */
-    public Contender jobOnExecutors(String name, String master, List<String> arguments) {
+    public ContenderProcess jobOnExecutors(String name, String master, List<String> arguments) {
         Path home = passingSparkHome();
         List<String> words = submit(home, master, COMMAND_LINE, jar.toString());
         return start(name, words, arguments, Map.of("OMP_NUM_THREADS", "1", "SPARK_HOME", home.toString()));
@@ -157,7 +157,8 @@ public record Launcher(Path jar, Path sparkHome, Path root, Path logs, Path scra
         return words;
     }
 
-    private Contender start(String name, List<String> words, List<String> arguments, Map<String, String> environment) {
+    private ContenderProcess start(
+            String name, List<String> words, List<String> arguments, Map<String, String> environment) {
         List<String> command = new ArrayList<>(words);
         command.addAll(arguments);
         Path log = logs.resolve(name.replaceAll("[^A-Za-z0-9]+", "-") + ".log");

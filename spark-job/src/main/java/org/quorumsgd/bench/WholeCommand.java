@@ -38,6 +38,7 @@ record WholeCommand(Launcher launcher, String command, Path configuration, List<
             ProcessBuilder typed = new ProcessBuilder(words);
             // What bin/quorum has told this process, it would take for the user's own.
             typed.environment().remove("LOG4J_CONFIGURATION_FILE");
+            typed.environment().remove("QUORUM_JAR"); // the checkout's own is meant
             if (launcher.sparkHome().endsWith("target/spark-home")) {
                 typed.environment().remove("SPARK_HOME");
                 if (launcher.sparkHome().endsWith("spark-4/target/spark-home")) {

@@ -60,7 +60,7 @@ final class BenchCommand implements Callable<Integer> {
     @Option(
             names = "--against",
             paramLabel = "DIR",
-            description = "Another checkout of Quorum, already built, whose commands are timed beside ours.")
+            description = "Another checkout of Quorum, whose commands are timed beside ours.")
     private @Nullable Path against;
 
     @Option(names = "--repetitions", paramLabel = "N", description = "Of every comparison; default: its own number.")

@@ -52,10 +52,11 @@ final class CheckoutComparison {
         String command = runs == 1 ? "train" : "batch";
         WholeTraining here = new WholeTraining(launcher, command, file, master);
         WholeTraining there = new WholeTraining(launcher.in(other), command, file, master);
+        int warmUp = entrants.isEmpty() ? 1 : 0; // the first command of a checkout may build it
         Pair pair = new Pair(
                 name,
-                new Entrant(name, "s", 0, 1, () -> here),
-                new Entrant(name + ", the other", "s", 0, 1, () -> there));
+                new Entrant(name, "s", warmUp, 1, () -> here),
+                new Entrant(name + ", the other", "s", warmUp, 1, () -> there));
         Entrant same = new Entrant(name + ", same hash", "runs", 0, 1, () -> new SameBits(here, there));
         entrants.addAll(List.of(pair.here, pair.there, same));
         claims.addAll(List.of(Claim.of(pair.here, seconds), Claim.of(pair.there, null), Claim.of(same, atLeast(runs))));

@@ -73,7 +73,7 @@ public record Comparisons(
     public Comparison named(String name) {
         return switch (name) {
             case "training" -> new TrainingComparison(launcher, quick, overrides).of(repetitions(3, 5));
-            case "long-rounds" -> TrainingComparison.ofLongRounds(launcher, repetitions(1, 15));
+            case "long-rounds" -> TrainingComparison.ofLongRounds(launcher, repetitions(1, 7));
             case "round" -> round();
             case "small-round" -> smallRound();
             case "driver" -> driver();

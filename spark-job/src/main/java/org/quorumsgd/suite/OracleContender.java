@@ -28,7 +28,7 @@ import org.quorumsgd.learning.NetworkComputation;
 import org.quorumsgd.session.Ensembles;
 import org.quorumsgd.session.Exchange;
 
-/** Seconds of the rounds of a run on images, all agents in one thread: no Spark, no evaluation, no file. The amount is runs. */
+/** Seconds of the start and the rounds of a run on images, all agents in one thread: no Spark, no evaluation, no file. The amount is runs. */
 public record OracleContender(Experiment experiment, LearningProblem problem) implements Contender {
     public static OracleContender of(Configuration configuration) {
         var hadoop = new org.apache.hadoop.conf.Configuration();

@@ -23,7 +23,7 @@ record SmallRunComparison(Launcher launcher) {
         besideOracles(new Run("LeNet", "digits.conf", List.of(), 1), entrants, claims);
         Run perceptron = new Run("perceptron", "algorithms/qsgd.conf", List.of("agents=2", "epochs=20"), 5);
         Entrant ours = besideOracles(perceptron, entrants, claims);
-        Entrant theirs = entrant(perceptron, "Spark ML", ContenderKind.IMAGE_PERCEPTRON, 3, 1);
+        Entrant theirs = entrant(perceptron, "Spark ML", ContenderKind.IMAGE_PERCEPTRON, 2 * perceptron.runs, 1);
         Entrant ourError = error(ours);
         Entrant theirError = error(theirs);
         entrants.addAll(List.of(theirs, ourError, theirError));
@@ -40,7 +40,7 @@ record SmallRunComparison(Launcher launcher) {
     }
 
     private Entrant besideOracles(Run run, List<Entrant> entrants, List<Claim> claims) {
-        Entrant whole = entrant(run, "whole run", ContenderKind.WHOLE_RUN, run.runs * (run.runs + 1), run.runs);
+        Entrant whole = entrant(run, "whole run", ContenderKind.WHOLE_RUN, 2 * run.runs, run.runs);
         Entrant layers = entrant(
                 run, "oracle on Deeplearning4j's layers", ContenderKind.ORACLE_OF_LAYERS, 2 * run.runs, run.runs);
         Entrant prepared = entrant(run, "oracle", ContenderKind.ORACLE, 2 * run.runs, run.runs);

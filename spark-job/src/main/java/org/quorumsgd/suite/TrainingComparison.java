@@ -9,8 +9,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.quorumsgd.bench.Alternation;
 import org.quorumsgd.bench.Claim;
 import org.quorumsgd.bench.Comparison;
+import org.quorumsgd.bench.ContenderProcess;
 import org.quorumsgd.bench.Entrant;
 import org.quorumsgd.bench.Launcher;
 import org.quorumsgd.compat.SparkLine;
@@ -31,7 +33,7 @@ public final class TrainingComparison {
     private static final int LONG_ROUND = 64;
 
     /** Long ones, of both contenders. */
-    private static final int WARM_UP_ROUNDS = 10;
+    private static final int WARM_UP_ROUNDS = 6;
 
     private final Launcher launcher;
     private final boolean quick;
@@ -89,29 +91,30 @@ public final class TrainingComparison {
     static Comparison ofLongRounds(Launcher launcher, int repetitions) {
         TrainingComparison training = new TrainingComparison(
                 launcher, false, List.of("algorithm=diloco", "coupling.period=" + LONG_ROUND, "batch-size=64"));
-        Entrant job = new Entrant(
-                "Spark job, two executor JVMs",
-                "images/s",
+        Entrant ratio = new Entrant(
+                "job in two executor JVMs / bare gradient loop",
+                "ratio",
                 WARM_UP_ROUNDS,
-                1,
-                () -> launcher.jobOnExecutors(
-                        "long rounds", "local-cluster[2,1,2048]", ContenderKind.JOB.arguments(training.settings)));
-        Entrant bare = training.bare(WARM_UP_ROUNDS * LONG_ROUND, LONG_ROUND);
+                2,
+                () -> new Alternation(
+                        launcher.jobOnExecutors(
+                                "long rounds",
+                                "local-cluster[2,1,2048]",
+                                ContenderKind.JOB.arguments(training.settings)),
+                        training.bareProcess(),
+                        LONG_ROUND));
         return new Comparison(
                 "long-rounds",
                 "DiLoCo in rounds of " + LONG_ROUND + " steps, minibatch " + training.batchSize + ", " + training.agents
                         + " agents",
                 repetitions,
-                List.of(job, bare),
-                List.of(
-                        Claim.of(job, null),
-                        Claim.of(bare, null),
-                        Claim.ratio("long rounds / bare gradient loop", job, bare, atLeast(0.98))));
+                List.of(ratio),
+                List.of(Claim.of(ratio, atLeast(0.98))));
     }
 
     Comparison of(int repetitions) {
         Entrant job = job();
-        Entrant bare = bare(4, steps);
+        Entrant bare = new Entrant("bare gradient loop", "images/s", 4, steps, this::bareProcess);
         List<Entrant> entrants = new ArrayList<>(List.of(job, bare));
         List<Claim> claims = new ArrayList<>(List.of(
                 Claim.of(job, null),
@@ -154,13 +157,8 @@ public final class TrainingComparison {
                 () -> launcher.job("Spark job", master, ContenderKind.JOB.arguments(settings)));
     }
 
-    private Entrant bare(int warmUp, int amount) {
-        return new Entrant(
-                "bare gradient loop",
-                "images/s",
-                warmUp,
-                amount,
-                () -> launcher.job("bare gradient loop", master, ContenderKind.BARE_LOOP.arguments(settings)));
+    private ContenderProcess bareProcess() {
+        return launcher.job("bare gradient loop", master, ContenderKind.BARE_LOOP.arguments(settings));
     }
 
     private Entrant torch() {

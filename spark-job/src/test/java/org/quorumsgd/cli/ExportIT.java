@@ -1,6 +1,5 @@
 package org.quorumsgd.cli;
 
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
@@ -19,6 +18,7 @@ import org.apache.parquet.example.data.Group;
 import org.apache.parquet.hadoop.ParquetReader;
 import org.apache.parquet.hadoop.example.GroupReadSupport;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorumsgd.driver.ExitCode;
@@ -102,20 +102,24 @@ final class ExportIT {
     }
 
     @Tag("long")
-@Test
-void noCellFailsOnAnUnusualRunAlone() throws IOException, InterruptedException {
+    @Test
+    void noCellFailsOnAnUnusualRunAlone() throws IOException, InterruptedException {
         for (Path run : unusualRuns()) {
             ExecutedNotebook notebook = execute("alone-" + names(List.of(run)).get(0), run.toString());
             assertThat(notebook.table(0))
                     .extracting(row -> row.get("index 0"))
                     .containsExactlyElementsOf(names(List.of(run)));
         }
-}
+    }
 
-/** Diverged with a checkpoint, without any evaluation, still running with half a line, not begun yet. */
-private List<Path> unusualRuns() throws IOException {
-List<Path> runs = Stream.of("diverged", "quadratic", "_running $1$ NA", "NA").map(directory::resolve).toList();
-if (Files.exists(runs.get(0))) { return runs; }
+    /** Diverged with a checkpoint, without any evaluation, still running with half a line, not begun yet. */
+    private List<Path> unusualRuns() throws IOException {
+        List<Path> runs = Stream.of("diverged", "quadratic", "_running $1$ NA", "NA")
+                .map(directory::resolve)
+                .toList();
+        if (Files.exists(runs.get(0))) {
+            return runs;
+        }
         train("diverged", ExitCode.DIVERGED, NETWORK + """
                 rounds = 50, learning-rate.initial = 1e9, checkpoint.every-rounds = 1
                 """);
@@ -131,8 +135,8 @@ if (Files.exists(runs.get(0))) { return runs; }
         for (String table : List.of("rounds", "agents", "layers")) {
             Files.delete(begun.resolve(table + ".csv"));
         }
-return runs;
-}
+        return runs;
+    }
 
     @Test
     void noCellFailsOnRunsThatAreNotLikeOthers() throws IOException, InterruptedException {

@@ -48,7 +48,7 @@ final class ManyCellsIT {
     @BeforeAll
     static void run() throws IOException {
         Path file = Files.writeString(directory.resolve("many.conf"), """
-                name = many, agents = 2, rounds = %d, batch-size = 16, model.hidden = [32]
+                name = many, placement = spread, agents = 2, rounds = %d, batch-size = 16, model.hidden = [32]
                 batch.grid { "coupling.gain" = %s, seed = %s }
                 """.formatted(
                         ROUNDS,
@@ -63,6 +63,7 @@ final class ManyCellsIT {
                 "--out=" + directory,
                 "--run-id=many",
                 "--master=local[2]",
+                "--parallel=1",
                 "--",
                 "--conf",
                 "spark.ui.port=0",

@@ -24,7 +24,9 @@ final class OtherSparkIT {
 
     @Test
     void aRunOfTheDigitsPassesToAndFroAndEndsWithTheBitsOfTheOracle() throws IOException {
-        Path configuration = Files.writeString(directory.resolve("digits.conf"), Files.readString(DIGITS) + "theory.lanczos-steps = 2, epochs = 1000\n");
+        Path configuration = Files.writeString(
+                directory.resolve("digits.conf"),
+                Files.readString(DIGITS) + "theory.lanczos-steps = 2, epochs = 1000\n");
         RunFiles run = new RunFiles(directory.resolve("digits"));
         for (String spark : List.of("4", "3.5")) {
             long before = run.roundsSoFar();

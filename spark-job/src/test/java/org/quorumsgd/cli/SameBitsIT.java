@@ -149,8 +149,8 @@ final class SameBitsIT {
 
     /** What was right before and after the loss is right without one. */
     @Test
-void executorsInJvmsOfTheirOwnGiveTheBitsOfTheOracleThoughAllAreLost() throws IOException {
-assertTheLossOfAllExecutorsChangesNoBit(ASYNCHRONOUS);
+    void executorsInJvmsOfTheirOwnGiveTheBitsOfTheOracleThoughAllAreLost() throws IOException {
+        assertTheLossOfAllExecutorsChangesNoBit(ASYNCHRONOUS);
     }
 
     /** What is lost is done anew whatever rule takes it; FaultMatrixIT loses all executors of agents in step. */
@@ -218,8 +218,8 @@ assertTheLossOfAllExecutorsChangesNoBit(ASYNCHRONOUS);
     }
 
     @Tag("long")
-@Test
-void aStandaloneClusterGivesTheBitsOfTheOracleThoughAnExecutorIsLost() throws IOException {
+    @Test
+    void aStandaloneClusterGivesTheBitsOfTheOracleThoughAnExecutorIsLost() throws IOException {
         Path configuration = write(BATCH_NORM);
         try (Standalone cluster = Standalone.start(directory);
                 JobProcess first = cluster.worker();

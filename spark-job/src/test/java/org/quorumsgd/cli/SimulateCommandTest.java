@@ -77,6 +77,13 @@ final class SimulateCommandTest {
     }
 
     @Test
+    void compressedMessagesAreRefused() throws IOException {
+        assertThat(simulate("exchange.top-k = 0.1").err())
+                .containsExactly(
+                        "Invalid exchange.top-k: 0.1 (expected the default in a simulation, whose agents send no messages)");
+    }
+
+    @Test
     void moreNumbersThanAnArrayHoldsAreRefused() throws IOException {
         InProcess command = simulate("agents = 100000000, simulation { loss = quadratic, dimension = 1000 }");
         assertThat(command.exitCode()).isEqualTo(ExitCode.INVALID_INPUT.code);

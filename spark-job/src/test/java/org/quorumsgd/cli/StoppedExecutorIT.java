@@ -1,6 +1,5 @@
 package org.quorumsgd.cli;
 
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -9,6 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorumsgd.driver.ExitCode;
@@ -42,9 +42,9 @@ final class StoppedExecutorIT {
     private Path directory;
 
     @Tag("long")
-@Test
-void itIsNamedAndWaitedForAndNoBitChanges() throws IOException {
-Path configuration = Files.writeString(directory.resolve("stopped.conf"), CONFIGURATION);
+    @Test
+    void itIsNamedAndWaitedForAndNoBitChanges() throws IOException {
+        Path configuration = Files.writeString(directory.resolve("stopped.conf"), CONFIGURATION);
 
         try (JobProcess job = submit(train(configuration, "wait", "wait"))) {
             ProcessHandle stopped = stopAnExecutor(job, "wait");
@@ -53,11 +53,11 @@ Path configuration = Files.writeString(directory.resolve("stopped.conf"), CONFIG
             assertThat(job.err()).noneMatch(line -> line.contains("Lost executor"));
         }
         assertThat(sha256("wait")).isEqualTo(Oracle.sha256(configuration));
-}
+    }
 
-@Test
-void itIsNamedAndGivenUpAndNoBitChanges() throws IOException {
-Path configuration = Files.writeString(directory.resolve("stopped.conf"), CONFIGURATION);
+    @Test
+    void itIsNamedAndGivenUpAndNoBitChanges() throws IOException {
+        Path configuration = Files.writeString(directory.resolve("stopped.conf"), CONFIGURATION);
 
         try (JobProcess job = submit(train(configuration, "speculate", "speculate"))) {
             stopAnExecutor(job, "speculate");

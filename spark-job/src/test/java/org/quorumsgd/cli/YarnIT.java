@@ -94,7 +94,8 @@ final class YarnIT {
     void clusterModeReadsIncludedFilesAndAKilledContainerChangesNoBit() throws IOException {
         write("nightly/common.inc", SHORT);
         Path configuration = write("nightly/run.conf", "include \"common.inc\"\nrounds = " + ROUNDS);
-        try (JobProcess job = quorum(JobProcess.sparkOptions(), ONE_EXECUTOR, train(configuration.toString(), "killed"))) {
+        try (JobProcess job =
+                quorum(JobProcess.sparkOptions(), ONE_EXECUTOR, train(configuration.toString(), "killed"))) {
             job.await("executors", () -> cluster.executors().size() == 1);
             List<ProcessHandle> executors = cluster.executors();
             job.await("round 9", () -> cluster.roundsSoFar("/runs/killed") >= 9);
@@ -102,7 +103,9 @@ final class YarnIT {
             assertThat(cluster.roundsSoFar("/runs/killed"))
                     .as("rounds done when it died")
                     .isLessThan(ROUNDS);
-            job.await("another executor", () -> cluster.executors().stream().anyMatch(executor -> !executors.contains(executor)));
+            job.await(
+                    "another executor",
+                    () -> cluster.executors().stream().anyMatch(executor -> !executors.contains(executor)));
             cluster.endsWith(job, ExitCode.DONE);
         }
         assertThat(sha256("killed")).isEqualTo(Oracle.sha256(configuration));
@@ -153,8 +156,8 @@ final class YarnIT {
     }
 
     @Tag("long")
-@Test
-void aDriverThatIsToldToEndInClusterModeLeavesACheckpointAndCode4() throws IOException {
+    @Test
+    void aDriverThatIsToldToEndInClusterModeLeavesACheckpointAndCode4() throws IOException {
         Path configuration = write("long.conf", SHORT + "rounds = 100000");
         try (JobProcess job = quorum(ONE_EXECUTOR, train(configuration.toString(), "cluster-4"))) {
             job.await("round 3", () -> cluster.roundsSoFar("/runs/cluster-4") >= 3);
@@ -167,8 +170,8 @@ void aDriverThatIsToldToEndInClusterModeLeavesACheckpointAndCode4() throws IOExc
 
     /** Spark's own client ends with 1; who submits without {@code bin/quorum} asks YARN for the code. */
     @Tag("long")
-@Test
-void plainSparkSubmitInClusterModeLeavesExitCodeAndReasonsInYarnsReport() throws IOException {
+    @Test
+    void plainSparkSubmitInClusterModeLeavesExitCodeAndReasonsInYarnsReport() throws IOException {
         Path configuration = write("plain.conf", noData());
         try (JobProcess job = submit(
                 "cluster",

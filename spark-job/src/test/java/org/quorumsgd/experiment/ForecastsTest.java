@@ -74,6 +74,8 @@ final class ForecastsTest {
         assertThat(adam.couplingLimit()).isNull();
         assertThat(adam.outerLearningRate()).isEqualTo(0.5);
         assertThat(adam.outerLearningRateLimit()).isCloseTo(1.5, within(1e-12));
+        assertThat(forecast(outer + "exchange.top-k = 0.5").outerLearningRateLimit())
+                .isNull();
         // s = 1 - 0.9^2
         assertThat(forecast(outer + "coupling.period = 2").outerLearningRateLimit())
                 .isCloseTo(1.5 / 0.19, within(1e-12));

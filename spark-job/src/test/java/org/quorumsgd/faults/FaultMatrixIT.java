@@ -11,8 +11,6 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.quorumsgd.cli.Oracle;
 import org.quorumsgd.run.RunStatus;
 
@@ -206,15 +204,18 @@ final class FaultMatrixIT {
 
     /** Checkpoints are written while agents are at work, and gradients under way; what was in hand is done anew. All that is the driver's. */
     @Test
-void theDriverOfAsynchronousAgentsKilledAtRandomRoundsAndResumed() throws IOException { killTheDriverOf("algorithm = easgd"); }
+    void theDriverOfAsynchronousAgentsKilledAtRandomRoundsAndResumed() throws IOException {
+        killTheDriverOf("algorithm = easgd");
+    }
 
-@Tag("long")
-@Test
-void theDriverOfAgentsWithoutAServerKilledAndResumed() throws IOException {
-killTheDriverOf("algorithm = dasgd, topology.graph = ring, link-delay { distribution = exponential, mean = 2 }," + " learning-rate.initial = 0.005");
-}
+    @Tag("long")
+    @Test
+    void theDriverOfAgentsWithoutAServerKilledAndResumed() throws IOException {
+        killTheDriverOf("algorithm = dasgd, topology.graph = ring, link-delay { distribution = exponential, mean = 2 },"
+                + " learning-rate.initial = 0.005");
+    }
 
-private void killTheDriverOf(String algorithm) throws IOException {
+    private void killTheDriverOf(String algorithm) throws IOException {
         Path configuration = write(ASYNCHRONOUS, WITHOUT_END, SLOWLY, "checkpoint.every-rounds = 20", algorithm);
         try (FaultyRun run = FaultyRun.start(directory, configuration, "--master", "local[2]")) {
             run.awaitRound(random.nextInt(21, 40));
@@ -230,8 +231,8 @@ private void killTheDriverOf(String algorithm) throws IOException {
 
     /** The default is to wait: Spark gives the silent executor up, its agents are replayed elsewhere, and what it says later is not heard. */
     @Tag("long")
-@Test
-void anExecutorStoppedForLongerThanSparkWaits() throws IOException {
+    @Test
+    void anExecutorStoppedForLongerThanSparkWaits() throws IOException {
         Path configuration = write(SMALL, WITHOUT_END);
         try (FaultyRun run = FaultyRun.start(
                 directory,

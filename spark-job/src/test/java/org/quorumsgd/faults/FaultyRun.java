@@ -1,6 +1,5 @@
 package org.quorumsgd.faults;
 
-import org.quorumsgd.cli.InProcess;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -22,6 +21,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.quorumsgd.cli.InProcess;
 import org.quorumsgd.cli.JobProcess;
 import org.quorumsgd.cli.RunFiles;
 import org.quorumsgd.driver.ExitCode;
@@ -44,7 +44,7 @@ final class FaultyRun implements AutoCloseable {
     private final Storage storage;
     private final List<ProcessHandle> orphans = new ArrayList<>();
     private JobProcess job;
-private boolean endedHere;
+    private boolean endedHere;
 
     private FaultyRun(
             Path directory, Path configuration, List<String> prefix, List<String> sparkOptions, Storage storage) {
@@ -238,7 +238,7 @@ private boolean endedHere;
         Signals.send("TERM", job.pid());
         assertThat(job.exitCode()).as(job::logs).isEqualTo(ExitCode.INTERRUPTED.code);
         int rounds = resumeToAnEndNearBy();
-assertEndedWell();
+        assertEndedWell();
         assertThat(files().manifest().resumptions())
                 .as("no round that met a fault is done anew")
                 .last()
@@ -251,18 +251,21 @@ assertEndedWell();
         int rounds = ((int) roundsSoFar() / 10 + 2) * 10;
         Files.writeString(configuration, "\nrounds = " + rounds, StandardOpenOption.APPEND);
         if (prefix.isEmpty() && storage.out().equals(directory.toString())) {
-InProcess train = InProcess.run("train", configuration.toString(), "--out", storage.out(), "--run-id", Storage.ID, "--resume");
-assertThat(train.exitCode()).as("%s", train).isZero();
-endedHere = true;
-} else {
-resume(List.of("--master", "local[2]"));
-}
-return rounds;
-}
+            InProcess train = InProcess.run(
+                    "train", configuration.toString(), "--out", storage.out(), "--run-id", Storage.ID, "--resume");
+            assertThat(train.exitCode()).as("%s", train).isZero();
+            endedHere = true;
+        } else {
+            resume(List.of("--master", "local[2]"));
+        }
+        return rounds;
+    }
 
-private void assertEndedWell() {
-if (!endedHere) { assertThat(job.exitCode()).as(job::logs).isZero(); }
-}
+    private void assertEndedWell() {
+        if (!endedHere) {
+            assertThat(job.exitCode()).as(job::logs).isZero();
+        }
+    }
 
     long logged(String text) {
         return job.err().stream().filter(line -> line.contains(text)).count();

@@ -115,8 +115,8 @@ final class KubernetesIT {
 
     /** The pod that the CronJob would make, on this machine's API server and with a shorter night. */
     @Tag("long")
-@Test
-void thePodOfTheCronJobDoesItsNightWithExecutorsOfItsOwn() throws Exception {
+    @Test
+    void thePodOfTheCronJobDoesItsNightWithExecutorsOfItsOwn() throws Exception {
         var template = ((CronJob) object("cronjob.yaml", CronJob.class))
                 .getSpec()
                 .getJobTemplate()

@@ -1,6 +1,5 @@
 package org.quorumsgd.torch;
 
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -10,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorumsgd.agent.AgentState;
@@ -26,9 +26,9 @@ final class TorchMemoryTest {
 
     /** In a process whose heap is touched from the beginning, so that it cannot grow. */
     @Tag("long")
-@ParameterizedTest
-@ValueSource(strings = {"boffi-cnn", "script"})
-void thousandsOfStepsTakeNoMoreMemory(String network) throws IOException, InterruptedException {
+    @ParameterizedTest
+    @ValueSource(strings = {"boffi-cnn", "script"})
+    void thousandsOfStepsTakeNoMoreMemory(String network) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xms192m",

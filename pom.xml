@@ -77,6 +77,9 @@
     <jvm.tests>-Xmx2g -XX:+UseSerialGC</jvm.tests>
     <!-- Most of what tests with Spark load runs a few times only: the optimising compiler would cost more than it saves. -->
     <jvm.spark-tests>-Xmx2g -Xms512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:MetaspaceSize=512m</jvm.spark-tests>
+    <!-- Long simulations need it, for the JDK's vectors. -->
+    <jvm.integration-tests>-Xmx2g -XX:+UseParallelGC -XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000
+      -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000</jvm.integration-tests>
   </properties>
 
   <dependencyManagement>
@@ -433,7 +436,7 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>${jvm.opens} --add-modules=jdk.incubator.vector ${jvm.tests}</argLine>
+            <argLine>${jvm.opens} --add-modules=jdk.incubator.vector ${jvm.integration-tests}</argLine>
             <forkCount>2</forkCount>
             <!-- Short classes come last, or one JVM would wait for the other's long one. -->
             <runOrder>reversealphabetical</runOrder>

@@ -12,6 +12,7 @@ import org.quorumsgd.agent.Split;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.contender.Contender;
 import org.quorumsgd.engine.JobLabels;
+import org.quorumsgd.engine.NextGradient;
 import org.quorumsgd.engine.SparkDefaults;
 import org.quorumsgd.ensemble.RoundRecord;
 import org.quorumsgd.ensemble.TrainingLoop;
@@ -101,7 +102,9 @@ public final class JobContender implements Contender {
         }
         // Waits for the gradients that the agents have begun for a round to come, as many as it found at its own
         // beginning.
-        loop.evaluate(Split.VALIDATION);
+        if (experiment.nextGradient() == NextGradient.EARLY) {
+            loop.evaluate(Split.VALIDATION);
+        }
         double seconds = (System.nanoTime() - beginAll) * 1e-9;
         return switch (measure) {
             case IMAGES_PER_SECOND -> amount * experiment.length().imagesPerRound() / seconds;

@@ -110,7 +110,8 @@ class NetworkProbeTest {
     /** Its arrays are private; the garbage collector would free them too, only later. */
     @Test
     void aProbeTakesNativeMemoryOnceFromItsFirstUseToTheObjectivesEnd() throws ReflectiveOperationException {
-        NetworkProblem problem = SmallProblems.of(SmallProblems.mlp(PLAIN), SmallProblems.DIGIT);
+        MultiLayerConfiguration notPrepared = SmallProblems.inDoublePrecision(SmallProblems.mlp(PLAIN));
+        NetworkProblem problem = SmallProblems.of(notPrepared, SmallProblems.DIGIT);
         AgentState state = problem.start(0);
         Objective objective = problem.open(0);
         Probe.ofStep(objective, 0, state);

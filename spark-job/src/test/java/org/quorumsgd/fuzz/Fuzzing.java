@@ -20,11 +20,11 @@ import org.quorumsgd.config.InvalidInputException;
  * Shows a reader many damaged inputs. Each must be read or refused by an {@link InvalidInputException} whose problems are one
  * line each, within a time and an allocation that do not depend on what the input claims.
  *
- * <p>System properties: {@code quorum.fuzz.inputs} (default 300), {@code quorum.fuzz.seed} (number of the first input,
+ * <p>System properties: {@code quorum.fuzz.inputs} (default 1,000), {@code quorum.fuzz.seed} (number of the first input,
  * default 1).
  */
 public final class Fuzzing {
-    private static final int INPUTS = Integer.getInteger("quorum.fuzz.inputs", 300);
+    private static final int INPUTS = Integer.getInteger("quorum.fuzz.inputs", 1_000);
     private static final long FIRST = Long.getLong("quorum.fuzz.seed", 1);
     private static final long MOST_SECONDS = 10;
     private static final int MOST_SHOWN = 10;

@@ -20,7 +20,7 @@ import org.quorumsgd.simulate.UniformNoise;
 import org.quorumsgd.simulate.WavyDoubleWell;
 
 /** What is measured side by side solves the same problem. */
-final class NumpyPeerTest {
+final class NumpyPeerIT {
     private static final int SIMULATIONS = 240;
     private static final int STEPS = 4000;
 

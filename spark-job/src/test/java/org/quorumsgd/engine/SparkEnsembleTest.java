@@ -109,10 +109,6 @@ final class SparkEnsembleTest {
                         exponential));
     }
 
-    static Stream<Problem> smallAndBroadcastSizes() {
-        return Stream.of(quadratic(7), quadratic(40_000));
-    }
-
     @ParameterizedTest
     @MethodSource("algorithms")
     void clusterGivesTheBitsOfTheOracle(QuorumRules rules) {

@@ -163,7 +163,8 @@ final class Kubelet implements AutoCloseable {
                 .build());
     }
 
-    private void stop(Pod pod) {
+    /** Tells its process to end. */
+void stop(Pod pod) {
         Process process = processes.get(pod.getMetadata().getName());
         if (process != null) {
             process.destroy();

@@ -1,5 +1,7 @@
 package org.quorumsgd.kubernetes;
 
+import java.util.Objects;
+import org.quorumsgd.run.AgentsTable;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
@@ -74,7 +76,7 @@ final class KubernetesIT {
             submission.await("two executors", () -> executors("Running").size() == 2);
             submission.await("round 3", () -> run.roundsSoFar() >= 3);
             Pod executor = executors("Running").get(0);
-            delete(executor);
+            delete(executor, submission);
             assertIsOfTheTemplate(driver());
             assertIsOfTheTemplate(executor);
             assertThat(executor.getSpec().getTopologySpreadConstraints())
@@ -85,7 +87,7 @@ final class KubernetesIT {
 
             assertThat(submission.exitCode()).as(said(submission)).isZero();
             assertThat(submission.err()).as("what schedulers read").anyMatch(line -> line.endsWith(" exit code: 0"));
-            assertThat(kubelet.log(driver().getMetadata().getName())).contains("Lost executor");
+            assertThat(executor.getMetadata().getLabels().get("spark-exec-id")).isIn(hosts(run, 3)).isNotIn(hosts(run, ROUNDS));
         }
         assertThat(run.summary().quorumSha256()).isEqualTo(Oracle.sha256(directory.resolve("run.conf")));
         assertThat(server.done()).as("what the driver's role grants").contains("create pods", "watch pods");
@@ -157,18 +159,23 @@ final class KubernetesIT {
         }
     }
 
-    /** As a real API server does it: the pod is marked first, which is what Spark watches for. */
-    private void delete(Pod pod) {
-        client.resource(pod)
-                .edit(seen -> new PodBuilder(seen)
-                        .editMetadata()
-                        .withDeletionTimestamp(Instant.now().toString())
-                        .endMetadata()
-                        .build());
-        client.resource(pod).delete();
+    /** As in a real cluster: its kubelet ends the pod and says so, and then it goes. Spark overlooks one that goes while running. */
+private void delete(Pod pod, JobProcess submission) {
+        kubelet.stop(pod);
+        submission.await("the pod has ended", () -> {
+Pod now = client.resource(pod).get();
+return now == null || now.getStatus().getPhase().equals("Failed");
+});
+client.resource(pod).delete();
     }
 
-    private static void assertIsOfTheTemplate(Pod pod) {
+    /** The executors of the agents in a round. */
+private static List<String> hosts(RunFiles run, int round) {
+return run.rows(AgentsTable.SCHEMA).stream().filter(row -> row.whole(AgentsTable.ROUND) == round)
+.map(row -> Objects.requireNonNull(row.text(AgentsTable.EXECUTOR))).toList();
+}
+
+private static void assertIsOfTheTemplate(Pod pod) {
         assertThat(pod.getMetadata().getLabels()).containsEntry("app.kubernetes.io/name", "quorum");
         assertThat(pod.getMetadata().getAnnotations())
                 .containsEntry("cluster-autoscaler.kubernetes.io/safe-to-evict", "false");

@@ -63,7 +63,8 @@ public record MemoryPreflight(
                 experiment.agents(),
                 (double) parameters * Float.BYTES,
                 0,
-                withEstimates(experiment, experiment.workload().agentMemory().onDisk(parameters, resting), 1 - resting),
+                withFurtherVectors(
+                        experiment, experiment.workload().agentMemory().onDisk(parameters, resting), 1 - resting),
                 granted);
     }
 
@@ -73,15 +74,15 @@ public record MemoryPreflight(
                 experiment.agents(),
                 (double) experiment.workload().parameters() * Float.BYTES,
                 driverVectors(configuration),
-                withEstimates(experiment, experiment.workload().agentMemory(), 1),
+                withFurtherVectors(experiment, experiment.workload().agentMemory(), 1),
                 granted);
     }
 
-    /** An agent that compresses has its old and its new estimate and a message on the heap, for a share of the time. */
-    private static MemoryEstimate withEstimates(Experiment experiment, MemoryEstimate agent, double share) {
-        double more = experiment.compresses()
-                ? 2.0 * Float.BYTES * experiment.workload().parameters() + experiment.bytesOfAnAgent()
-                : 0;
+    /** For a share of the time an agent has on the heap Adam's old and new squares; one that compresses, its two estimates and a message. */
+    private static MemoryEstimate withFurtherVectors(Experiment experiment, MemoryEstimate agent, double share) {
+        double oldAndNew = 2.0 * Float.BYTES * experiment.workload().parameters();
+        double more = (experiment.agentRules().optimiser().keepsSquares() ? oldAndNew : 0)
+                + (experiment.compresses() ? oldAndNew + experiment.bytesOfAnAgent() : 0);
         return new MemoryEstimate(agent.heapBytes() + share * more, agent.nativeBytes());
     }
 

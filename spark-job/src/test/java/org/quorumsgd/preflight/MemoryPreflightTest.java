@@ -77,6 +77,22 @@ class MemoryPreflightTest {
     }
 
     @Test
+    void anAgentOfAdamHasItsOldAndNewSquaresBeside() {
+        assertThat(heapOfAnAgent("adamw") - heapOfAnAgent("nesterov")).isEqualTo(2.0 * Float.BYTES * 1000);
+    }
+
+    private static double heapOfAnAgent(String optimiser) {
+        Configuration configuration = ConfigurationLoader.fromText(
+                "problem = quadratic, quadratic.dimension = 1000, optimiser.name = " + optimiser, "test", List.of());
+        return MemoryPreflight.of(
+                        new Experiment(configuration, NoiseWorkload.of(configuration)),
+                        new SparkConf(false).setMaster("local[2]"),
+                        GIB)
+                .agent()
+                .heapBytes();
+    }
+
+    @Test
     void inLocalModeAgentsAndDriverShareOneHeap() {
         SparkConf local = new SparkConf(false).set("spark.master", "local[4]");
         assertThat(problems(preflight(local, 7 * GIB, new MemoryEstimate(GIB, 0))))

@@ -15,14 +15,20 @@ public final class SparkDefaults {
     private static final Pattern CHOOSES_KERNELS = Pattern.compile("(OPENBLAS|DNNL|ONEDNN)_\\w+");
     private static final String CUBLAS_WORKSPACE = "CUBLAS_WORKSPACE_CONFIG";
     /**
-     * libtorch asks for its activations anew in every gradient. By default the C library takes arrays of that size from the
+     * libtorch and oneDNN ask for their memory anew in every gradient. By default the C library takes arrays of that size from the
      * system and gives them back, which then clears every page again. It is told to keep them; bin/quorum says the same to the driver.
+     * Threads have their memory in heaps of 64 MiB, of which an empty one goes back unless the pad is as large.
      */
-    private static final Map<String, String> KEEPS_MEMORY =
-            Map.of("MALLOC_MMAP_THRESHOLD_", "33554432", "MALLOC_TRIM_THRESHOLD_", "1073741824");
+    private static final Map<String, String> KEEPS_MEMORY = Map.of(
+            "MALLOC_MMAP_THRESHOLD_",
+            "33554432",
+            "MALLOC_TRIM_THRESHOLD_",
+            "1073741824",
+            "MALLOC_TOP_PAD_",
+            "67108864");
 
     /** Ten times the JVM's own thresholds, as bin/quorum has them: its optimizing compiler works on the cores of the gradients. */
-    private static final String OPTIMIZES_LATE =
+    public static final String OPTIMIZES_LATE =
             "-XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000"
                     + " -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000";
 

@@ -38,8 +38,13 @@ public record Launcher(Path jar, Path sparkHome, Path root, Path logs, Path scra
 
     /** The same with executors in JVMs of their own, which leave their work directories in a Spark home that goes. */
     public ContenderProcess jobOnExecutors(String name, String master, List<String> arguments) {
+        return driver(name, master, "", arguments);
+    }
+
+    /** The same for any master, with options for the driver's JVM. */
+    public ContenderProcess driver(String name, String master, String options, List<String> arguments) {
         Path home = passingSparkHome();
-        List<String> words = submit(home, master, COMMAND_LINE, jar.toString());
+        List<String> words = submit(home, master, COMMAND_LINE, "--driver-java-options", options, jar.toString());
         return start(name, words, arguments, Map.of("OMP_NUM_THREADS", "1", "SPARK_HOME", home.toString()));
     }
 

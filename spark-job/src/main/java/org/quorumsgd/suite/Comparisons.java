@@ -233,7 +233,7 @@ public record Comparisons(
                 "from the command to the end of the first round, embedded Spark",
                 repetitions(1, 5),
                 List.of(start),
-                List.of(Claim.of(start, atMost(8))));
+                List.of(Claim.of(start, atMost(5))));
     }
 
     private Comparison evaluation() {

@@ -1,5 +1,6 @@
 package org.quorumsgd.suite;
 
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.DoubleStream;
 import org.quorumsgd.agent.GradientProbe;
@@ -45,8 +46,7 @@ final class RoundParts implements AutoCloseable {
                         tasks,
                         () -> ensemble.ask(
                                 "fetch", (state, objective) -> signal.copy().length()));
-            case WRITE ->
-                beyond(() -> ensemble.ask("zeros", (state, objective) -> new float[PARAMETERS].length), this::write);
+            case WRITE -> beyond(() -> ensemble.ask("ones", (state, objective) -> ones().length), this::write);
             case SUM ->
                 beyond(
                         () -> ensemble.store().whole("nothing", () -> 0),
@@ -57,7 +57,14 @@ final class RoundParts implements AutoCloseable {
 
     private void write() {
         ensemble.store().keepOnly(List.of(centre));
-        ensemble.probe("write", (state, objective) -> new GradientProbe.Answer(new float[PARAMETERS], new double[0]));
+        ensemble.probe("write", (state, objective) -> new GradientProbe.Answer(ones(), new double[0]));
+    }
+
+    /** Zeros are not written out. */
+    private static float[] ones() {
+        float[] ones = new float[PARAMETERS];
+        Arrays.fill(ones, 1);
+        return ones;
     }
 
     private static SliceFunction.Result sums(int begin, List<Vector> x) {

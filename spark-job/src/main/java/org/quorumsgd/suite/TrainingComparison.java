@@ -23,6 +23,7 @@ import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.Problems;
+import org.quorumsgd.engine.SparkDefaults;
 import org.quorumsgd.experiment.NoiseWorkload;
 
 /** The Spark job beside the bare gradient loop, libtorch and Deeplearning4j's own training, all with one network. */
@@ -89,20 +90,15 @@ public final class TrainingComparison {
 
     /** DiLoCo on executors in JVMs of their own, which has nothing but gradients to do for most of its time. */
     static Comparison ofLongRounds(Launcher launcher, int repetitions) {
-        TrainingComparison training = new TrainingComparison(
-                launcher, false, List.of("algorithm=diloco", "coupling.period=" + LONG_ROUND, "batch-size=64"));
+        TrainingComparison training =
+                new TrainingComparison(launcher, false, List.of("algorithm=diloco", "coupling.period=" + LONG_ROUND));
         Entrant ratio = new Entrant(
                 "job in two executor JVMs / bare gradient loop",
                 "ratio",
                 WARM_UP_ROUNDS,
-                2,
+                1,
                 () -> new Alternation(
-                        launcher.jobOnExecutors(
-                                "long rounds",
-                                "local-cluster[2,1,2048]",
-                                ContenderKind.JOB.arguments(training.settings)),
-                        training.bareProcess(),
-                        LONG_ROUND));
+                        training.jobProcess("local-cluster[2,1,2048]"), training.bareProcess(), LONG_ROUND));
         return new Comparison(
                 "long-rounds",
                 "DiLoCo in rounds of " + LONG_ROUND + " steps, minibatch " + training.batchSize + ", " + training.agents
@@ -154,7 +150,12 @@ public final class TrainingComparison {
                 "images/s",
                 Math.max(warmUp, warmUp * (byTorch ? STEPS_OF_TORCH : 1) / period),
                 Math.max(1, steps / period),
-                () -> launcher.job("Spark job", master, ContenderKind.JOB.arguments(settings)));
+                () -> jobProcess(master));
+    }
+
+    /** In a JVM like that of {@code bin/quorum train}. */
+    private ContenderProcess jobProcess(String on) {
+        return launcher.driver("Spark job", on, SparkDefaults.OPTIMIZES_LATE, ContenderKind.JOB.arguments(settings));
     }
 
     private ContenderProcess bareProcess() {

@@ -38,6 +38,7 @@
     <spark.home>${project.build.directory}/spark-home</spark.home>
     <!-- Which tests run here too; bin/test chooses fewer unit tests. -->
     <spark4.tests>*Test</spark4.tests>
+    <spark4.without-tarball>false</spark4.without-tarball>
     <spark4.its>JobJarIT,OtherSparkIT,QuorumTabOfARunIT#pageShows*,YarnIT#clusterModeReads*</spark4.its>
     <jvm.tests>${jvm.spark-tests}</jvm.tests>
   </properties>
@@ -255,6 +256,7 @@
               <finalName>quorum-${project.version}-spark4</finalName>
               <appendAssemblyId>false</appendAssemblyId>
               <attach>false</attach>
+              <skipAssembly>${spark4.without-tarball}</skipAssembly>
               <tarLongFileMode>posix</tarLongFileMode>
             </configuration>
           </execution>

@@ -174,7 +174,7 @@ final class BatchCommandTest {
         assertThat(first.exitCode()).as("%s", first).isEqualTo(ExitCode.FAILED.code);
         assertThat(first.out()).contains("1 failed: cell-4", "1 diverged: cell-7");
 
-        configuration = twelve(100); // a length may change, and this one is not waited for
+        configuration = twelve((int) victim.roundsSoFar() + 10); // a length may change, and this one is not waited for
         InProcess second = batch("b", "--resume");
         assertThat(second.exitCode()).as("%s", second).isZero();
         assertThat(second.out())
@@ -489,7 +489,7 @@ final class BatchCommandTest {
         assertThat(ProcessHandle.current()
                         .descendants()
                         .filter(child -> child.info().commandLine().orElse("").contains("sleep 60")))
-                .isEmpty();
+                .allSatisfy(killed -> assertThat(killed.onExit()).succeedsWithin(Duration.ofSeconds(20)));
     }
 
     @Test

@@ -166,8 +166,9 @@ public final class JobProcess implements AutoCloseable {
     /** Waits until something has come true while the process runs. */
     public void await(String what, BooleanSupplier condition) {
         long deadline = System.nanoTime() + LIMIT.toNanos();
-        while (!condition.getAsBoolean()) {
-            if (!process.isAlive() || System.nanoTime() > deadline) {
+        // Its life is looked at first: the condition may come true just before its end.
+        for (boolean alive = isAlive(); !condition.getAsBoolean(); alive = isAlive()) {
+            if (!alive || System.nanoTime() > deadline) {
                 fail("never came true: " + what + "\n" + logs());
             }
             pause();

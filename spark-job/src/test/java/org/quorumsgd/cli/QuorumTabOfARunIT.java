@@ -30,14 +30,14 @@ final class QuorumTabOfARunIT {
             name = live-run, placement = spread
             agents = 4, epochs = 100000, batch-size = 16, model.hidden = [32], coupling.gain = 1
             learning-rate.initial = 0.02, optimiser { name = nesterov, momentum = 0.9 }
-            log.every-rounds = 10, evaluation.every-epochs = 1, probe.batch-size = 64
+            log.every-rounds = 3, evaluation.every-epochs = 1, probe.batch-size = 64
             """;
 
     private static final String ON_A_CLOCK = """
             name = clock-run, algorithm = gem
             agents = 4, epochs = 100000, batch-size = 16, model.hidden = [32]
             learning-rate.initial = 0.02, optimiser { name = sgd, momentum = 0 }
-            service-time.distribution = exponential, log.every-rounds = 10
+            service-time.distribution = exponential, log.every-rounds = 3
             """;
 
     @TempDir

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.regex.Pattern;
@@ -87,7 +88,9 @@ final class StoppedExecutorIT {
     }
 
     private JobProcess submit(String[] job) {
-        List<String> command = JobProcess.submission(directory, "local-cluster[2,2,1024]", JobProcess.localOptions());
+        List<String> options = new ArrayList<>(JobProcess.localOptions());
+        options.addAll(List.of("--conf", "spark.ui.liveUpdate.period=0")); // or Spark may not yet list the stopped task
+        List<String> command = JobProcess.submission(directory, "local-cluster[2,2,1024]", options);
         command.addAll(List.of(job));
         return JobProcess.start(directory, command.toArray(String[]::new));
     }

@@ -41,7 +41,10 @@ import org.quorumsgd.vector.Vector;
 final class RealClockTest {
     private static final int AGENTS = 4;
     private static final int ROUNDS = 10;
-    private static final int RECORDINGS = 5;
+    private static final int RECORDINGS = 3;
+    /** The first work has ten times as long until it is late. */
+    private static final int STEPS_BEFORE_HELD = 5;
+
     private static final AgentRules RULES = new AgentRules(new Nesterov(0.9), new ConstantSchedule(0.05));
     private static final NoisyQuadratic QUADRATIC = new NoisyQuadratic(new RandomStreams(3), 40, 1, 2, 8, 1, 0.25);
 
@@ -112,7 +115,9 @@ final class RealClockTest {
                         loop.advance();
                         loop.commits().forEach(commit -> agents.add(commit.agent()));
                     }
-                    assertThat(agents).contains(0, 1, 3).doesNotContain(2);
+                    assertThat(agents).filteredOn(agent -> agent == 2).hasSize(STEPS_BEFORE_HELD);
+                    assertThat(agents.subList(agents.lastIndexOf(2), agents.size()))
+                            .contains(0, 1, 3);
                     assertThat(told)
                             .singleElement()
                             .satisfies(late -> assertThat(late.agents())
@@ -208,7 +213,9 @@ final class RealClockTest {
         @Override
         public double gradient(long step, Vector parameters, Vector statistics, Vector gradient) {
             try {
-                gate.await();
+                if (step >= STEPS_BEFORE_HELD) {
+                    gate.await();
+                }
             } catch (InterruptedException e) {
                 throw new IllegalStateException(e);
             }

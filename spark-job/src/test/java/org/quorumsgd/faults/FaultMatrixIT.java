@@ -256,10 +256,16 @@ final class FaultMatrixIT {
     /** First there is no room for checkpoints, then none for a row. */
     @Test
     void aFullDiskCostsCheckpointsFirstAndThenTheRunButNoRow() throws IOException {
-        Path configuration = write(LARGE, WITHOUT_END, "checkpoint.every-rounds = 10");
+        Path configuration = write(LARGE, WITHOUT_END, SLOWLY, "checkpoint.every-rounds = 10");
         try (SmallDisk disk = SmallDisk.mount(directory, 32);
                 FaultyRun run = FaultyRun.startBehind(
-                        disk.prefix(), disk.mountPoint().toString(), disk.outside(), directory, configuration)) {
+                        disk.prefix(),
+                        disk.mountPoint().toString(),
+                        disk.outside(),
+                        directory,
+                        configuration,
+                        "--master",
+                        "local[2]")) {
             run.awaitCheckpoint();
             disk.fillLeaving(200_000);
             run.job().await("a warning", () -> run.logged("No checkpoint after round") > 0);

@@ -20,10 +20,12 @@ record KilledAtWork(long longestMillis) implements Fault {
             LogTail log = LogTail.from(run.log(executor));
             if (log.showsTaskAtWork()) {
                 Signals.sleep(random.nextLong(1 + longestMillis));
+                Signals.send("STOP", executor.pid()); // or the task could end between the look and the kill
                 if (log.next().stream().noneMatch(line -> line.contains("Finished task"))) {
                     executor.destroyForcibly();
                     return System.nanoTime();
                 }
+                Signals.send("CONT", executor.pid());
             }
         }
         throw new MissedMoment("no executor was caught at work", run);

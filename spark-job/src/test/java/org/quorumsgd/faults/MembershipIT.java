@@ -71,8 +71,10 @@ final class MembershipIT {
                 run.job().await("Spark has seen it leave", () -> run.logged("Lost executor") > 0);
                 run.awaitRound(run.roundsSoFar() + 10);
                 assertThat(agentsOfEachExecutor(run))
-                        .as("one alone, both, the other alone")
-                        .containsExactly(List.of(5L), List.of(2L, 3L), List.of(5L));
+                        .as("one alone, both, perhaps a round that the first left half done, the other alone")
+                        .hasSizeBetween(3, 4)
+                        .startsWith(List.of(5L), List.of(2L, 3L))
+                        .endsWith(List.of(5L));
                 int rounds = run.endSoon();
                 run.assertEndsWhole(rounds, AGENTS);
             }

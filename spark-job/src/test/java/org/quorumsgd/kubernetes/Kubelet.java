@@ -164,7 +164,7 @@ final class Kubelet implements AutoCloseable {
     }
 
     /** Tells its process to end. */
-void stop(Pod pod) {
+    void stop(Pod pod) {
         Process process = processes.get(pod.getMetadata().getName());
         if (process != null) {
             process.destroy();

@@ -1,7 +1,5 @@
 package org.quorumsgd.kubernetes;
 
-import java.util.Objects;
-import org.quorumsgd.run.AgentsTable;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
@@ -16,10 +14,10 @@ import io.fabric8.kubernetes.client.utils.Serialization;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -29,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.quorumsgd.cli.JobProcess;
 import org.quorumsgd.cli.Oracle;
 import org.quorumsgd.cli.RunFiles;
+import org.quorumsgd.run.AgentsTable;
 import org.quorumsgd.run.RunStatus;
 
 /** conf/k8s in use: pods of driver and executors as processes of this machine, started by what an API server is told. */
@@ -87,7 +86,9 @@ final class KubernetesIT {
 
             assertThat(submission.exitCode()).as(said(submission)).isZero();
             assertThat(submission.err()).as("what schedulers read").anyMatch(line -> line.endsWith(" exit code: 0"));
-            assertThat(executor.getMetadata().getLabels().get("spark-exec-id")).isIn(hosts(run, 3)).isNotIn(hosts(run, ROUNDS));
+            assertThat(executor.getMetadata().getLabels().get("spark-exec-id"))
+                    .isIn(hosts(run, 3))
+                    .isNotIn(hosts(run, ROUNDS));
         }
         assertThat(run.summary().quorumSha256()).isEqualTo(Oracle.sha256(directory.resolve("run.conf")));
         assertThat(server.done()).as("what the driver's role grants").contains("create pods", "watch pods");
@@ -160,22 +161,24 @@ final class KubernetesIT {
     }
 
     /** As in a real cluster: its kubelet ends the pod and says so, and then it goes. Spark overlooks one that goes while running. */
-private void delete(Pod pod, JobProcess submission) {
+    private void delete(Pod pod, JobProcess submission) {
         kubelet.stop(pod);
         submission.await("the pod has ended", () -> {
-Pod now = client.resource(pod).get();
-return now == null || now.getStatus().getPhase().equals("Failed");
-});
-client.resource(pod).delete();
+            Pod now = client.resource(pod).get();
+            return now == null || now.getStatus().getPhase().equals("Failed");
+        });
+        client.resource(pod).delete();
     }
 
     /** The executors of the agents in a round. */
-private static List<String> hosts(RunFiles run, int round) {
-return run.rows(AgentsTable.SCHEMA).stream().filter(row -> row.whole(AgentsTable.ROUND) == round)
-.map(row -> Objects.requireNonNull(row.text(AgentsTable.EXECUTOR))).toList();
-}
+    private static List<String> hosts(RunFiles run, int round) {
+        return run.rows(AgentsTable.SCHEMA).stream()
+                .filter(row -> row.whole(AgentsTable.ROUND) == round)
+                .map(row -> Objects.requireNonNull(row.text(AgentsTable.EXECUTOR)))
+                .toList();
+    }
 
-private static void assertIsOfTheTemplate(Pod pod) {
+    private static void assertIsOfTheTemplate(Pod pod) {
         assertThat(pod.getMetadata().getLabels()).containsEntry("app.kubernetes.io/name", "quorum");
         assertThat(pod.getMetadata().getAnnotations())
                 .containsEntry("cluster-autoscaler.kubernetes.io/safe-to-evict", "false");

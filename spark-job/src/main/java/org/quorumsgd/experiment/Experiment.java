@@ -161,4 +161,9 @@ public record Experiment(
     public boolean compresses() {
         return !agentRules().compression().isNone();
     }
+
+    /** Whether each agent has a mean of squared gradients. */
+    public boolean keepsSquares() {
+        return agentRules().optimiser().keepsSquares();
+    }
 }

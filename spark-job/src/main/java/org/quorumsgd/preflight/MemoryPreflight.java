@@ -81,7 +81,7 @@ public record MemoryPreflight(
     /** For a share of the time an agent has on the heap Adam's old and new squares; one that compresses, its two estimates and a message. */
     private static MemoryEstimate withFurtherVectors(Experiment experiment, MemoryEstimate agent, double share) {
         double oldAndNew = 2.0 * Float.BYTES * experiment.workload().parameters();
-        double more = (experiment.agentRules().optimiser().keepsSquares() ? oldAndNew : 0)
+        double more = (experiment.keepsSquares() ? oldAndNew : 0)
                 + (experiment.compresses() ? oldAndNew + experiment.bytesOfAnAgent() : 0);
         return new MemoryEstimate(agent.heapBytes() + share * more, agent.nativeBytes());
     }

@@ -9,7 +9,7 @@ final class Nesting {
     static final int MOST_LEVELS = 8;
 
     /** A path of a thousand names and more, for which the library allocates the square of its length. */
-    private static final Pattern ENDLESS_PATH = Pattern.compile("(?:[^.\\s]{0,40}+\\.){1000}");
+    private static final Pattern ENDLESS_PATH = Pattern.compile("\\.(?:[^.\\s]{0,40}+\\.){999}");
 
     private Nesting() {}
 

@@ -19,6 +19,7 @@ import org.quorumsgd.fuzz.Fuzzing;
 
 /** Damaged files of a run directory are read or refused; what is read means the same when it is written again. */
 class RunFilesFuzzTest {
+    private static final org.apache.hadoop.conf.Configuration HADOOP = new org.apache.hadoop.conf.Configuration();
     private static final long MOST_BYTES = 32 << 20;
     private static final Instant START = Instant.parse("2026-02-03T04:05:06Z");
     private static final Manifest MANIFEST = new Manifest(
@@ -116,7 +117,7 @@ class RunFilesFuzzTest {
             for (int i = 0; i < names.size(); i++) {
                 Files.write(directory.resolve(names.get(i)), i == damaged ? input : good.get(i));
             }
-            Export.of(List.of(HadoopDirectory.of(new org.apache.hadoop.conf.Configuration(), directory.toString())));
+            Export.of(List.of(HadoopDirectory.of(HADOOP, directory.toString())));
         });
     }
 

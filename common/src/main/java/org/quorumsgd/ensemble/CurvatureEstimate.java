@@ -3,7 +3,6 @@ package org.quorumsgd.ensemble;
 import java.util.List;
 import org.apache.commons.rng.UniformRandomProvider;
 import org.apache.commons.rng.sampling.distribution.ZigguratSampler;
-import org.quorumsgd.agent.GradientDifference;
 import org.quorumsgd.agent.GradientProbe;
 import org.quorumsgd.agent.Model;
 import org.quorumsgd.measure.CentreOfMass;
@@ -12,6 +11,8 @@ import org.quorumsgd.measure.Lanczos;
 import org.quorumsgd.random.Purpose;
 import org.quorumsgd.random.RandomStreams;
 import org.quorumsgd.vector.HeapVector;
+import org.quorumsgd.vector.SliceFunction;
+import org.quorumsgd.vector.Vector;
 import org.quorumsgd.vector.VectorStore;
 
 /**
@@ -28,6 +29,8 @@ public record CurvatureEstimate(Lanczos.Extremes hessian, GradientNoise noise) {
      */
     private static final double DIFFERENCE = 1e-3;
 
+    private static final String WHAT = "curvature at the start";
+
     /**
      * Costs two gradients of the probe batch for each step and two minibatches of each agent. A product of the Hessian with a
      * direction v is (grad f(x + e v) - grad f(x - e v)) / 2e.
@@ -38,25 +41,31 @@ public record CurvatureEstimate(Lanczos.Extremes hessian, GradientNoise noise) {
         int n = model.parameters().length();
         double length = DIFFERENCE * (1 + model.parameters().norm());
         Lanczos.Extremes extremes = Lanczos.extremes(
-                direction -> hessianTimes(ensemble, model, direction, length), randomDirection(streams, n), steps);
-        return new CurvatureEstimate(
-                extremes, GradientNoise.of(ensemble.ask("noise of the gradients", new GradientDifference())));
+                direction -> hessianTimes(ensemble, loop, model, direction, length),
+                randomDirection(streams, n),
+                steps);
+        return new CurvatureEstimate(extremes, GradientMeasures.noise(ensemble, loop));
     }
 
-    private static double[] hessianTimes(Ensemble ensemble, Model model, double[] direction, double length) {
+    private static double[] hessianTimes(
+            Ensemble ensemble, QuorumLoop loop, Model model, double[] direction, double length) {
         double squares = 0;
         for (double each : direction) {
             squares += each * each;
         }
         double e = length / Math.sqrt(squares);
-        List<GradientProbe.Answer> answers = ensemble.ask(
-                "curvature at the start",
-                new GradientProbe(List.of(
-                        new GradientProbe.Point(moved(model, direction, e), 1 / (2 * e)),
-                        new GradientProbe.Point(moved(model, direction, -e), -1 / (2 * e)))));
-        float[] product = CentreOfMass.of(
-                        answers.stream().map(GradientProbe.Answer::combination).toList())
+        VectorStore store = ensemble.store();
+        GradientProbe difference = new GradientProbe(List.of(
+                new GradientProbe.Point(moved(store, model, direction, e), 1 / (2 * e)),
+                new GradientProbe.Point(moved(store, model, direction, -e), -1 / (2 * e))));
+        List<Vector> shares = ensemble.probe(WHAT, difference).stream()
+                .map(Ensemble.Probed::combination)
+                .toList();
+        float[] product = store.map(WHAT, shares, CurvatureEstimate::mean)
+                .vectors()
+                .get(0)
                 .hostValues();
+        loop.keepBesideItsOwn(List.of());
         double[] result = new double[product.length];
         for (int j = 0; j < result.length; j++) {
             result[j] = product[j];
@@ -64,12 +73,17 @@ public record CurvatureEstimate(Lanczos.Extremes hessian, GradientNoise noise) {
         return result;
     }
 
-    private static Model moved(Model model, double[] direction, double by) {
+    private static SliceFunction.Result mean(int begin, List<Vector> slices) {
+        return new SliceFunction.Result(
+                List.of(CentreOfMass.of(slices.stream().map(Vector::hostValues).toList())), List.of());
+    }
+
+    private static Model moved(VectorStore store, Model model, double[] direction, double by) {
         float[] values = model.parameters().hostValues().clone();
         for (int j = 0; j < values.length; j++) {
             values[j] = (float) (values[j] + by * direction[j]);
         }
-        return new Model(HeapVector.owning(values), model.statistics());
+        return new Model(store.hold(HeapVector.owning(values)), model.statistics());
     }
 
     private static double[] randomDirection(RandomStreams streams, int n) {

@@ -54,13 +54,18 @@ public record GradientMeasures(double distortion, GradientNoise noise, double ce
         for (int i = 1; i <= agents; i++) {
             agentLoss += losses[i] / agents;
         }
+        return new GradientMeasures(Math.sqrt(epsilon.sum(0)), noise(ensemble, loop), losses[0], agentLoss);
+    }
+
+    /** Costs each agent two minibatches. */
+    static GradientNoise noise(Ensemble ensemble, QuorumLoop loop) {
         GradientNoise noise = GradientNoise.of(
                 ensemble.store(),
                 ensemble.probe("noise of the gradients", new Difference()).stream()
                         .map(Ensemble.Probed::combination)
                         .toList());
         loop.keepBesideItsOwn(List.of());
-        return new GradientMeasures(Math.sqrt(epsilon.sum(0)), noise, losses[0], agentLoss);
+        return noise;
     }
 
     private record Difference() implements AgentQuestion<GradientProbe.Answer> {

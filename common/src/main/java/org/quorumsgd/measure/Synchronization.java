@@ -2,6 +2,7 @@ package org.quorumsgd.measure;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.quorumsgd.vector.ExactSum;
 import org.quorumsgd.vector.HeapVector;
 import org.quorumsgd.vector.Slices;
@@ -16,6 +17,8 @@ import org.quorumsgd.vector.Vector;
  * @param distances |x^i - xbar| of each agent, in agent order
  */
 public record Synchronization(double spread, double centreNorm, double centreQuorumDistance, List<Double> distances) {
+    private static final int IN_ONE_PASS = 4;
+
     public Synchronization {
         distances = List.copyOf(distances);
     }
@@ -28,8 +31,12 @@ public record Synchronization(double spread, double centreNorm, double centreQuo
     public static List<ExactSum> squares(List<? extends Vector> positions, Vector centre, Vector quorum) {
         List<ExactSum> squares =
                 new ArrayList<>(List.of(Slices.squaredNorm(centre), Slices.squaredDistance(centre, quorum)));
-        squares.addAll(Threads.over(positions, centre.length())
-                .map(x -> Slices.squaredDistance(x, centre))
+        List<Integer> firsts = IntStream.iterate(0, i -> i < positions.size(), i -> i + IN_ONE_PASS)
+                .boxed()
+                .toList();
+        squares.addAll(Threads.over(firsts, (long) IN_ONE_PASS * centre.length())
+                .map(i -> positions.subList(i, Math.min(positions.size(), i + IN_ONE_PASS)))
+                .flatMap(some -> Slices.squaredDistances(some, centre).stream())
                 .toList());
         return squares;
     }

@@ -11,7 +11,7 @@ final class Threads {
     private Threads() {}
 
     /** @param coordinates that the work on one piece reads */
-    static <T> Stream<T> over(List<T> pieces, int coordinates) {
-        return (long) pieces.size() * coordinates < WORTH_IT ? pieces.stream() : pieces.parallelStream();
+    static <T> Stream<T> over(List<T> pieces, long coordinates) {
+        return pieces.size() * coordinates < WORTH_IT ? pieces.stream() : pieces.parallelStream();
     }
 }

@@ -49,6 +49,44 @@ final class LaneSums implements Sums {
         for (int j = begin; j < whole; j += Math.min(BLOCK, whole - j)) {
             addSquares(x, y, j, j + Math.min(BLOCK, whole - j), s);
         }
+        return withLastSquares(s, x, y, whole, end);
+    }
+
+    /** Two sums side by side: each addition waits for the one before in its own sum only. */
+    @Override
+    public double[] squaredDistances(List<float[]> x, float[] y, int begin, int end) {
+        double[][] s = new double[x.size()][LANES];
+        int whole = wholeLanes(begin, end);
+        for (int j = begin; j < whole; j += Math.min(BLOCK, whole - j)) {
+            int to = j + Math.min(BLOCK, whole - j);
+            int i = 0;
+            for (; i + 2 <= x.size(); i += 2) {
+                addSquares(x.get(i), x.get(i + 1), y, j, to, s[i], s[i + 1]);
+            }
+            if (i < x.size()) {
+                addSquares(x.get(i), y, j, to, s[i]);
+            }
+        }
+        double[] sums = new double[x.size()];
+        Arrays.setAll(sums, i -> withLastSquares(s[i], x.get(i), y, whole, end));
+        return sums;
+    }
+
+    private static void addSquares(float[] a, float[] b, float[] y, int begin, int end, double[] sa, double[] sb) {
+        DoubleVector ofA = DoubleVector.fromArray(DOUBLES, sa, 0);
+        DoubleVector ofB = DoubleVector.fromArray(DOUBLES, sb, 0);
+        for (int j = begin; j < end; j += LANES) {
+            DoubleVector from = widened(y, j);
+            DoubleVector da = widened(a, j).sub(from);
+            DoubleVector db = widened(b, j).sub(from);
+            ofA = ofA.add(da.mul(da));
+            ofB = ofB.add(db.mul(db));
+        }
+        ofA.intoArray(sa, 0);
+        ofB.intoArray(sb, 0);
+    }
+
+    private static double withLastSquares(double[] s, float[] x, float[] y, int whole, int end) {
         for (int j = whole; j < end; j++) {
             s[0] += PlainSums.square((double) x[j] - y[j]);
         }

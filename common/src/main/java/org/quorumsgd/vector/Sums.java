@@ -25,6 +25,13 @@ public interface Sums {
     /** sum_j (x_j - y_j)^2. */
     double squaredDistance(float[] x, float[] y, int begin, int end);
 
+    /** The same for each of the x^i; y is read once for them all, where that is faster. */
+    default double[] squaredDistances(List<float[]> x, float[] y, int begin, int end) {
+        return x.stream()
+                .mapToDouble(each -> squaredDistance(each, y, begin, end))
+                .toArray();
+    }
+
     /** mean_j := (x^0_j + ... + x^(p-1)_j) / p, added from the left and rounded once; for some thousand coordinates at a time. */
     void mean(List<float[]> x, float[] mean, int begin, int end);
 }

@@ -28,6 +28,16 @@ final class SumsTest {
     }
 
     @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 4})
+    void soDoDistancesInOnePass(int agents) {
+        List<float[]> x = Stream.generate(this::ofAllSizes).limit(agents).toList();
+        float[] y = ofAllSizes();
+        for (int end : new int[] {1, 3, 514, LENGTH}) {
+            assertThat(lanes.squaredDistances(x, y, 1, end)).isEqualTo(PlainSums.LOOPS.squaredDistances(x, y, 1, end));
+        }
+    }
+
+    @ParameterizedTest
     @ValueSource(ints = {1, 3, 4, 5, 11})
     void soDoMeans(int agents) {
         List<float[]> x = Stream.generate(this::ofAllSizes).limit(agents).toList();

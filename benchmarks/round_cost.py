@@ -13,10 +13,12 @@ SLICE = 2**19
 
 with open(sys.argv[1], encoding="utf-8") as table:
     measured = {row["what"]: float(row["median"]) for row in csv.DictReader(table)}
-jobs, task = (1e-3 * measured[what] for what in ("the jobs of a round", "an agent's task"))
-read, fetch, write, summed = (
-    1e-9 * measured["a coordinate " + what] for what in ("read where it lies", "fetched from its slice", "written", "gathered and summed")
+calls, agent = (1e-3 * measured[what] for what in ("the calls of a round", "an agent's part of them"))
+move, fetch, summed, centre = (
+    1e-9 * measured["a coordinate " + what]
+    for what in ("read and written where it lies", "fetched from its slice", "gathered and summed", "of the centre measured and written")
 )
+read = move / 2
 # Measured on two executors, where half of all slices are at hand; among many none is.
 fetch, summed = 2 * fetch - read, summed + fetch - read
 
@@ -25,14 +27,15 @@ figure, panels = plt.subplots(1, 3, figsize=(11, 4), sharey=True, constrained_la
 for panel, power in zip(panels, (7, 8, 9)):
     n = 10.0**power
     holders = np.minimum(p, np.ceil(n / SLICE))
-    tasks = jobs + (p + holders) * task
-    copies = n * (fetch + read + write + ((p + 1) * summed + write) / holders)
+    # The measured round has three orders. Each is counted as if it took the driver a third of that time and ran beside no other.
+    tasks = (p + holders) * calls / 3 + p * agent
+    copies = n * (fetch + move + (p * summed + centre) / holders)
     for gigabits, line in ((10, "--"), (100, ":")):
         vector = 32 * n / (gigabits * 1e9)
         panel.plot(p, p * vector, line, color="#D55E00", label=f"spread: the driver's link, {gigabits} Gbit/s")
         panel.plot(p, 2 * vector * p / holders, line, color="#0072B2", label=f"sharded: the links, {gigabits} Gbit/s")
-    panel.plot(p, tasks, color="#009E73", label="sharded: the driver's tasks")
-    panel.plot(p, tasks + copies, color="#222222", linewidth=2.5, label="sharded: tasks, copies and sums")
+    panel.plot(p, tasks, color="#009E73", label="sharded: the driver's orders")
+    panel.plot(p, tasks + copies, color="#222222", linewidth=2.5, label="sharded: orders, copies and sums")
     panel.set(xscale="log", yscale="log", xlabel="agents p", title=f"n = $10^{power}$")
     panel.set_xticks(p[::2], [f"{agents:,}" for agents in p[::2]])
     panel.minorticks_off()

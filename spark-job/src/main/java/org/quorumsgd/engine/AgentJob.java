@@ -138,6 +138,20 @@ final class AgentJob<R> implements AgentAnswers<R> {
         return LateAgents.of(context, (Integer) action.jobIds().head(), missing(), hosts);
     }
 
+    /** Waits so many seconds at most for its end, good or bad, and then cancels it. */
+    void endWithin(double seconds) {
+        try {
+            if (await(Math.max(0, seconds))) {
+                return;
+            }
+        } catch (Exception e) { // Spark's exceptions are checked but not declared
+            if (isCompleted()) {
+                return;
+            }
+        }
+        cancel();
+    }
+
     /** Lets nobody work on it any more, as far as threads heed interrupts. */
     void cancel() {
         action.cancel();

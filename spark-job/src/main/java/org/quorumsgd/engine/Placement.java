@@ -4,12 +4,16 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.quorumsgd.agent.AgentReport;
 
@@ -25,6 +29,20 @@ final class Placement {
      * @param slots how many agents can be at work in it at a time
      */
     record Executor(String host, String id, int slots) {}
+
+    /**
+     * Agents that share a slot.
+     *
+     * @param executor empty where nothing is placed
+     * @param slots of that executor
+     * @param agents in their order
+     */
+    record Team(String executor, int slots, List<Integer> agents) {
+        /** The same agents, each alone. */
+        Stream<Team> apart() {
+            return agents.stream().map(agent -> new Team(executor, slots, List.of(agent)));
+        }
+    }
 
     /** Agents that this application has dealt out to executors. */
     private static final AtomicInteger DEALT = new AtomicInteger();
@@ -63,6 +81,33 @@ final class Placement {
             homes[agent] = home.get().id();
         }
         return home;
+    }
+
+    /**
+     * Each executor's agents, dealt out to its slots in turn.
+     *
+     * @param slotsHere for agents without an executor
+     */
+    synchronized List<Team> teams(int slotsHere) {
+        Map<String, Executor> byId = living.get().stream().collect(Collectors.toMap(Executor::id, each -> each));
+        Map<Optional<Executor>, List<Integer>> residents = new LinkedHashMap<>();
+        for (int agent = 0; agent < homes.length; agent++) {
+            Optional<Executor> home =
+                    byId.containsKey(homes[agent]) ? Optional.of(byId.get(homes[agent])) : home(agent);
+            residents.computeIfAbsent(home, first -> new ArrayList<>()).add(agent);
+        }
+        List<Team> teams = new ArrayList<>();
+        residents.forEach((home, agents) -> {
+            int slots = home.map(Executor::slots).orElse(slotsHere);
+            int count = Math.min(agents.size(), slots);
+            for (int slot = 0; slot < count; slot++) {
+                List<Integer> team = IntStream.iterate(slot, i -> i < agents.size(), i -> i + count)
+                        .mapToObj(agents::get)
+                        .toList();
+                teams.add(new Team(home.map(Executor::id).orElse(""), slots, team));
+            }
+        });
+        return teams;
     }
 
     /** Of all executors together. */

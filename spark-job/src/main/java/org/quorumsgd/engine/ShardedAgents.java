@@ -3,6 +3,8 @@ package org.quorumsgd.engine;
 import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.spark.SparkConf;
+import org.apache.spark.SparkEnv;
 import org.apache.spark.broadcast.Broadcast;
 import org.quorumsgd.agent.AgentQuestion;
 import org.quorumsgd.agent.AgentReport;
@@ -17,12 +19,10 @@ import org.quorumsgd.coupling.Coupled;
 import org.quorumsgd.vector.Vector;
 
 /**
- * What tasks do for the agents of a sharded run; pure, so that they may run again, and anywhere.
- *
- * @param states in agent order, with sharded vectors; none before the start
+ * What tasks do for the agents of a sharded run, whose states have sharded vectors. It may be done again, and anywhere: the same
+ * comes of it, or a {@link ShardsLostException}.
  */
-record ShardedAgents(String runId, Broadcast<Problem> problem, AgentRules rules, List<AgentState> states)
-        implements Serializable {
+record ShardedAgents(String runId, Broadcast<Problem> problem, AgentRules rules) implements Serializable {
     /** Position, velocity, squares, estimate. */
     static final int VECTORS = 4;
 
@@ -37,46 +37,63 @@ record ShardedAgents(String runId, Broadcast<Problem> problem, AgentRules rules,
         return List.of(state.position(), state.velocity(), state.squares(), state.estimate());
     }
 
-    ShardedAgents at(List<AgentState> next) {
-        return new ShardedAgents(runId, problem, rules, next);
-    }
-
     Left start(int agent, List<Integer> groups) {
-        FetchedSignals.forget(runId); // of an earlier application, whose groups had the same numbers
+        RoundInHand.forget(runId); // of an earlier application, whose groups had the same numbers
 
         return leave(RoundResult.ofStart(problem.value().start(agent)), Double.NaN, groups);
     }
 
     /** @param messages the group of these */
-    Left round(int agent, RoundPlan plan, CommonSignal signal, List<Integer> groups, int messages) {
+    Left round(AgentState stored, RoundPlan plan, CommonSignal signal, List<Integer> groups, int messages) {
+        int agent = stored.agent();
+        RoundInHand inHand = RoundInHand.of(runId, groups.get(0));
         ExecutorObjectives.forgetTheMoved(runId, agent, plan.round());
-        return ExecutorObjectives.use(runId, agent, problem.value(), objective -> {
-            // Fetched first, for their way here is not compute. The others are read where the round needs them.
-            AgentState stored = states.get(agent);
-            AgentState state = new AgentState(
-                    agent,
-                    stored.step(),
-                    stored.position().copy(),
-                    stored.velocity(),
-                    stored.squares(),
-                    stored.statistics(),
-                    stored.estimate());
-            boolean felt = plan.fromQuorum() || plan.strength() != 0;
-            CommonSignal received = felt
-                    ? new CommonSignal(FetchedSignals.of(runId, (ShardedVector) signal.position()), signal.velocity())
-                    : signal;
-            objective.beginRound();
-            long begin = System.nanoTime();
-            RoundResult result = AgentRound.run(state, plan, received, rules, objective);
-            double seconds = objective.workSeconds(System.nanoTime() - begin);
-            ShardedMessages.leave(messages, agent, state.position().length(), result.message());
-            return leave(result, seconds, groups);
-        });
+        return inHand.once(
+                agent,
+                () -> ExecutorObjectives.use(runId, agent, problem.value(), objective -> {
+                    // Fetched first, for their way here is not compute. The others are read where the round needs them.
+                    float[] position = SpareArrays.FLOATS.take(stored.position().length());
+                    AgentState state = new AgentState(
+                            agent,
+                            stored.step(),
+                            ((ShardedVector) stored.position()).copyInto(position),
+                            stored.velocity(),
+                            stored.squares(),
+                            stored.statistics(),
+                            stored.estimate());
+                    boolean felt = plan.fromQuorum() || plan.strength() != 0;
+                    CommonSignal received =
+                            felt ? new CommonSignal(inHand.quorum(signal.position()), signal.velocity()) : signal;
+                    objective.beginRound();
+                    long begin = System.nanoTime();
+                    RoundResult result = AgentRound.run(state, plan, received, rules, objective);
+                    double seconds = objective.workSeconds(System.nanoTime() - begin);
+                    ShardedMessages.leave(messages, agent, position.length, result.message());
+                    Left left = leave(result, seconds, groups);
+                    SpareArrays.FLOATS.giveBack(position);
+                    removeReplaced(stored, left);
+                    return left;
+                }));
     }
 
-    <R> R answer(int agent, AgentQuestion<R> question) {
+    /** Their room is the next agent's, unless compressed messages will be added to them or Spark is apt to repeat the task elsewhere. */
+    private void removeReplaced(AgentState before, Left left) {
+        SparkConf conf = SparkEnv.get().conf();
+        if (!rules.compression().isNone()
+                || conf.getBoolean("spark.speculation", false)
+                || conf.getBoolean("spark.excludeOnFailure.enabled", false)) {
+            return;
+        }
+        for (int i = 0; i < VECTORS; i++) {
+            if (left.renewed.get(i) && vectors(before).get(i) instanceof ShardedVector replaced) {
+                replaced.removeIfHere();
+            }
+        }
+    }
+
+    <R> R answer(AgentState state, AgentQuestion<R> question) {
         return ExecutorObjectives.use(
-                runId, agent, problem.value(), objective -> question.answer(states.get(agent), objective));
+                runId, state.agent(), problem.value(), objective -> question.answer(state, objective));
     }
 
     private Left leave(RoundResult result, double seconds, List<Integer> groups) {

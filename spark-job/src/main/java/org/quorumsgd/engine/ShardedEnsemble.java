@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import org.apache.spark.api.java.JavaSparkContext;
-import org.apache.spark.broadcast.Broadcast;
 import org.quorumsgd.agent.AgentQuestion;
 import org.quorumsgd.agent.AgentReport;
 import org.quorumsgd.agent.AgentRules;
@@ -32,13 +31,15 @@ public final class ShardedEnsemble implements Ensemble {
     private static final Logger LOG = LoggerFactory.getLogger(ShardedEnsemble.class);
     private static final Vector NONE = HeapVector.zeros(0);
 
-    private final JavaSparkContext context;
     private final int count;
     private final int dimension;
     private final Coupled coupled;
-    private final ShardJobs jobs;
+    private final ShardTasks workers;
     private final ShardedStore store;
-    private ShardedAgents agents;
+    private final ShardedAgents agents;
+
+    /** In agent order; none before the start. */
+    private List<AgentState> states = List.of();
 
     /** The agents' positions as the others know them. */
     private List<Vector> known = List.of();
@@ -51,21 +52,21 @@ public final class ShardedEnsemble implements Ensemble {
             int agents,
             AgentRules rules,
             Coupled coupled,
-            DeadlineRule deadline) {
-        this.context = context;
+            DeadlineRule deadline,
+            AgentHeap heap) {
         this.count = agents;
         this.dimension = problem.dimension();
         this.coupled = coupled;
-        this.jobs = new ShardJobs(context, labels, agents, deadline);
-        this.store = new ShardedStore(jobs);
-        this.agents = new ShardedAgents(labels.runId(), context.broadcast(problem), rules, List.of());
+        this.workers = new ShardTasks(context, labels, agents, deadline, heap);
+        this.store = new ShardedStore(workers);
+        this.agents = new ShardedAgents(labels.runId(), context.broadcast(problem), rules);
     }
 
     @Override
     public List<AgentReport> start() {
         ShardedAgents sent = agents;
         List<Integer> groups = store.newGroups(ShardedAgents.VECTORS);
-        return moved(groups, jobs.run("start", count, agent -> sent.start(agent, groups)), List.of());
+        return moved(groups, workers.run("start", count, agent -> sent.start(agent, groups)), List.of());
     }
 
     @Override
@@ -73,8 +74,8 @@ public final class ShardedEnsemble implements Ensemble {
         ShardedAgents sent = agents;
         List<Integer> groups = store.newGroups(ShardedAgents.VECTORS);
         int messages = store.newGroups(1).get(0);
-        List<ShardJobs.Done<ShardedAgents.Left>> done =
-                jobs.round(plan.round(), agent -> sent.round(agent, plan, signal, groups, messages));
+        List<ShardTasks.Done<ShardedAgents.Left>> done =
+                workers.round(plan.round(), states, state -> sent.round(state, plan, signal, groups, messages));
         Compression compression = agents.rules().compression();
         if (compression.isNone()) {
             store.forgetUnused(List.of(messages), List.of());
@@ -85,41 +86,41 @@ public final class ShardedEnsemble implements Ensemble {
         }
         ShardedMessages told = new ShardedMessages(
                 compression,
-                done.stream().map(ShardJobs.Done::holder).toList(),
+                done.stream().map(ShardTasks.Done::holder).toList(),
                 known.stream()
                         .map(each -> ErrorFeedback.base(plan, signal, each))
                         .toList(),
                 messages,
                 store.newGroups(1).get(0),
-                jobs.tasksFor(dimension));
-        return moved(groups, done, told.receive(jobs));
+                workers.tasksFor(dimension));
+        return moved(groups, done, told.receive(workers));
     }
 
     /** @param received of their messages; none where positions are read from the agents themselves */
     private List<AgentReport> moved(
-            List<Integer> groups, List<ShardJobs.Done<ShardedAgents.Left>> done, List<Vector> received) {
-        agents = agents.at(done.stream()
+            List<Integer> groups, List<ShardTasks.Done<ShardedAgents.Left>> done, List<Vector> received) {
+        states = done.stream()
                 .map(each -> state(each.answer(), each.holder(), groups))
-                .toList());
+                .toList();
         known = received.isEmpty()
-                ? agents.states().stream().map(AgentState::knownPosition).toList()
+                ? states.stream().map(AgentState::knownPosition).toList()
                 : received;
         List<Vector> vectors = new ArrayList<>(known);
-        agents.states().forEach(state -> vectors.addAll(ShardedAgents.vectors(state)));
+        states.forEach(state -> vectors.addAll(ShardedAgents.vectors(state)));
         store.agentsHave(vectors);
         store.forgetUnused(groups, vectors);
         List<AgentReport> reports =
                 done.stream().map(each -> each.answer().report()).toList();
-        jobs.seen(reports);
+        workers.seen(reports);
         return reports;
     }
 
     private AgentState state(ShardedAgents.Left left, SliceBlocks.Holder holder, List<Integer> groups) {
         int agent = left.report().agent();
         List<Vector> vectors = new ArrayList<>(
-                agents.states().isEmpty()
+                states.isEmpty()
                         ? Collections.nCopies(ShardedAgents.VECTORS, NONE)
-                        : ShardedAgents.vectors(agents.states().get(agent)));
+                        : ShardedAgents.vectors(states.get(agent)));
         for (int i = 0; i < vectors.size(); i++) {
             if (left.renewed().get(i)) {
                 vectors.set(i, new ShardedVector(groups.get(i), agent, dimension, List.of(holder)));
@@ -137,25 +138,20 @@ public final class ShardedEnsemble implements Ensemble {
 
     @Override
     public <R> List<R> ask(String what, AgentQuestion<R> question) {
-        return answers(what, question).stream().map(ShardJobs.Done::answer).toList();
+        return answers(what, question).stream().map(ShardTasks.Done::answer).toList();
     }
 
-    private <R> List<ShardJobs.Done<R>> answers(String what, AgentQuestion<R> question) {
+    private <R> List<ShardTasks.Done<R>> answers(String what, AgentQuestion<R> question) {
         ShardedAgents sent = agents;
-        Broadcast<AgentQuestion<R>> asked = context.broadcast(question);
-        try {
-            return jobs.run(what, count, agent -> sent.answer(agent, asked.value()));
-        } finally {
-            asked.destroy();
-        }
+        return workers.run(what, states, state -> sent.answer(state, question));
     }
 
     @Override
     public List<Probed> probe(String what, AgentQuestion<GradientProbe.Answer> question) {
         int group = store.newGroups(1).get(0);
-        List<ShardJobs.Done<double[]>> losses = answers(what, new LeftProbe(question, group));
+        List<ShardTasks.Done<double[]>> losses = answers(what, new LeftProbe(question, group));
         List<Probed> probed = new ArrayList<>();
-        for (ShardJobs.Done<double[]> done : losses) {
+        for (ShardTasks.Done<double[]> done : losses) {
             probed.add(new Probed(
                     new ShardedVector(group, probed.size(), dimension, List.of(done.holder())), done.answer()));
         }
@@ -174,18 +170,16 @@ public final class ShardedEnsemble implements Ensemble {
 
     @Override
     public Vector velocity(AgentReport report) {
-        return coupled == Coupled.POSITION
-                ? NONE
-                : agents.states().get(report.agent()).velocity();
+        return coupled == Coupled.POSITION ? NONE : states.get(report.agent()).velocity();
     }
 
     @Override
     public void close() {
         String runId = agents.runId();
-        try (AutoCloseable slices = store::close) {
-            agents.problem().destroy();
-            jobs.run("end", count, agent -> {
-                FetchedSignals.forget(runId);
+        try (AutoCloseable problem = agents.problem()::destroy) {
+            workers.close(store.groups(), agent -> {
+                RoundInHand.forget(runId);
+                SpareArrays.dropAll();
                 return ExecutorObjectives.close(runId);
             });
         } catch (Exception e) { // Spark's exceptions are checked but not declared

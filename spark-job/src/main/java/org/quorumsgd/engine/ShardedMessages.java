@@ -1,11 +1,8 @@
 package org.quorumsgd.engine;
 
-import java.io.DataInputStream;
-import java.nio.ByteBuffer;
 import java.nio.FloatBuffer;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.apache.spark.api.java.function.Function;
 import org.quorumsgd.compress.Compression;
 import org.quorumsgd.vector.Slices;
 import org.quorumsgd.vector.Vector;
@@ -27,18 +24,18 @@ record ShardedMessages(
         int sent,
         int estimates,
         int tasks)
-        implements Function<Integer, Integer> {
+        implements Order.Work<Integer, Integer> {
     /** In this JVM. */
     static void leave(int group, int agent, int coordinates, byte[][] message) {
         for (int slice = 0; slice < message.length; slice++) {
-            SliceBlocks.write(ShardedVector.block(group, agent, coordinates, slice), ByteBuffer.wrap(message[slice]));
+            SliceBlocks.write(ShardedVector.block(group, agent, coordinates, slice), message[slice]);
         }
     }
 
     /** The estimates, in agent order. */
-    List<Vector> receive(ShardJobs jobs) {
-        List<SliceBlocks.Holder> holders = jobs.run("messages", tasks, this).stream()
-                .map(ShardJobs.Done::holder)
+    List<Vector> receive(ShardTasks workers) {
+        List<SliceBlocks.Holder> holders = workers.run("messages", tasks, this).stream()
+                .map(ShardTasks.Done::holder)
                 .toList();
         return IntStream.range(0, bases.size())
                 .<Vector>mapToObj(agent -> new ShardedVector(estimates, agent, coordinates(), holders))
@@ -46,7 +43,7 @@ record ShardedMessages(
     }
 
     @Override
-    public Integer call(Integer task) {
+    public Integer apply(Integer task) {
         for (int slice = task; slice < Slices.count(coordinates()); slice += tasks) {
             byte[][] parts = fetch(slice);
             for (int agent = 0; agent < parts.length; agent++) {
@@ -64,7 +61,7 @@ record ShardedMessages(
                 .mapToObj(agent -> new SliceBlocks.Wanted(
                         senders.get(agent),
                         ShardedVector.block(sent, agent, coordinates(), slice),
-                        (in, bytes) -> new DataInputStream(in).readFully(parts[agent])))
+                        SliceBlocks.bytes(parts[agent])))
                 .toList());
         return parts;
     }

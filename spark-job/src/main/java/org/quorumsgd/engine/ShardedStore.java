@@ -13,32 +13,31 @@ import org.quorumsgd.vector.SliceFunction;
 import org.quorumsgd.vector.Vector;
 import org.quorumsgd.vector.VectorStore;
 
-/** Vectors in slices on the executors. Work on them is a Spark job, of which the driver gets sums and where the new slices lie. */
+/** Vectors in slices on the executors. Of work on them the driver gets sums and where the new slices lie. */
 final class ShardedStore implements VectorStore {
     /** That a function may give. */
     private static final int MOST_VECTORS = 8;
 
-    private final ShardJobs jobs;
+    private final ShardTasks workers;
 
-    /** That may have blocks. */
     private final Set<Integer> groups = new HashSet<>();
 
     private Set<Integer> ofAgents = Set.of();
 
-    ShardedStore(ShardJobs jobs) {
-        this.jobs = jobs;
+    ShardedStore(ShardTasks workers) {
+        this.workers = workers;
     }
 
     @Override
     public SliceFunction.Result map(String what, List<Vector> inputs, SliceFunction function) {
         int length = inputs.get(0).length();
-        int tasks = jobs.tasksFor(length);
+        int tasks = workers.tasksFor(length);
         List<Integer> fresh = newGroups(MOST_VECTORS);
-        List<ShardJobs.Done<SliceTask.Made>> done =
-                jobs.run(what, tasks, new SliceTask(List.copyOf(inputs), function, fresh, tasks));
+        List<ShardTasks.Done<SliceTask.Made>> done =
+                workers.run(what, tasks, new SliceTask(List.copyOf(inputs), function, fresh, tasks));
 
         List<SliceBlocks.Holder> holders =
-                done.stream().map(ShardJobs.Done::holder).toList();
+                done.stream().map(ShardTasks.Done::holder).toList();
         List<Vector> all = new ArrayList<>(inputs);
         for (int origin : done.get(0).answer().origins()) {
             if (origin == all.size()) {
@@ -55,7 +54,7 @@ final class ShardedStore implements VectorStore {
 
     @Override
     public <R> R whole(String what, WholeWork<R> work) {
-        return jobs.run(what, 1, task -> work.get()).get(0).answer();
+        return workers.run(what, 1, task -> work.get()).get(0).answer();
     }
 
     /** On the driver's disk, slice by slice. */
@@ -69,12 +68,12 @@ final class ShardedStore implements VectorStore {
         Set<Integer> unneeded = new HashSet<>(groups);
         unneeded.removeAll(ofAgents);
         unneeded.removeAll(groupsOf(needed));
-        unneeded.forEach(jobs::free);
+        unneeded.forEach(workers::free);
         groups.removeAll(unneeded);
     }
 
     List<Integer> newGroups(int count) {
-        List<Integer> fresh = Stream.generate(jobs::newGroup).limit(count).toList();
+        List<Integer> fresh = Stream.generate(workers::newGroup).limit(count).toList();
         groups.addAll(fresh);
         return fresh;
     }
@@ -89,8 +88,9 @@ final class ShardedStore implements VectorStore {
         ofAgents = groupsOf(vectors);
     }
 
-    void close() {
-        jobs.close(groups);
+    /** That may have blocks. */
+    Set<Integer> groups() {
+        return groups;
     }
 
     private static Set<Integer> groupsOf(Collection<Vector> vectors) {

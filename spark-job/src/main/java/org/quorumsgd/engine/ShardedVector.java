@@ -52,6 +52,13 @@ final class ShardedVector implements StoredVector, Serializable {
         SliceBlocks.write(new RDDBlockId(group, slice), FloatBuffer.wrap(values));
     }
 
+    /** Before its group is freed, if all of it lies in this JVM. */
+    void removeIfHere() {
+        if (holders.equals(List.of(SliceBlocks.Holder.here()))) {
+            IntStream.range(0, Slices.count(length)).forEach(slice -> SliceBlocks.remove(block(slice)));
+        }
+    }
+
     int group() {
         return group;
     }
@@ -68,10 +75,13 @@ final class ShardedVector implements StoredVector, Serializable {
         return values;
     }
 
-    /** From all holders at once. */
     @Override
     public Vector copy() {
-        float[] values = new float[length];
+        return copyInto(new float[length]);
+    }
+
+    /** From all holders at once. */
+    Vector copyInto(float[] values) {
         SliceBlocks.read(IntStream.range(0, Slices.count(length))
                 .mapToObj(slice -> wanted(slice, part(values, slice)))
                 .toList());

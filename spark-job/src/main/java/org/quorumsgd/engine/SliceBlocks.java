@@ -8,6 +8,7 @@ import java.io.Serializable;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.FloatBuffer;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,29 +17,34 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import org.apache.spark.SparkEnv;
+import org.apache.spark.TaskContext;
 import org.apache.spark.network.buffer.ManagedBuffer;
 import org.apache.spark.network.shuffle.BlockFetchingListener;
 import org.apache.spark.network.util.JavaUtils;
 import org.apache.spark.storage.BlockManager;
 import org.apache.spark.storage.BlockManagerId;
 import org.apache.spark.storage.RDDBlockId;
+import org.apache.spark.storage.StorageLevel;
 import org.apache.spark.util.io.ChunkedByteBuffer;
+import org.apache.spark.util.io.ChunkedByteBufferFileRegion;
+import org.apache.spark.util.io.ChunkedByteBufferInputStream;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.compat.SparkLine;
 import org.quorumsgd.vector.Slices;
 
 /**
- * Slices as blocks of Spark's block manager: bare floats in its local directories, as a shuffle has its files, so that they take no
- * heap. They are fetched from their holder by Spark's own transport, without a question to the driver.
+ * Slices as blocks of Spark's block manager: bare floats, on the heap as far as there is {@link SliceRoom}, otherwise in its local
+ * directories. They are fetched from their holder by Spark's own transport, without a question to the driver.
  */
 final class SliceBlocks {
     /** Of a read, small enough for the processor's cache. */
     private static final int CHUNK_BYTES = 1 << 16;
 
-    private static final ThreadLocal<ByteBuffer> OUTGOING = ThreadLocal.withInitial(
-            () -> ByteBuffer.allocateDirect(Slices.LENGTH * Float.BYTES).order(ByteOrder.LITTLE_ENDIAN));
+    private static final ThreadLocal<ByteBuffer> OUTGOING =
+            ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(Slices.LENGTH * Float.BYTES));
 
     private static final ThreadLocal<ByteBuffer> FROM_FILE =
             ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(CHUNK_BYTES));
@@ -55,7 +61,7 @@ final class SliceBlocks {
 
     /** Takes the bytes of a block. */
     interface Reader {
-        void read(InputStream in, long bytes) throws IOException;
+        void read(ManagedBuffer data) throws IOException;
     }
 
     record Wanted(Holder holder, RDDBlockId block, Reader into) {}
@@ -65,12 +71,19 @@ final class SliceBlocks {
     /** Zeros, as the velocities of plain SGD, are one byte. */
     static void write(RDDBlockId block, FloatBuffer values) {
         if (isZero(values)) {
-            write(block, ByteBuffer.allocate(1));
+            write(block, new byte[1]);
             return;
         }
-        ByteBuffer bytes = OUTGOING.get().clear().limit(values.remaining() * Float.BYTES);
-        bytes.asFloatBuffer().put(values);
-        write(block, bytes);
+        int length = values.remaining() * Float.BYTES;
+        if (SliceRoom.holds(length)) {
+            byte[] bytes = SpareArrays.BYTES.take(length);
+            floats(ByteBuffer.wrap(bytes)).put(values);
+            put(block, new Lent(bytes), StorageLevel.MEMORY_AND_DISK_SER());
+        } else {
+            ByteBuffer bytes = OUTGOING.get().clear().limit(length);
+            floats(bytes).put(values);
+            put(block, new ChunkedByteBuffer(bytes), StorageLevel.DISK_ONLY());
+        }
     }
 
     private static boolean isZero(FloatBuffer values) {
@@ -82,8 +95,25 @@ final class SliceBlocks {
         return true;
     }
 
-    static void write(RDDBlockId block, ByteBuffer bytes) {
-        SparkLine.putOnDisk(blocks(), block, new ChunkedByteBuffer(bytes));
+    /** @param bytes are the block's from now on */
+    static void write(RDDBlockId block, byte[] bytes) {
+        StorageLevel level =
+                SliceRoom.holds(bytes.length) ? StorageLevel.MEMORY_AND_DISK_SER() : StorageLevel.DISK_ONLY();
+        put(block, new ChunkedByteBuffer(ByteBuffer.wrap(bytes)), level);
+    }
+
+    /** Nobody would free what a cancelled task leaves after its run. */
+    private static void put(RDDBlockId block, ChunkedByteBuffer bytes, StorageLevel level) {
+        TaskContext task = TaskContext.get();
+        if (task != null) {
+            task.killTaskIfInterrupted();
+        }
+        SparkLine.putUnknown(blocks(), block, bytes, level);
+    }
+
+    /** Of this JVM. */
+    static void remove(RDDBlockId block) {
+        blocks().removeBlock(block, false);
     }
 
     /** The driver knows of no slice, and dynamic allocation would take their holder for idle: this leaves one block that it is told of. */
@@ -109,7 +139,7 @@ final class SliceBlocks {
         try {
             ManagedBuffer data = blocks().getLocalBlockData(slice.block);
             try {
-                decode(data, slice.into);
+                slice.into.read(data);
             } finally {
                 data.release();
             }
@@ -118,24 +148,37 @@ final class SliceBlocks {
         }
     }
 
-    private static void decode(ManagedBuffer data, Reader into) throws IOException {
-        try (InputStream in = data.createInputStream()) {
-            into.read(in, data.size());
-        }
-    }
-
     /** @param into has room for exactly the block's values */
     static Reader floats(FloatBuffer into) {
-        return (in, bytes) -> {
-            while (bytes == 1 && into.hasRemaining()) {
-                into.put(0);
-            }
-            ByteBuffer chunk = (in instanceof FileInputStream ? FROM_FILE : FROM_STREAM).get();
-            while (into.hasRemaining()) {
-                fill(chunk.clear().limit(Math.min(CHUNK_BYTES, into.remaining() * Float.BYTES)), in);
-                into.put(chunk.rewind().order(ByteOrder.LITTLE_ENDIAN).asFloatBuffer());
+        return data -> {
+            try (InputStream in = data.createInputStream()) {
+                if (data.size() == 1) {
+                    int begin = into.arrayOffset() + into.position();
+                    Arrays.fill(into.array(), begin, begin + into.remaining(), 0);
+                } else if (in instanceof ChunkedByteBufferInputStream) { // on this heap
+                    into.put(floats(data.nioByteBuffer()));
+                } else {
+                    ByteBuffer chunk = (in instanceof FileInputStream ? FROM_FILE : FROM_STREAM).get();
+                    while (into.hasRemaining()) {
+                        fill(chunk.clear().limit(Math.min(CHUNK_BYTES, into.remaining() * Float.BYTES)), in);
+                        into.put(floats(chunk.rewind()));
+                    }
+                }
             }
         };
+    }
+
+    /** @param into has room for exactly the block's bytes */
+    static Reader bytes(byte[] into) {
+        return data -> {
+            try (DataInputStream in = new DataInputStream(data.createInputStream())) {
+                in.readFully(into);
+            }
+        };
+    }
+
+    private static FloatBuffer floats(ByteBuffer bytes) {
+        return bytes.order(ByteOrder.LITTLE_ENDIAN).asFloatBuffer();
     }
 
     /** A file's channel reads with one copy less than its stream. */
@@ -154,6 +197,32 @@ final class SliceBlocks {
 
     private static BlockManager blocks() {
         return SparkEnv.get().blockManager();
+    }
+
+    /** Spark disposes of a block's bytes when it has left the memory and nobody reads it. */
+    private static final class Lent extends ChunkedByteBuffer {
+        private static final long serialVersionUID = 1L;
+
+        private final AtomicReference<byte[]> bytes;
+
+        Lent(byte[] bytes) {
+            super(ByteBuffer.wrap(bytes));
+            this.bytes = new AtomicReference<>(bytes);
+        }
+
+        /** Java copies all that it offers a socket off the heap, however little that takes. */
+        @Override
+        public ChunkedByteBufferFileRegion toNetty() {
+            return new ChunkedByteBufferFileRegion(this, 4 * CHUNK_BYTES);
+        }
+
+        @Override
+        public void dispose() {
+            byte[] spare = bytes.getAndSet(null);
+            if (spare != null) {
+                SpareArrays.BYTES.giveBack(spare);
+            }
+        }
     }
 
     /** From one holder; each block goes to its place as it comes. */
@@ -181,7 +250,7 @@ final class SliceBlocks {
         @Override
         public void onBlockFetchSuccess(String block, ManagedBuffer data) {
             try {
-                decode(data, Objects.requireNonNull(missing.get(block), block));
+                Objects.requireNonNull(missing.get(block), block).read(data);
                 missing.remove(block);
                 if (missing.isEmpty()) {
                     done.complete(holder);

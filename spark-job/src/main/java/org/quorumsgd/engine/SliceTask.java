@@ -5,7 +5,6 @@ import java.nio.FloatBuffer;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
-import org.apache.spark.api.java.function.Function;
 import org.quorumsgd.vector.ExactSum;
 import org.quorumsgd.vector.HeapVector;
 import org.quorumsgd.vector.SliceFunction;
@@ -20,38 +19,40 @@ import org.quorumsgd.vector.Vector;
  * @param tasks how many share the slices
  */
 record SliceTask(List<Vector> inputs, SliceFunction function, List<Integer> groups, int tasks)
-        implements Function<Integer, SliceTask.Made> {
+        implements Order.Work<Integer, SliceTask.Made> {
     static final int EMPTY = -1;
 
     /** @param origins of each vector of the result: where it first stands among the inputs followed by the result, or {@link #EMPTY} */
     record Made(List<Integer> origins, List<ExactSum> sums) implements Serializable {}
 
     @Override
-    public Made call(Integer task) {
+    public Made apply(Integer task) {
         Made made = new Made(List.of(), List.of());
-        IdentityHashMap<Vector, Vector> room = new IdentityHashMap<>();
         for (int slice = task; slice < Slices.count(inputs.get(0).length()); slice += tasks) {
-            List<Vector> slices = read(slice, room);
+            IdentityHashMap<Vector, Vector> read = read(slice);
+            List<Vector> slices = inputs.stream()
+                    .map(input -> read.getOrDefault(input, input))
+                    .toList();
             SliceFunction.Result result = function.apply(slice * Slices.LENGTH, slices);
             made = new Made(leave(slice, slices, result.vectors()), ExactSum.plus(made.sums, result.sums()));
+            read.values().forEach(each -> SpareArrays.FLOATS.giveBack(each.hostValues()));
         }
         return made;
     }
 
-    /** @param room for a slice of each input, which the next one uses again */
-    private List<Vector> read(int slice, IdentityHashMap<Vector, Vector> room) {
-        int length = Slices.length(inputs.get(0).length(), slice);
-        room.values().removeIf(before -> before.length() != length);
+    /** That slice of each input that has any; inputs that are the same vector are read once. */
+    private IdentityHashMap<Vector, Vector> read(int slice) {
+        IdentityHashMap<Vector, Vector> read = new IdentityHashMap<>();
+        List<SliceBlocks.Wanted> wanted = new ArrayList<>();
         for (Vector input : inputs) {
-            if (input.length() > 0) {
-                room.computeIfAbsent(input, first -> HeapVector.zeros(length));
+            if (input.length() > 0 && !read.containsKey(input)) {
+                float[] into = SpareArrays.FLOATS.take(Slices.length(input.length(), slice));
+                wanted.add(((ShardedVector) input).wanted(slice, FloatBuffer.wrap(into)));
+                read.put(input, HeapVector.owning(into));
             }
         }
-        List<SliceBlocks.Wanted> wanted = new ArrayList<>();
-        room.forEach((input, into) ->
-                wanted.add(((ShardedVector) input).wanted(slice, FloatBuffer.wrap(into.hostValues()))));
         SliceBlocks.read(wanted);
-        return inputs.stream().map(input -> room.getOrDefault(input, input)).toList();
+        return read;
     }
 
     /** Writes those outputs that are new, and tells the origins of all. */

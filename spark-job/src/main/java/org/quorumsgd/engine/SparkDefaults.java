@@ -32,6 +32,9 @@ public final class SparkDefaults {
             "-XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000"
                     + " -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000";
 
+    /** Above this share of the heap, by default 45 %, each new vector makes G1 mark all of it; slices may fill 57 %. */
+    private static final String MARKS_LATE = "-XX:InitiatingHeapOccupancyPercent=80 -XX:-G1UseAdaptiveIHOP";
+
     private SparkDefaults() {}
 
     /** Fills the gaps of a configuration before the context is made. */
@@ -67,7 +70,7 @@ public final class SparkDefaults {
         KEEPS_MEMORY.forEach(
                 (variable, value) -> defaults.put("spark.executorEnv." + variable, said(environment, variable, value)));
         // A vector of more than half a region of G1 makes it mark the whole heap, in every round.
-        String options = "-XX:G1HeapRegionSize=32m " + OPTIMIZES_LATE;
+        String options = "-XX:G1HeapRegionSize=32m " + MARKS_LATE + " " + OPTIMIZES_LATE;
         if (ModuleFinder.ofSystem().find(Sums.MODULE).isPresent()) {
             options += " " + Sums.JVM_OPTION;
         }

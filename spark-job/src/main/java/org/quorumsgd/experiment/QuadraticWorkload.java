@@ -60,7 +60,7 @@ public record QuadraticWorkload(Configuration configuration) implements Workload
 
     @Override
     public MemoryEstimate agentMemory() {
-        return MemoryEstimate.of(parameters(), 0, 0);
+        return MemoryEstimate.ofFormula(parameters());
     }
 
     @Override

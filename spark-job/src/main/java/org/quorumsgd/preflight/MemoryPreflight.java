@@ -63,8 +63,7 @@ public record MemoryPreflight(
                 experiment.agents(),
                 (double) parameters * Float.BYTES,
                 0,
-                withFurtherVectors(
-                        experiment, experiment.workload().agentMemory().onDisk(parameters, resting), 1 - resting),
+                ofAnAgent(experiment).resting(resting),
                 granted);
     }
 
@@ -74,16 +73,17 @@ public record MemoryPreflight(
                 experiment.agents(),
                 (double) experiment.workload().parameters() * Float.BYTES,
                 driverVectors(configuration),
-                withFurtherVectors(experiment, experiment.workload().agentMemory(), 1),
+                ofAnAgent(experiment),
                 granted);
     }
 
-    /** For a share of the time an agent has on the heap Adam's old and new squares; one that compresses, its two estimates and a message. */
-    private static MemoryEstimate withFurtherVectors(Experiment experiment, MemoryEstimate agent, double share) {
+    /** At work an agent also has on the heap Adam's old and new squares; one that compresses, its two estimates and a message. */
+    public static MemoryEstimate ofAnAgent(Experiment experiment) {
+        MemoryEstimate agent = experiment.workload().agentMemory();
         double oldAndNew = 2.0 * Float.BYTES * experiment.workload().parameters();
         double more = (experiment.keepsSquares() ? oldAndNew : 0)
                 + (experiment.compresses() ? oldAndNew + experiment.bytesOfAnAgent() : 0);
-        return new MemoryEstimate(agent.heapBytes() + share * more, agent.nativeBytes());
+        return new MemoryEstimate(agent.heapBytes() + more, agent.restingBytes(), agent.nativeBytes());
     }
 
     /**

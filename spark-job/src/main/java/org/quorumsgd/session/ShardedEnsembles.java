@@ -5,17 +5,23 @@ import org.quorumsgd.agent.AgentRules;
 import org.quorumsgd.agent.Problem;
 import org.quorumsgd.asynchronous.AsynchronousEnsemble;
 import org.quorumsgd.coupling.Coupled;
+import org.quorumsgd.engine.AgentHeap;
 import org.quorumsgd.engine.JobLabels;
 import org.quorumsgd.engine.ShardedEnsemble;
 import org.quorumsgd.ensemble.Ensemble;
 import org.quorumsgd.experiment.Experiment;
+import org.quorumsgd.experiment.MemoryEstimate;
+import org.quorumsgd.preflight.MemoryPreflight;
 
 /** Agents whose vectors stay on the executors, as an experiment wants them. */
 record ShardedEnsembles(JavaSparkContext context, JobLabels labels, Experiment experiment) implements Ensembles {
     @Override
     public Ensemble together(Problem problem, AgentRules rules, Coupled coupled) {
+        MemoryEstimate agent = MemoryPreflight.ofAnAgent(experiment);
+        // In local mode the driver's estimate of the curvature may count on the whole heap.
+        AgentHeap heap = context.isLocal() ? AgentHeap.ALL : new AgentHeap(agent.heapBytes(), agent.restingBytes());
         return new ShardedEnsemble(
-                context, labels, problem, experiment.agents(), rules, coupled, experiment.deadline());
+                context, labels, problem, experiment.agents(), rules, coupled, experiment.deadline(), heap);
     }
 
     @Override

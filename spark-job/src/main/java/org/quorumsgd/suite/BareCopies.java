@@ -5,18 +5,14 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
-import java.nio.file.Files;
-import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.stream.IntStream;
-import org.apache.spark.network.util.JavaUtils;
 import org.quorumsgd.vector.Slices;
 
 /**
- * The copies that a sharded round on two executors must make, by the system's calls alone: a position is written and read back, and for
+ * The copies that a sharded round on two executors must make, by memory's and the system's calls alone: a position is written and read back, and for
  * the sums half of it is read and half comes by loopback. The centre takes at least as many as one more position.
  */
 final class BareCopies {
@@ -37,6 +33,7 @@ final class BareCopies {
 
     private static double ofOneCore() {
         ByteBuffer vector = ByteBuffer.allocateDirect(SLICES * BYTES);
+        ByteBuffer slices = ByteBuffer.allocateDirect(SLICES * BYTES);
         double[] nanos = new double[TURNS];
         try (ServerSocketChannel server =
                         ServerSocketChannel.open().bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
@@ -46,7 +43,7 @@ final class BareCopies {
             out.socket().setTcpNoDelay(true);
             for (int turn = 0; turn < TURNS; turn++) {
                 long begin = System.nanoTime();
-                copy(vector, out, in);
+                copy(vector, slices, out, in);
                 nanos[turn] = (double) (System.nanoTime() - begin) / SLICES / Slices.LENGTH;
             }
         } catch (IOException e) {
@@ -56,23 +53,20 @@ final class BareCopies {
         return nanos[TURNS / 2];
     }
 
-    private static void copy(ByteBuffer vector, SocketChannel out, SocketChannel in) throws IOException {
-        try (FileChannel file = FileChannel.open(
-                Files.createTempFile("quorum-bench", ""),
-                StandardOpenOption.READ,
-                StandardOpenOption.WRITE,
-                StandardOpenOption.DELETE_ON_CLOSE)) {
-            for (vector.clear(); vector.hasRemaining(); ) {
-                file.write(vector);
-            }
-            JavaUtils.readFully(file.position(0), vector.clear());
-            JavaUtils.readFully(file.position(0), vector.clear().limit(vector.capacity() / 2));
-            long sent = vector.position();
-            for (vector.limit(vector.capacity()); vector.hasRemaining(); ) {
-                sent += file.transferTo(sent, BYTES, out);
-                if (sent > vector.position()) {
-                    in.read(vector);
-                }
+    private static void copy(ByteBuffer vector, ByteBuffer slices, SocketChannel out, SocketChannel in)
+            throws IOException {
+        int half = slices.capacity() / 2;
+        for (int begin = 0; begin < 2 * half; begin += BYTES) {
+            slices.put(begin, vector.clear(), begin, BYTES);
+        }
+        for (int begin = 0; begin < 3 * half; begin += BYTES) {
+            vector.put(begin % (2 * half), slices, begin % (2 * half), BYTES);
+        }
+        int sent = half;
+        for (vector.position(half); vector.hasRemaining(); ) {
+            sent += out.write(slices.slice(sent, Math.min(BYTES, 2 * half - sent)));
+            if (sent > vector.position()) {
+                in.read(vector);
             }
         }
     }

@@ -18,7 +18,9 @@ import org.quorumsgd.contender.Contender;
 /** What a round costs beyond the agents' own steps, through the driver and in slices, by parameters n and agents p. */
 record ExchangeComparison(Launcher launcher) {
     static final int EXECUTORS = 2;
-    static final int EXECUTOR_MIB = 5120;
+
+    /** Room for all slices of the largest case. */
+    static final int EXECUTOR_MIB = 7168;
 
     /** n p up to which the driver's 4 GiB hold all agents. */
     private static final long MOST_IN_DRIVER = 200_000_000;

@@ -1,8 +1,12 @@
 package org.quorumsgd.suite;
 
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.apache.spark.SparkConf;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.quorumsgd.agent.AgentReport;
@@ -19,7 +23,7 @@ import org.quorumsgd.session.Exchange;
 
 /**
  * Rounds of QSGD on the noisy quadratic. The amount says which of {@link ExchangeComparison#CASES}; the answer is the median of a
- * round's milliseconds less the steps of an executor's agents, which leaves cuts of the lineage out. Amounts beyond the
+ * round's milliseconds less the steps of the executor whose agents took longest, which leaves cuts of the lineage out. Amounts beyond the
  * cases ask for the parts of {@link RoundCost}.
  */
 public final class ExchangeContender implements Contender {
@@ -33,12 +37,19 @@ public final class ExchangeContender implements Contender {
     private static final int FEW = 2;
     private static final int MANY = 32;
 
+    private static final String HEAP = ExchangeComparison.EXECUTOR_MIB + "m";
+
+    /** A heap's first use, which a long run pays once, would be much of a few rounds. */
     private final JavaSparkContext context = JobContender.openContext(
-            "exchange", new SparkConf().set("spark.executor.memory", ExchangeComparison.EXECUTOR_MIB + "m"));
+            "exchange",
+            new SparkConf()
+                    .set("spark.executor.memory", HEAP)
+                    .set("spark.executor.extraJavaOptions", "-Xms" + HEAP + " -XX:+AlwaysPreTouch"));
 
     public ExchangeContender() {
         ExchangeComparison.CASES.subList(0, 2).forEach(each -> millis(each, WARM_UP_ROUNDS));
-        millis(OF_PARTS, 10);
+        millis(new ExchangeComparison.Case(1, MANY, AgentPlacement.SHARDED), WARM_UP_ROUNDS);
+        millis(OF_PARTS, 5);
     }
 
     @Override
@@ -62,10 +73,10 @@ public final class ExchangeContender implements Contender {
 
     private double measure(RoundCost.Part part) {
         return switch (part) {
-            case JOBS -> (MANY * withoutBytes(FEW) - FEW * withoutBytes(MANY)) / (MANY - FEW);
-            case TASK -> (withoutBytes(MANY) - withoutBytes(FEW)) / (MANY - FEW);
+            case CALLS -> (MANY * withoutBytes(FEW) - FEW * withoutBytes(MANY)) / (MANY - FEW);
+            case AGENT -> (withoutBytes(MANY) - withoutBytes(FEW)) / (MANY - FEW);
             case BARE -> BareCopies.nanos();
-            case READ, FETCH, WRITE, SUM -> {
+            case MOVE, FETCH, SUM, CENTRE -> {
                 Experiment experiment = experiment(OF_PARTS);
                 try (RoundParts parts = new RoundParts(ensembles(experiment)
                         .together(
@@ -103,15 +114,22 @@ public final class ExchangeContender implements Contender {
                 Optional.empty(),
                 Optional.empty())) {
             for (int round = 0; round < rounds; round++) {
-                long begin = System.nanoTime();
-                double steps = exchange.loop().advance().reports().stream()
-                        .mapToDouble(AgentReport::seconds)
-                        .sum();
-                millis[round] = (System.nanoTime() - begin) * 1e-6 - steps * 1e3 / ExchangeComparison.EXECUTORS;
+                millis[round] =
+                        1e-6 * nanosBeyondSteps(() -> exchange.loop().advance().reports());
             }
         }
         Arrays.sort(millis);
         return millis[rounds / 2];
+    }
+
+    static double nanosBeyondSteps(Supplier<List<AgentReport>> round) {
+        long begin = System.nanoTime();
+        List<AgentReport> reports = round.get();
+        long nanos = System.nanoTime() - begin;
+        Map<String, Double> seconds = reports.stream()
+                .collect(Collectors.groupingBy(
+                        report -> report.place().executor(), Collectors.summingDouble(AgentReport::seconds)));
+        return nanos - 1e9 * Collections.max(seconds.values());
     }
 
     @Override

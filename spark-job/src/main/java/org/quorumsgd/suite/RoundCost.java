@@ -8,22 +8,22 @@ import org.quorumsgd.vector.Slices;
  * and S = min(E, slices) that share the slices:
  *
  * <pre>
- *   jobs + p task + n (fetch + (p / E) (read + write)) + (n / S) ((p + 1) sum + write)
+ *   calls + p agent + n (fetch + (p / E) move) + (n / S) (p sum + centre)
  * </pre>
  *
- * An executor fetches the signal; an agent reads its position and writes the new one; each slice is summed over all agents and the old
- * centre, and written.
+ * An executor fetches the signal; an agent reads its position and writes the new one; each slice is summed over all agents, and the
+ * centre measured and written.
  */
 final class RoundCost {
     private static final String A_COORDINATE = "core-ns";
 
     enum Part {
-        JOBS("the jobs of a round", "ms"),
-        TASK("an agent's task", "ms"),
-        READ("a coordinate read where it lies", A_COORDINATE),
+        CALLS("the calls of a round", "ms"),
+        AGENT("an agent's part of them", "ms"),
+        MOVE("a coordinate read and written where it lies", A_COORDINATE),
         FETCH("a coordinate fetched from its slice", A_COORDINATE),
-        WRITE("a coordinate written", A_COORDINATE),
         SUM("a coordinate gathered and summed", A_COORDINATE),
+        CENTRE("a coordinate of the centre measured and written", A_COORDINATE),
         /** Not of the model, but its limit. */
         BARE("all copies of a coordinate without Spark", A_COORDINATE);
 
@@ -39,12 +39,11 @@ final class RoundCost {
     private RoundCost() {}
 
     static double millis(ToDoubleFunction<Part> part, int parameters, int agents, int executors) {
-        double write = part.applyAsDouble(Part.WRITE);
-        double ofAgents = part.applyAsDouble(Part.FETCH) + agents * (part.applyAsDouble(Part.READ) + write) / executors;
-        double ofSlices =
-                ((agents + 1) * part.applyAsDouble(Part.SUM) + write) / Math.min(executors, Slices.count(parameters));
-        return part.applyAsDouble(Part.JOBS)
-                + agents * part.applyAsDouble(Part.TASK)
+        double ofAgents = part.applyAsDouble(Part.FETCH) + agents * part.applyAsDouble(Part.MOVE) / executors;
+        double ofSlices = (agents * part.applyAsDouble(Part.SUM) + part.applyAsDouble(Part.CENTRE))
+                / Math.min(executors, Slices.count(parameters));
+        return part.applyAsDouble(Part.CALLS)
+                + agents * part.applyAsDouble(Part.AGENT)
                 + 1e-6 * parameters * (ofAgents + ofSlices);
     }
 }

@@ -1,12 +1,16 @@
 package org.quorumsgd.suite;
 
-import java.util.Arrays;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.DoubleSupplier;
 import java.util.stream.DoubleStream;
-import org.quorumsgd.agent.GradientProbe;
+import org.quorumsgd.agent.CommonSignal;
+import org.quorumsgd.agent.RoundPlan;
 import org.quorumsgd.ensemble.Ensemble;
 import org.quorumsgd.measure.CentreOfMass;
 import org.quorumsgd.measure.Synchronization;
+import org.quorumsgd.vector.ExactSum;
+import org.quorumsgd.vector.HeapVector;
 import org.quorumsgd.vector.SliceFunction;
 import org.quorumsgd.vector.Slices;
 import org.quorumsgd.vector.Vector;
@@ -14,7 +18,7 @@ import org.quorumsgd.vector.Vector;
 /** Times what a sharded round does with vectors, one thing at a time, at a size for which nothing is predicted. */
 final class RoundParts implements AutoCloseable {
     static final int PARAMETERS = 16 * Slices.LENGTH;
-    static final int AGENTS = 8;
+    static final int AGENTS = 12;
     private static final int TURNS = 7;
 
     private final Ensemble ensemble;
@@ -30,41 +34,45 @@ final class RoundParts implements AutoCloseable {
                 .get(0);
     }
 
-    /** Of a core for a coordinate of an agent, less the same job without that work. */
+    /** Of a core for a coordinate of one vector, less the same call without that work. */
     double nanos(RoundCost.Part part) {
         Vector signal = centre;
-        Runnable tasks = () -> ensemble.ask("nothing", (state, objective) -> 0);
+        DoubleSupplier call = timed(() -> ensemble.ask("nothing", (state, objective) -> 0));
         return switch (part) {
-            case READ ->
-                beyond(
-                        tasks,
-                        () -> ensemble.ask(
-                                "read",
-                                (state, objective) -> state.position().copy().length()));
+            case MOVE -> beyond(call, this::roundWithoutSignal) / AGENTS;
             case FETCH ->
                 beyond(
-                        tasks,
-                        () -> ensemble.ask(
-                                "fetch", (state, objective) -> signal.copy().length()));
-            case WRITE -> beyond(() -> ensemble.ask("ones", (state, objective) -> ones().length), this::write);
-            case SUM ->
-                beyond(
-                        () -> ensemble.store().whole("nothing", () -> 0),
-                        () -> ensemble.store().map("sum", positions, RoundParts::sums));
-            case JOBS, TASK, BARE -> throw new IllegalArgumentException(part.text);
+                                call,
+                                timed(() -> ensemble.ask(
+                                        "fetch",
+                                        (state, objective) -> signal.copy().length())))
+                        / AGENTS;
+            case SUM -> beyond(summing(positions.subList(0, 2)), summing(positions)) / (AGENTS - 2);
+            case CENTRE -> beyond(timed(() -> ensemble.store().whole("nothing", () -> 0)), timed(this::newCentre));
+            case CALLS, AGENT, BARE -> throw new IllegalArgumentException(part.text);
         };
     }
 
-    private void write() {
-        ensemble.store().keepOnly(List.of(centre));
-        ensemble.probe("write", (state, objective) -> new GradientProbe.Answer(ones(), new double[0]));
+    private DoubleSupplier summing(List<Vector> some) {
+        return timed(() -> ensemble.store().map("sum", some, RoundParts::sums));
     }
 
-    /** Zeros are not written out. */
-    private static float[] ones() {
-        float[] ones = new float[PARAMETERS];
-        Arrays.fill(ones, 1);
-        return ones;
+    /** As in a round: of the old one, with two norms and two distances. */
+    private void newCentre() {
+        ensemble.store().map("centre", List.of(centre), (begin, old) -> {
+            Vector next = centreOf(old);
+            List<ExactSum> sums = new ArrayList<>(Synchronization.squares(old, next, next));
+            sums.add(Slices.squaredNorm(next));
+            return new SliceFunction.Result(List.of(next), sums);
+        });
+        ensemble.store().keepOnly(List.of(centre));
+    }
+
+    /** Nanoseconds beyond the steps. */
+    private double roundWithoutSignal() {
+        RoundPlan plan = new RoundPlan(0, 1, 0, 0, List.of(), false);
+        CommonSignal unfelt = new CommonSignal(centre, HeapVector.zeros(0));
+        return ExchangeContender.nanosBeyondSteps(() -> ensemble.round(plan, unfelt));
     }
 
     private static SliceFunction.Result sums(int begin, List<Vector> x) {
@@ -76,18 +84,20 @@ final class RoundParts implements AutoCloseable {
         return CentreOfMass.of(x.stream().map(Vector::hostValues).toList());
     }
 
-    private static double beyond(Runnable without, Runnable work) {
-        double median = DoubleStream.generate(() -> timed(work) - timed(without))
+    private static double beyond(DoubleSupplier without, DoubleSupplier work) {
+        double median = DoubleStream.generate(() -> work.getAsDouble() - without.getAsDouble())
                 .limit(TURNS)
                 .sorted()
                 .toArray()[TURNS / 2];
-        return median * ExchangeComparison.EXECUTORS / AGENTS / PARAMETERS;
+        return median * ExchangeComparison.EXECUTORS / PARAMETERS;
     }
 
-    private static double timed(Runnable work) {
-        long begin = System.nanoTime();
-        work.run();
-        return (double) (System.nanoTime() - begin);
+    private static DoubleSupplier timed(Runnable work) {
+        return () -> {
+            long begin = System.nanoTime();
+            work.run();
+            return (double) (System.nanoTime() - begin);
+        };
     }
 
     @Override

@@ -24,7 +24,6 @@ final class RoundClock {
         private final Set<Integer> reported = new HashSet<>();
         private @Nullable SparkListenerTaskEnd last;
         private long ended = NONE;
-        private double exchangeSeconds;
 
         RoundJob(long round, int job, long submitted) {
             this.round = round;
@@ -34,7 +33,6 @@ final class RoundClock {
     }
 
     private final Map<Integer, Long> otherJobs = new HashMap<>();
-    private final Map<Integer, Long> exchangeJobs = new HashMap<>();
     private @Nullable RoundJob newest;
     private double evaluationSeconds;
 
@@ -43,10 +41,6 @@ final class RoundClock {
             evaluationSeconds = 0; // what theory asked of the agents before the first round
         }
         newest = new RoundJob(round, job, submittedMillis);
-    }
-
-    void exchangeBegan(int job, long submittedMillis) {
-        exchangeJobs.put(job, submittedMillis);
     }
 
     void otherBegan(int job, long submittedMillis) {
@@ -71,10 +65,6 @@ final class RoundClock {
         RoundJob round = newest;
         if (round != null && round.job == job) {
             round.ended = millis;
-        }
-        Long exchangeSubmitted = exchangeJobs.remove(job);
-        if (round != null && exchangeSubmitted != null) {
-            round.exchangeSeconds += (millis - exchangeSubmitted) * SECOND;
         }
     }
 
@@ -107,7 +97,7 @@ final class RoundClock {
         double besideCompute = Math.max(0, metrics.executorRunTime() * SECOND - Math.max(0, computeSeconds[agent]));
         double broadcast = beforeRun + besideCompute;
         double gather = Math.max(0, total - beforeRun - metrics.executorRunTime() * SECOND);
-        return new RoundTimes(broadcast, gather + known.exchangeSeconds, evaluation);
+        return new RoundTimes(broadcast, gather, evaluation);
     }
 
     /** Not the index among the tasks, for a job need not ask all agents; but old logs know no partition. */

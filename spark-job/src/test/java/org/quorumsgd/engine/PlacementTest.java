@@ -82,6 +82,19 @@ class PlacementTest {
         assertThat(local.home(0)).isEmpty();
     }
 
+    @Test
+    void agentsOfAnExecutorShareItsSlots() {
+        living.add(new Placement.Executor("a", "1", 2));
+        living.add(new Placement.Executor("b", "2", 4));
+        Placement placement = placement(4);
+        see(placement, "1", "1", "2", "1");
+        assertThat(placement.teams(1))
+                .containsExactly(
+                        new Placement.Team("1", 2, List.of(0, 3)),
+                        new Placement.Team("1", 2, List.of(1)),
+                        new Placement.Team("2", 4, List.of(2)));
+    }
+
     private Placement placement(int agents) {
         return new Placement(agents, 0, () -> living);
     }

@@ -4,16 +4,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.storage.BlockId;
+import org.apache.spark.storage.BlockManager;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.quorumsgd.agent.AgentRules;
+import org.quorumsgd.agent.CommonSignal;
 import org.quorumsgd.agent.ParameterBlock;
 import org.quorumsgd.agent.Problem;
+import org.quorumsgd.agent.RoundPlan;
 import org.quorumsgd.agent.Split;
 import org.quorumsgd.coupling.EqualGains;
 import org.quorumsgd.ensemble.CurvatureEstimate;
@@ -31,7 +39,9 @@ import org.quorumsgd.quorum.OuterAdam;
 import org.quorumsgd.random.RandomStreams;
 import org.quorumsgd.schedule.ConstantSchedule;
 import org.quorumsgd.session.RoundDetail;
+import org.quorumsgd.vector.HeapVector;
 import org.quorumsgd.vector.Slices;
+import org.quorumsgd.vector.Vector;
 import scala.collection.JavaConverters;
 
 final class ShardedEnsembleTest {
@@ -43,11 +53,18 @@ final class ShardedEnsembleTest {
     private static final QuorumRules EASGD =
             QuorumRules.of(new EqualGains(new ConstantSchedule(0.5)), new LowPassFilter());
 
+    private static final AgentHeap LEAVES_ROOM = new AgentHeap(0, 0);
+
+    private static final AtomicBoolean HAS_FAILED = new AtomicBoolean();
+
+    private static final AtomicInteger RUNS = new AtomicInteger();
+    private static final Semaphore CLOSED = new Semaphore(0);
+
     private static JavaSparkContext context;
 
     @BeforeAll
     static void start() {
-        context = LocalSpark.context("local[2]");
+        context = LocalSpark.context("local[2,2]");
     }
 
     @AfterAll
@@ -59,6 +76,27 @@ final class ShardedEnsembleTest {
     @MethodSource("org.quorumsgd.engine.SparkEnsembleTest#algorithms")
     void everyNumberOfARoundHasTheBitsOfTheOracle(QuorumRules rules) {
         assertSameBits(NESTEROV, rules);
+    }
+
+    @Test
+    void soWithSlicesOnDisk() {
+        assertSameBits(PROBLEM, NESTEROV, EASGD, AgentHeap.ALL);
+    }
+
+    /** Agents 0 and 2 are of the same task, and have given up their old vectors by then. */
+    @Test
+    void soWhereATaskIsTriedAgain() {
+        Problem failsOnce = new WatchedProblem(PROBLEM, (objective, agent) -> new ForwardingObjective(objective) {
+            @Override
+            public double gradient(long step, Vector parameters, Vector statistics, Vector gradient) {
+                if (agent == 4 && step == 3 && !HAS_FAILED.getAndSet(true)) {
+                    throw new IllegalStateException("once");
+                }
+                return super.gradient(step, parameters, statistics, gradient);
+            }
+        });
+        assertSameBits(failsOnce, NESTEROV, EASGD, LEAVES_ROOM);
+        assertThat(HAS_FAILED).isTrue();
     }
 
     @ParameterizedTest
@@ -100,16 +138,49 @@ final class ShardedEnsembleTest {
                         acrossSlices));
     }
 
-    @Test
-    void onlyTheNewestSlicesAreKeptAndNoneAfterTheRun() throws InterruptedException {
-        try (Ensemble sharded = sharded(2, NESTEROV, EASGD)) {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void onlyTheNewestSlicesAreKeptAndNoneAfterTheRun(boolean onHeap) throws InterruptedException {
+        try (Ensemble sharded = sharded(PROBLEM, 2, NESTEROV, EASGD, onHeap ? LEAVES_ROOM : AgentHeap.ALL)) {
             QuorumLoop loop = new QuorumLoop(sharded, NESTEROV, EASGD, 1);
             for (int round = 0; round < 3; round++) {
                 assertThat(loop.advance().reports()).allMatch(report -> report.position().length == 0);
             }
             GradientMeasures.of(sharded, loop);
             awaitSlices(3 * (2 + 2 + 2)); // positions, velocities, centre and quorum
+            assertThat(slices()).allMatch(slice -> blocks().memoryStore().contains(slice) == onHeap);
         }
+        awaitSlices(0);
+    }
+
+    @Test
+    void anAgentsOldVectorsGoAsSoonAsItHasNewOnes() throws InterruptedException {
+        awaitSlices(0);
+        try (Ensemble sharded = sharded(2, NESTEROV, EASGD)) {
+            sharded.start();
+            sharded.round(
+                    new RoundPlan(0, 1, 0, 0, List.of(), false),
+                    new CommonSignal(HeapVector.zeros(0), HeapVector.zeros(0)));
+
+            assertThat(slices()).hasSize(3 * (2 + 2));
+        }
+    }
+
+    @Test
+    void aRunWhoseThreadIsInterruptedClosesItsObjectives() throws InterruptedException {
+        Problem watched = new WatchedProblem(PROBLEM, (objective, agent) -> new ForwardingObjective(objective) {
+            @Override
+            public void close() {
+                CLOSED.release();
+            }
+        });
+        try (Ensemble sharded = sharded(watched, 2, NESTEROV, EASGD, LEAVES_ROOM)) {
+            new QuorumLoop(sharded, NESTEROV, EASGD, 1).advance();
+            Thread.currentThread().interrupt();
+        }
+
+        assertThat(Thread.interrupted()).isTrue();
+        assertThat(CLOSED.tryAcquire(2, 1, TimeUnit.MINUTES)).isTrue();
         awaitSlices(0);
     }
 
@@ -118,7 +189,7 @@ final class ShardedEnsembleTest {
         awaitSlices(0);
         try (Ensemble sharded = sharded(2, NESTEROV, EASGD)) {
             QuorumLoop loop = new QuorumLoop(sharded, NESTEROV, EASGD, 1);
-            context.env().blockManager().removeBlock(slices().get(0), false);
+            slices().forEach(slice -> blocks().removeBlock(slice, false));
 
             assertThatThrownBy(loop::advance)
                     .isInstanceOf(ShardsLostException.class)
@@ -134,14 +205,25 @@ final class ShardedEnsembleTest {
         assertThat(slices()).hasSize(count);
     }
 
+    /** All blocks of RDDs but the one of which the driver is told. */
     private static List<BlockId> slices() {
-        return JavaConverters.seqAsJavaList(
-                context.env().blockManager().diskBlockManager().getAllBlocks());
+        return JavaConverters.seqAsJavaList(blocks().getMatchingBlockIds(BlockId::isRDD)).stream()
+                .distinct()
+                .filter(block -> !blocks().master().contains(block))
+                .toList();
+    }
+
+    private static BlockManager blocks() {
+        return context.env().blockManager();
     }
 
     private static void assertSameBits(AgentRules agents, QuorumRules rules) {
+        assertSameBits(PROBLEM, agents, rules, LEAVES_ROOM);
+    }
+
+    private static void assertSameBits(Problem problem, AgentRules agents, QuorumRules rules, AgentHeap heap) {
         QuorumLoop oracle = new QuorumLoop(new LocalEnsemble(PROBLEM, 5, agents, rules.coupled()), agents, rules, 2);
-        try (Ensemble sharded = sharded(5, agents, rules)) {
+        try (Ensemble sharded = sharded(problem, 5, agents, rules, heap)) {
             QuorumLoop loop = new QuorumLoop(sharded, agents, rules, 2);
             for (int round = 0; round < 4; round++) {
                 assertThat(loop.advance().withoutVectors())
@@ -158,13 +240,18 @@ final class ShardedEnsembleTest {
     }
 
     private static Ensemble sharded(int count, AgentRules agents, QuorumRules rules) {
+        return sharded(PROBLEM, count, agents, rules, LEAVES_ROOM);
+    }
+
+    private static Ensemble sharded(Problem problem, int count, AgentRules agents, QuorumRules rules, AgentHeap heap) {
         return new ShardedEnsemble(
                 context,
-                new JobLabels("sharded", "sharded", 4),
-                PROBLEM,
+                new JobLabels("sharded-" + RUNS.getAndIncrement(), "sharded", 4),
+                problem,
                 count,
                 agents,
                 rules.coupled(),
-                DeadlineRule.WAIT);
+                DeadlineRule.WAIT,
+                heap);
     }
 }

@@ -31,7 +31,7 @@ class MemoryPreflightTest {
                 .set("spark.executor.instances", "4")
                 .set("spark.executor.memory", "8g")
                 .set("spark.executor.memoryOverhead", "4g");
-        MemoryPreflight preflight = preflight(yarn, 2 * GIB, new MemoryEstimate(GIB, GIB));
+        MemoryPreflight preflight = preflight(yarn, 2 * GIB, new MemoryEstimate(GIB, 0, GIB));
         assertThat(problems(preflight))
                 .containsExactly("Invalid spark.driver.memory: 2048.0 MiB"
                         + " (expected at least 4300.0 MiB, the driver's vectors of 4 agents)");
@@ -40,7 +40,7 @@ class MemoryPreflightTest {
     @Test
     void anExecutorIsCheckedForHeapAndOverhead() {
         SparkConf yarn = new SparkConf(false).set("spark.master", "yarn").set("spark.executor.instances", "2");
-        MemoryPreflight preflight = preflight(yarn, 16 * GIB, new MemoryEstimate(GIB, GIB));
+        MemoryPreflight preflight = preflight(yarn, 16 * GIB, new MemoryEstimate(GIB, 0, GIB));
         assertThat(problems(preflight))
                 .containsExactly(
                         "Invalid spark.executor.memory: 1024.0 MiB (expected at least 2348.0 MiB, the heap of 2 agents)",
@@ -51,10 +51,11 @@ class MemoryPreflightTest {
     @Test
     void checkTellsWhereNativeMemoryStopsInAContainer() {
         SparkConf yarn = new SparkConf(false).set("spark.master", "yarn").set("spark.executor.memory", "4g");
-        assertThat(preflight(yarn, GIB, new MemoryEstimate(MIB, MIB)).rows())
+        assertThat(preflight(yarn, GIB, new MemoryEstimate(MIB, 0, MIB)).rows())
                 .containsEntry("JavaCPP", "stops at 4505.6 MiB resident, the container's size");
         SparkConf local = new SparkConf(false).set("spark.master", "local[4]");
-        assertThat(preflight(local, GIB, new MemoryEstimate(MIB, MIB)).rows()).doesNotContainKey("JavaCPP");
+        assertThat(preflight(local, GIB, new MemoryEstimate(MIB, 0, MIB)).rows())
+                .doesNotContainKey("JavaCPP");
     }
 
     /** 8 GiB less Spark's 300 MiB hold 7 heaps of 1 GiB; 3 GiB less the libraries' 250 MiB 5 networks of 512 MiB. */
@@ -64,15 +65,15 @@ class MemoryPreflightTest {
                 .set("spark.master", "yarn")
                 .set("spark.executor.memory", "8g")
                 .set("spark.executor.memoryOverhead", "3g");
-        assertThat(preflight(yarn, GIB, new MemoryEstimate(GIB, GIB / 2)).rows())
+        assertThat(preflight(yarn, GIB, new MemoryEstimate(GIB, 0, GIB / 2)).rows())
                 .containsEntry("agents that fit", "about 5 an executor (heap 7, off-heap 5)");
-        assertThat(preflight(yarn, GIB, new MemoryEstimate(GIB, 0)).rows())
+        assertThat(preflight(yarn, GIB, new MemoryEstimate(GIB, 0, 0)).rows())
                 .containsEntry("agents that fit", "about 7 an executor");
         // in local mode the driver's 4,000 MiB of vectors come first
         SparkConf local = new SparkConf(false).set("spark.master", "local[4]");
-        assertThat(preflight(local, 8 * GIB, new MemoryEstimate(GIB, GIB)).rows())
+        assertThat(preflight(local, 8 * GIB, new MemoryEstimate(GIB, 0, GIB)).rows())
                 .containsEntry("agents that fit", "about 3 (heap 3, off-heap 7)");
-        assertThat(preflight(local, GIB, new MemoryEstimate(GIB, GIB)).rows())
+        assertThat(preflight(local, GIB, new MemoryEstimate(GIB, 0, GIB)).rows())
                 .containsEntry("agents that fit", "about 0 (heap 0, off-heap 0)");
     }
 
@@ -95,10 +96,10 @@ class MemoryPreflightTest {
     @Test
     void inLocalModeAgentsAndDriverShareOneHeap() {
         SparkConf local = new SparkConf(false).set("spark.master", "local[4]");
-        assertThat(problems(preflight(local, 7 * GIB, new MemoryEstimate(GIB, 0))))
+        assertThat(problems(preflight(local, 7 * GIB, new MemoryEstimate(GIB, 0, 0))))
                 .containsExactly("Invalid spark.driver.memory: 7168.0 MiB"
                         + " (expected at least 8396.0 MiB, the heap of 4 agents)");
-        assertThat(problems(preflight(local, 9 * GIB, new MemoryEstimate(GIB, 0))))
+        assertThat(problems(preflight(local, 9 * GIB, new MemoryEstimate(GIB, 0, 0))))
                 .isEmpty();
     }
 
@@ -106,14 +107,14 @@ class MemoryPreflightTest {
     void whatFitsWithoutRoomForSparkAndLibrariesIsAWarning() {
         SparkConf standalone =
                 new SparkConf(false).set("spark.master", "spark://host:7077").set("spark.executor.memory", "1200m");
-        MemoryPreflight tight = preflight(standalone, 16 * GIB, new MemoryEstimate(GIB, GIB));
+        MemoryPreflight tight = preflight(standalone, 16 * GIB, new MemoryEstimate(GIB, 0, GIB));
         assertThat(problems(tight)).isEmpty();
         assertThat(tight.warnings())
                 .containsExactly(
                         "spark.executor.memory = 1200.0 MiB may be too small: the heap of 1 agent want about 1324.0 MiB",
                         "spark.executor.memory = 1200.0 MiB may be too small:"
                                 + " the off-heap memory of 1 agent want about 1274.0 MiB");
-        assertThat(preflight(standalone.set("spark.executor.memory", "2g"), 16 * GIB, new MemoryEstimate(GIB, GIB))
+        assertThat(preflight(standalone.set("spark.executor.memory", "2g"), 16 * GIB, new MemoryEstimate(GIB, 0, GIB))
                         .warnings())
                 .isEmpty();
     }

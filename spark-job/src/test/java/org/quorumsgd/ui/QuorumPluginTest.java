@@ -138,13 +138,12 @@ final class QuorumPluginTest {
     }
 
     @Test
-    void theExchangeOfSlicesIsPartOfItsRound() throws Exception {
+    void aTaskThatStaysForManyRoundsIsNoEvaluation() throws Exception {
         post(Rounds.started("slices", 2, 10));
-        job("slices", "round 1/10", 1);
-        job("slices", "exchange", 200);
+        job("slices", "agents 0, 1", 20);
         post(Rounds.roundOf("slices", 1, List.of(0.001, 0.001), 0.3));
         RoundRow row = reader().rounds("slices", 1, 1).get(0);
-        assertThat(row.value(Measures.GATHER_SECONDS)).isGreaterThanOrEqualTo(0.2);
+        assertThat(row.value(Measures.GATHER_SECONDS)).isNaN();
         assertThat(row.value(Measures.EVALUATION_SECONDS)).isNaN();
         post(new RunEnded("slices", "done", "", 1));
     }

@@ -48,8 +48,8 @@ public final class SparkLine {
     }
 
     /** Without telling the driver. */
-    public static void putOnDisk(BlockManager blocks, BlockId block, ChunkedByteBuffer bytes) {
-        blocks.putBytes(block, bytes, StorageLevel.DISK_ONLY(), false, ClassTag$.MODULE$.Any());
+    public static void putUnknown(BlockManager blocks, BlockId block, ChunkedByteBuffer bytes, StorageLevel level) {
+        blocks.putBytes(block, bytes, level, false, ClassTag$.MODULE$.Any());
     }
 
     /** In memory, and the driver is told. */

@@ -47,8 +47,8 @@ public final class SparkLine {
     }
 
     /** Without telling the driver. */
-    public static void putOnDisk(BlockManager blocks, BlockId block, ChunkedByteBuffer bytes) {
-        ByName.call(blocks, "putBytes", block, bytes, StorageLevel.DISK_ONLY(), false);
+    public static void putUnknown(BlockManager blocks, BlockId block, ChunkedByteBuffer bytes, StorageLevel level) {
+        ByName.call(blocks, "putBytes", block, bytes, level, false);
     }
 
     /** In memory, and the driver is told. */

@@ -1,0 +1,135 @@
+package org.quorumsgd.engine;
+
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.spark.SparkContext;
+import org.apache.spark.rpc.RpcCallContext;
+import org.apache.spark.rpc.RpcEndpoint;
+import org.apache.spark.rpc.RpcEndpointRef;
+import org.apache.spark.rpc.RpcEnv;
+import org.apache.spark.scheduler.TaskScheduler;
+import org.apache.spark.scheduler.TaskSetManager;
+import scala.PartialFunction;
+import scala.collection.JavaConverters;
+import scala.runtime.AbstractPartialFunction;
+import scala.runtime.BoxedUnit;
+
+/**
+ * Where the {@link StandingTask}s of a run ask the driver, by Spark's own RPC. While any task of the application waits for a core, those
+ * without work are told to end: so they share the cluster as tasks do that end by themselves.
+ */
+final class Mailboxes implements RpcEndpoint, AutoCloseable {
+    enum Stay {
+        WHILE_NOBODY_WAITS,
+        /** Where it is known beforehand that others will wait. */
+        FOR_ONE_ORDER
+    }
+
+    /** Between two looks at the scheduler. A task that waits at two of them does not just wait to be launched. */
+    private static final long LOOK_MILLIS = 100;
+
+    private static final AtomicInteger NUMBERS = new AtomicInteger();
+
+    private final SparkContext context;
+    private final String name = "quorum-mailboxes-" + NUMBERS.getAndIncrement();
+    private final Map<Integer, Mailbox> open = new ConcurrentHashMap<>();
+    private final RpcEndpointRef registered;
+    private final ScheduledExecutorService looks = Executors.newSingleThreadScheduledExecutor(work -> {
+        Thread thread = new Thread(work, name);
+        thread.setDaemon(true);
+        return thread;
+    });
+
+    private List<TaskSetManager> waited = List.of();
+    private volatile boolean coresAreWanted;
+    private volatile Stay stay = Stay.WHILE_NOBODY_WAITS;
+
+    Mailboxes(SparkContext context) {
+        this.context = context;
+        this.registered = rpcEnv().setupEndpoint(name, this);
+        var unused = looks.scheduleWithFixedDelay(this::look, LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    /** The task that will ask at this mailbox. */
+    StandingTask add(Mailbox mailbox) {
+        int number = NUMBERS.getAndIncrement();
+        open.put(number, mailbox);
+        return new StandingTask(name, number);
+    }
+
+    void stay(Stay fromNowOn) {
+        stay = fromNowOn;
+    }
+
+    void remove(StandingTask task) {
+        Mailbox mailbox = open.remove(task.mailbox());
+        if (mailbox != null) {
+            mailbox.close();
+        }
+    }
+
+    private void look() {
+        List<TaskSetManager> waiting = waiting(context.taskScheduler());
+        coresAreWanted = waiting.stream().anyMatch(waited::contains);
+        waited = waiting;
+        if (coresAreWanted) {
+            open.values().removeIf(Mailbox::closeIfIdle);
+        }
+    }
+
+    /** Stages with tasks that have not begun. */
+    private static List<TaskSetManager> waiting(TaskScheduler scheduler) {
+        synchronized (scheduler) {
+            return JavaConverters.seqAsJavaList(scheduler.rootPool().getSortedTaskSetQueue()).stream()
+                    .filter(stage ->
+                            !stage.isZombie() && stage.numTasks() > stage.runningTasks() + stage.tasksSuccessful())
+                    .toList();
+        }
+    }
+
+    private void asked(RpcCallContext task, Object[] message) {
+        Mailbox mailbox = open.get((Integer) message[0]);
+        if (mailbox == null) {
+            task.reply(Mailbox.END);
+            return;
+        }
+        synchronized (mailbox) { // or the next order may come between the two, time after time
+            mailbox.asked(task, (Integer) message[1], message[2]);
+            if (coresAreWanted || stay == Stay.FOR_ONE_ORDER) {
+                mailbox.closeIfIdle();
+            }
+        }
+    }
+
+    @Override
+    public PartialFunction<Object, BoxedUnit> receiveAndReply(RpcCallContext task) {
+        return new AbstractPartialFunction<>() {
+            @Override
+            public boolean isDefinedAt(Object message) {
+                return message instanceof Object[];
+            }
+
+            @Override
+            public BoxedUnit apply(Object message) {
+                asked(task, (Object[]) message);
+                return BoxedUnit.UNIT;
+            }
+        };
+    }
+
+    @Override
+    public RpcEnv rpcEnv() {
+        return context.env().rpcEnv();
+    }
+
+    @Override
+    public void close() {
+        looks.shutdownNow();
+        rpcEnv().stop(registered);
+    }
+}

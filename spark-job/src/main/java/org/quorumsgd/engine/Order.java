@@ -1,0 +1,65 @@
+package org.quorumsgd.engine;
+
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.InputStream;
+import java.io.Serializable;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import java.util.zip.DeflaterOutputStream;
+import java.util.zip.InflaterInputStream;
+import org.apache.spark.SparkEnv;
+import org.apache.spark.serializer.Serializer;
+import scala.reflect.ClassTag$;
+
+/**
+ * A function and the inputs that one {@link StandingTask} applies it to. They travel as Spark's closures do, and the results as those of
+ * its tasks, but deflated: most of them is names of classes.
+ *
+ * @param function the same bytes for all tasks
+ */
+@SuppressWarnings("ArrayRecordComponent") // no one compares orders
+record Order(byte[] function, byte[] inputs) {
+    /** May run again, and anywhere. */
+    @FunctionalInterface
+    interface Work<T, R> extends Function<T, R>, Serializable {}
+
+    /** A {@link Work}, or an {@link ArrayList} of its inputs. */
+    static byte[] pack(Serializable part) {
+        return write(SparkEnv.get().closureSerializer(), part);
+    }
+
+    /** In the task; gives what {@link #results} reads. */
+    byte[] carryOut() {
+        Work<Object, Object> work = read(SparkEnv.get().closureSerializer(), function);
+        List<Object> each = read(SparkEnv.get().closureSerializer(), inputs);
+        return write(
+                SparkEnv.get().serializer(),
+                new ArrayList<>(each.stream().map(work).toList()));
+    }
+
+    /** In the order of the inputs. */
+    static <R> List<R> results(byte[] answer) {
+        return read(SparkEnv.get().serializer(), answer);
+    }
+
+    private static byte[] write(Serializer serializer, Object value) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (var out =
+                serializer.newInstance().serializeStream(new BufferedOutputStream(new DeflaterOutputStream(bytes)))) {
+            out.writeObject(value, ClassTag$.MODULE$.Any());
+        }
+        return bytes.toByteArray();
+    }
+
+    @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"})
+    private static <T> T read(Serializer serializer, byte[] bytes) {
+        InputStream inflated = new BufferedInputStream(new InflaterInputStream(new ByteArrayInputStream(bytes)));
+        try (var in = serializer.newInstance().deserializeStream(inflated)) {
+            return (T) in.readObject(ClassTag$.MODULE$.Any());
+        }
+    }
+}

@@ -1,0 +1,120 @@
+package org.quorumsgd.engine;
+
+import java.io.Serializable;
+import java.util.Collection;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.spark.api.java.JavaSparkContext;
+import org.apache.spark.api.java.function.Function;
+import org.quorumsgd.agent.AgentReport;
+import org.quorumsgd.vector.Slices;
+
+/**
+ * The work of a sharded run, by its deadlines. Input i is worked on where agent i lives, if it can; it finds what it needs from anywhere.
+ * Whatever misses a slice throws {@link ShardsLostException}.
+ */
+final class ShardTasks {
+    /** What has come of an input, and where it has left its slices. */
+    record Done<R>(SliceBlocks.Holder holder, R answer) implements Serializable {}
+
+    private final JavaSparkContext context;
+    private final int agents;
+    private final AgentHeap heap;
+    private final Placement placement;
+    private final StandingTasks tasks;
+    private final DeadlineWatch watch;
+    private final int marks;
+
+    ShardTasks(JavaSparkContext context, JobLabels labels, int agents, DeadlineRule deadline, AgentHeap heap) {
+        this.context = context;
+        this.agents = agents;
+        this.heap = heap;
+        this.placement = Placement.of(context, agents);
+        this.tasks = new StandingTasks(context, labels, placement, agents);
+        this.watch = new DeadlineWatch(context, labels.runId(), deadline, agents);
+        this.marks = newGroup();
+    }
+
+    /** How many tasks share the slices of vectors so long: no more than can be at work at a time. */
+    int tasksFor(int coordinates) {
+        int slots = context.isLocal() ? localSlots() : Math.max(1, placement.slots());
+        return Math.min(Math.min(agents, slots), Slices.count(coordinates));
+    }
+
+    /** Of the numbers below count. */
+    <R> List<Done<R>> run(String what, int count, Order.Work<Integer, R> work) {
+        return run(what, IntStream.range(0, count).boxed().toList(), work);
+    }
+
+    <T, R> List<Done<R>> run(String what, List<T> inputs, Order.Work<T, R> work) {
+        StandingTasks.Call<Done<R>> call = submit(inputs, work);
+        watch.await(what, call);
+        return call.answers();
+    }
+
+    /** The same by the deadline of a round. */
+    <T, R> List<Done<R>> round(int round, List<T> inputs, Order.Work<T, R> work) {
+        StandingTasks.Call<Done<R>> call = submit(inputs, work);
+        watch.round(round + 1L, call, DeadlineWatch.ALL);
+        watch.nobodyIsLate();
+        return call.answers();
+    }
+
+    private <T, R> StandingTasks.Call<Done<R>> submit(List<T> inputs, Order.Work<T, R> work) {
+        List<Placement.Team> teams = teams();
+        return tasks.submit(teams, inputs, new Here<>(marks, SliceRoom.of(teams, heap), work));
+    }
+
+    /** Dynamic allocation asks for executors by the number of tasks, so there each agent has its own. */
+    private List<Placement.Team> teams() {
+        List<Placement.Team> teams = placement.teams(localSlots());
+        return context.sc().executorAllocationManager().isDefined()
+                ? teams.stream().flatMap(Placement.Team::apart).toList()
+                : teams;
+    }
+
+    private int localSlots() {
+        return ComputeThreads.taskSlots(
+                context.sc().conf(), Runtime.getRuntime().availableProcessors());
+    }
+
+    /** Remembers where the agents are, and lets them move to executors with fewer. */
+    void seen(List<AgentReport> reports) {
+        watch.seen(reports);
+        placement.seen(reports);
+        placement.level();
+    }
+
+    /** A number for blocks that are freed together; Spark takes them for those of an RDD. */
+    int newGroup() {
+        return context.sc().newRddId();
+    }
+
+    void free(int group) {
+        context.env().blockManager().master().removeRdd(group, false);
+    }
+
+    /**
+     * Ends the tasks, frees the groups, and lets each agent's executor clear up. That is a job, which goes on though this thread is
+     * interrupted. Otherwise all is waited for: an application that ends with such messages under way logs their stack traces.
+     */
+    void close(Collection<Integer> groups, Function<Integer, Integer> clearUp) {
+        tasks.close();
+        boolean waits = !Thread.currentThread().isInterrupted();
+        try {
+            Stream.concat(groups.stream(), Stream.of(marks))
+                    .forEach(group -> context.sc().unpersistRDD(group, waits));
+        } finally {
+            watch.await("end", tasks.job("end", clearUp));
+        }
+    }
+
+    private record Here<T, R>(int marks, SliceRoom room, Order.Work<T, R> work) implements Order.Work<T, Done<R>> {
+        @Override
+        public Done<R> apply(T input) {
+            SliceBlocks.markHolder(marks);
+            return new Done<>(SliceBlocks.Holder.here(), room.during(() -> work.apply(input)));
+        }
+    }
+}

@@ -13,6 +13,7 @@ import org.apache.spark.api.java.JavaSparkContext;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.quorumsgd.event.AgentsLate;
 
@@ -26,9 +27,8 @@ final class StandingTasksTest {
 
     private static JavaSparkContext context;
 
-    private final Placement placement = Placement.of(context, INPUTS.size());
-    private final StandingTasks tasks =
-            new StandingTasks(context, new JobLabels("standing", "standing", 1), placement, INPUTS.size());
+    private Placement placement;
+    private StandingTasks tasks;
 
     @BeforeAll
     static void start() {
@@ -38,6 +38,12 @@ final class StandingTasksTest {
     @AfterAll
     static void stop() {
         context.close();
+    }
+
+    @BeforeEach
+    void begin() {
+        placement = Placement.of(context, INPUTS.size());
+        tasks = new StandingTasks(context, new JobLabels("standing", "standing", 1), placement, INPUTS.size());
     }
 
     @AfterEach

@@ -7,6 +7,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.api.java.function.Function;
+import org.apache.spark.broadcast.Broadcast;
 import org.quorumsgd.agent.AgentReport;
 import org.quorumsgd.vector.Slices;
 
@@ -96,17 +97,23 @@ final class ShardTasks {
     }
 
     /**
-     * Ends the tasks, frees the groups, and lets each agent's executor clear up. That is a job, which goes on though this thread is
-     * interrupted. Otherwise all is waited for: an application that ends with such messages under way logs their stack traces.
+     * Ends the tasks, frees the groups, and lets each agent's executor clear up. All that is waited for, since an application that ends with
+     * such messages under way logs their stack traces; a thread that has been interrupted only sets it going.
      */
-    void close(Collection<Integer> groups, Function<Integer, Integer> clearUp) {
+    void close(Collection<Integer> groups, Broadcast<?> problem, Function<Integer, Integer> clearUp) {
         tasks.close();
-        boolean waits = !Thread.currentThread().isInterrupted();
+        boolean interrupted = Thread.interrupted(); // or Spark would not even pass the messages on
         try {
+            problem.destroy();
             Stream.concat(groups.stream(), Stream.of(marks))
-                    .forEach(group -> context.sc().unpersistRDD(group, waits));
+                    .forEach(group -> context.sc().unpersistRDD(group, !interrupted));
         } finally {
-            watch.await("end", tasks.job("end", clearUp));
+            AgentJob<Integer> end = tasks.job("end", clearUp);
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            } else {
+                watch.await("end", end);
+            }
         }
     }
 

@@ -176,8 +176,8 @@ public final class ShardedEnsemble implements Ensemble {
     @Override
     public void close() {
         String runId = agents.runId();
-        try (AutoCloseable problem = agents.problem()::destroy) {
-            workers.close(store.groups(), agent -> {
+        try {
+            workers.close(store.groups(), agents.problem(), agent -> {
                 RoundInHand.forget(runId);
                 SpareArrays.dropAll();
                 return ExecutorObjectives.close(runId);

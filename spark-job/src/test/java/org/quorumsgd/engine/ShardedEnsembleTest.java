@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorumsgd.agent.AgentRules;
 import org.quorumsgd.agent.CommonSignal;
+import org.quorumsgd.agent.Objective;
 import org.quorumsgd.agent.ParameterBlock;
 import org.quorumsgd.agent.Problem;
 import org.quorumsgd.agent.RoundPlan;
@@ -46,8 +48,8 @@ import scala.collection.JavaConverters;
 
 final class ShardedEnsembleTest {
     /** Three slices for two tasks, the last one short. */
-    private static final Problem PROBLEM =
-            new NoisyQuadratic(new RandomStreams(3), 2 * Slices.LENGTH + 1001, 1, 2, 8, 1, 0.25);
+    private static final Problem PROBLEM = new WatchedProblem(
+            new NoisyQuadratic(new RandomStreams(3), 2 * Slices.LENGTH + 1001, 1, 2, 8, 1, 0.25), CheapNoise::new);
 
     private static final AgentRules NESTEROV = new AgentRules(new Nesterov(0.9), new ConstantSchedule(0.05));
     private static final QuorumRules EASGD =
@@ -86,7 +88,12 @@ final class ShardedEnsembleTest {
     /** Agents 0 and 2 are of the same task, and have given up their old vectors by then. */
     @Test
     void soWhereATaskIsTriedAgain() {
-        Problem failsOnce = new WatchedProblem(PROBLEM, (objective, agent) -> new ForwardingObjective(objective) {
+        assertSameBits(failingOnce(), NESTEROV, EASGD, LEAVES_ROOM);
+        assertThat(HAS_FAILED).isTrue();
+    }
+
+    private static Problem failingOnce() {
+        return new WatchedProblem(PROBLEM, (objective, agent) -> new ForwardingObjective(objective) {
             @Override
             public double gradient(long step, Vector parameters, Vector statistics, Vector gradient) {
                 if (agent == 4 && step == 3 && !HAS_FAILED.getAndSet(true)) {
@@ -95,8 +102,6 @@ final class ShardedEnsembleTest {
                 return super.gradient(step, parameters, statistics, gradient);
             }
         });
-        assertSameBits(failsOnce, NESTEROV, EASGD, LEAVES_ROOM);
-        assertThat(HAS_FAILED).isTrue();
     }
 
     @ParameterizedTest
@@ -168,13 +173,7 @@ final class ShardedEnsembleTest {
 
     @Test
     void aRunWhoseThreadIsInterruptedClosesItsObjectives() throws InterruptedException {
-        Problem watched = new WatchedProblem(PROBLEM, (objective, agent) -> new ForwardingObjective(objective) {
-            @Override
-            public void close() {
-                CLOSED.release();
-            }
-        });
-        try (Ensemble sharded = sharded(watched, 2, NESTEROV, EASGD, LEAVES_ROOM)) {
+        try (Ensemble sharded = sharded(tellingItsEnd(), 2, NESTEROV, EASGD, LEAVES_ROOM)) {
             new QuorumLoop(sharded, NESTEROV, EASGD, 1).advance();
             Thread.currentThread().interrupt();
         }
@@ -182,6 +181,15 @@ final class ShardedEnsembleTest {
         assertThat(Thread.interrupted()).isTrue();
         assertThat(CLOSED.tryAcquire(2, 1, TimeUnit.MINUTES)).isTrue();
         awaitSlices(0);
+    }
+
+    private static Problem tellingItsEnd() {
+        return new WatchedProblem(PROBLEM, (objective, agent) -> new ForwardingObjective(objective) {
+            @Override
+            public void close() {
+                CLOSED.release();
+            }
+        });
     }
 
     @Test
@@ -253,5 +261,26 @@ final class ShardedEnsembleTest {
                 rules.coupled(),
                 DeadlineRule.WAIT,
                 heap);
+    }
+
+    /** Differs by agent, step and coordinate as a normal one does, whose draws would take most of these tests' time. */
+    private static final class CheapNoise extends ForwardingObjective {
+        private final int agent;
+
+        CheapNoise(Objective objective, int agent) {
+            super(objective);
+            this.agent = agent;
+        }
+
+        @Override
+        public double gradient(long step, Vector parameters, Vector statistics, Vector gradient) {
+            float[] values = parameters.hostValues().clone();
+            int odd = new SplittableRandom(1000 * step + agent).nextInt() | 1;
+            for (int j = 0; j < values.length; j++) {
+                values[j] += (float) ((j + 1) * odd) * 0x1p-31f;
+            }
+            gradient.assign(values);
+            return values[0];
+        }
     }
 }

@@ -4,60 +4,38 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
+import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.Architectures.LayeredArchitecture;
+import java.io.IOException;
 import java.io.ObjectInputFilter;
 import java.io.ObjectInputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Instant;
-import java.util.Arrays;
-import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.commons.lang3.StringUtils;
 
-/** The arrows of the Spark half of the project, and which package alone may know which of the large libraries. */
+/** The arrows of the project, and which package alone may know which of the large libraries. */
 @AnalyzeClasses(packages = "org.quorumsgd", importOptions = DoNotIncludeTests.class)
 final class ArchitectureTest {
+    private static final Pattern ROOM = Pattern.compile("\\| `([\\w.]+)` \\|.*\\|([^|]*)\\|");
+
     @ArchTest
-    static final ArchRule packagesDependOnlyWhereTheArrowsPoint = arrows(
-            layeredArchitecture()
-                    .consideringOnlyDependenciesInAnyPackage("org.quorumsgd..")
-                    .ensureAllClassesAreContainedInArchitecture(),
-            "page",
-            "compat",
-            "drawing -> run",
-            "report -> page drawing config run",
-            "export -> drawing report config run",
-            "nights -> report config run",
-            "data -> random config",
-            "learning -> agent vector random config data",
-            "table -> compat random config data learning",
-            "dl4j.prepared -> agent vector config learning",
-            "dl4j -> agent vector random config data learning run dl4j.prepared",
-            "dl4j.spark -> agent config coupling ensemble optimise quorum random schedule vector dl4j engine",
-            "torch -> agent vector random config data learning",
-            "engine -> compat agent asynchronous compress config coupling ensemble optimise simulate vector event",
-            "event -> run",
-            "ui -> compat event page run",
-            "files -> agent asynchronous config coupling decentralized ensemble quorum run schedule vector export nights report",
-            "tracking -> config run report files",
-            "bench -> contender run",
-            "driver -> compat",
-            "experiment -> agent asynchronous compress config coupling decentralized ensemble measure optimise problem quorum random"
-                    + " run schedule theory vector data learning table dl4j torch engine files score",
-            "score -> compat agent config data dl4j files learning random run table torch vector",
-            "ml -> agent config driver files run score session",
-            "preflight -> config experiment",
-            "session -> agent asynchronous config coupling decentralized ensemble measure random run schedule vector engine event ui"
-                    + " files tracking driver experiment preflight",
-            "batch -> config run files nights report driver experiment session",
-            "simulation -> config random run schedule simulate vector engine files driver session",
-            "suite -> compat agent config contender coupling ensemble measure run simulate vector bench dl4j torch engine experiment score session simulation ml random asynchronous data learning driver files",
-            "cli -> compat config contender run data report export nights files bench driver experiment preflight session batch simulation"
-                    + " suite score");
+    static void packagesDependOnlyWhereTheArrowsPoint(JavaClasses classes) {
+        arrows(rooms()).check(classes);
+    }
 
     @ArchTest
     static final ArchRule noPackagesFormACycle =
@@ -165,21 +143,31 @@ final class ArchitectureTest {
             .haveFullyQualifiedName("com.fasterxml.jackson.annotation.JsonTypeInfo")
             .because("files come from anyone; Java serialization is for Spark's tasks alone, and Spark does it");
 
-    /** One line a package: its name, an arrow, and the packages of ours that it may use. Those of {@code common} have theirs there. */
-    private static ArchRule arrows(LayeredArchitecture architecture, String... lines) {
-        List<List<String>> rooms = Arrays.stream(lines)
-                .map(line -> List.of(line.split(" -> | ", -1)))
-                .toList();
-        LayeredArchitecture rule = architecture;
-        for (String name : rooms.stream().flatMap(List::stream).distinct().toList()) {
+    /** Each package with those of ours that it may use, as ARCHITECTURE.md has them. */
+    private static Map<String, String[]> rooms() {
+        try (Stream<String> page = Files.lines(Path.of("../ARCHITECTURE.md"))) {
+            return page.map(ROOM::matcher)
+                    .filter(Matcher::matches)
+                    .collect(Collectors.toMap(row -> row.group(1), row -> StringUtils.split(row.group(2), ", ")));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static ArchRule arrows(Map<String, String[]> rooms) {
+        LayeredArchitecture rule = layeredArchitecture()
+                .consideringOnlyDependenciesInAnyPackage("org.quorumsgd..")
+                .ensureAllClassesAreContainedInArchitecture();
+        for (String name : rooms.keySet()) {
             // The training master is for Spark 3.5 alone.
             rule = (name.equals("dl4j.spark") ? rule.optionalLayer(name) : rule.layer(name))
                     .definedBy("org.quorumsgd." + name);
         }
-        for (List<String> room : rooms) {
-            String[] targets = room.subList(1, room.size()).toArray(String[]::new);
-            LayeredArchitecture.LayerDependencySpecification layer = rule.whereLayer(room.get(0));
-            rule = targets.length == 0 ? layer.mayNotAccessAnyLayer() : layer.mayOnlyAccessLayers(targets);
+        for (Map.Entry<String, String[]> room : rooms.entrySet()) {
+            LayeredArchitecture.LayerDependencySpecification layer = rule.whereLayer(room.getKey());
+            rule = room.getValue().length == 0
+                    ? layer.mayNotAccessAnyLayer()
+                    : layer.mayOnlyAccessLayers(room.getValue());
         }
         return rule;
     }

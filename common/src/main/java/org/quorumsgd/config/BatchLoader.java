@@ -42,7 +42,7 @@ public final class BatchLoader {
         return Nesting.limited(origin, () -> {
             ConfigurationLoader parser = new ConfigurationLoader(origin);
             Optional<Config> parsed = parser.parse(file);
-            return load(parser, parsed, origin, parsed.isEmpty() ? "" : ConfigurationText.read(file), overrides);
+            return load(parser, parsed, origin, parsed.isEmpty() ? "" : SavedText.read(file), overrides);
         });
     }
 

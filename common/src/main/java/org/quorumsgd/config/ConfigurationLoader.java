@@ -103,7 +103,7 @@ public final class ConfigurationLoader {
             problems.invalid("configuration file", file.toString(), "a readable file");
             return Optional.empty();
         }
-        return parse(ConfigurationText.read(file), FileIncluder.options(file, origin, included));
+        return parse(SavedText.read(file), FileIncluder.options(file, origin, included));
     }
 
     /** Nothing when the text cannot be parsed, which then is a problem. */
@@ -260,7 +260,7 @@ public final class ConfigurationLoader {
     /** What was to be there instead of a text that the parser takes to the letter but nobody meant so. */
     private static Optional<String> misread(Key<?> key, ConfigValue value) {
         String text = BatchSection.shown(value);
-        if (text.indexOf(ConfigurationText.LOST) >= 0) {
+        if (text.indexOf(SavedText.LOST) >= 0) {
             return Optional.of("text in UTF-8; save " + value.origin().description() + " in that encoding");
         }
         Matcher quoted = SUBSTITUTION.matcher(text);

@@ -83,7 +83,7 @@ final class FileIncluder implements ConfigIncluder, ConfigIncluderFile, ConfigIn
             throw new MissingInclude(name);
         }
         included.accept(file);
-        String text = ConfigurationText.read(file);
+        String text = SavedText.read(file);
         Nesting.check(file.toString(), text);
         return ConfigFactory.parseString(text, options(file, file.toString(), included))
                 .root();

@@ -52,7 +52,7 @@ public final class DecentralizedLoop implements TrainingLoop {
 
     private final int agents;
     private final VirtualClock clock;
-    private final Network network;
+    private final Links network;
     /** In agent order. */
     private final List<Replica> replicas;
     /** Agents that have ended a work in this instant and not begun the next one. */
@@ -80,7 +80,7 @@ public final class DecentralizedLoop implements TrainingLoop {
         List<AgentReport> starts = ensemble.start();
         this.agents = starts.size();
         this.clock = new VirtualClock(agents, rules.times());
-        this.network = new Network(rules.topology(), rules.delays());
+        this.network = new Links(rules.topology(), rules.delays());
         this.replicas = new ArrayList<>(starts.stream()
                 .map(start -> Replica.starting(start, agentRules.optimiser(), agents))
                 .toList());
@@ -104,7 +104,7 @@ public final class DecentralizedLoop implements TrainingLoop {
         List<AgentReport> starts = ensemble.start();
         List<DecentralizedState.Peer> peers = resumed.agents();
         this.agents = peers.size();
-        this.network = new Network(rules.topology(), rules.delays(), resumed.network());
+        this.network = new Links(rules.topology(), rules.delays(), resumed.network());
         this.replicas = new ArrayList<>();
         this.idle = new ArrayList<>();
         this.rounds = resumed.rounds();

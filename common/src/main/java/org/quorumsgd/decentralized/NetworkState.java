@@ -3,7 +3,7 @@ package org.quorumsgd.decentralized;
 import java.util.List;
 
 /**
- * All that a {@link Network} carries at an instant; immutable. When a link's last parcel arrives is not part of it: where none is under way that
+ * All that a {@link Links} carries at an instant; immutable. When a link's last parcel arrives is not part of it: where none is under way that
  * is past, and holds up nothing.
  *
  * @param known [agent][origin]: parcels of that origin that have come to the agent; its own as soon as they are sent

@@ -9,8 +9,8 @@ import org.quorumsgd.config.Batch;
 import org.quorumsgd.config.BatchLoader;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.ConfigurationLoader;
-import org.quorumsgd.config.ConfigurationText;
 import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.config.SavedText;
 import org.quorumsgd.config.WholeFile;
 import org.quorumsgd.session.RunLauncher;
 
@@ -65,7 +65,7 @@ record ConfigurationFile(String file, List<String> overrides) {
         try {
             Path remote = new Path(file);
             try (InputStream in = remote.getFileSystem(RunLauncher.hadoop()).open(remote)) {
-                return ConfigurationText.of(WholeFile.read(in, "configuration file", file));
+                return SavedText.of(WholeFile.read(in, "configuration file", file));
             }
         } catch (InvalidInputException e) {
             throw e;

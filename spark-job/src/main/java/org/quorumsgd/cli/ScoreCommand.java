@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.driver.EventLogs;
 import org.quorumsgd.driver.ExitCode;
-import org.quorumsgd.score.Destination;
 import org.quorumsgd.score.SavedRun;
+import org.quorumsgd.score.ScoreDestination;
 import org.quorumsgd.score.ScoredTable;
 import org.quorumsgd.score.Table;
 import org.quorumsgd.score.TrainedModel;
@@ -45,8 +45,8 @@ final class ScoreCommand implements Callable<Integer> {
                 description = "Replace the rows that are there; with --partition those of the partition.")
         private boolean overwrite;
 
-        Destination.Existing choice() {
-            return append ? Destination.Existing.APPEND : Destination.Existing.OVERWRITE;
+        ScoreDestination.Existing choice() {
+            return append ? ScoreDestination.Existing.APPEND : ScoreDestination.Existing.OVERWRITE;
         }
     }
 
@@ -104,7 +104,7 @@ final class ScoreCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        Optional<Destination> destination = destination();
+        Optional<ScoreDestination> destination = destination();
         org.apache.hadoop.conf.Configuration hadoop = RunLauncher.hadoop();
         SavedRun saved = SavedRun.open(run, hadoop, overrides);
         TrainedModel model = saved.model();
@@ -128,7 +128,7 @@ final class ScoreCommand implements Callable<Integer> {
         return ExitCode.DONE.code;
     }
 
-    private Optional<Destination> destination() {
+    private Optional<ScoreDestination> destination() {
         if (to == null) {
             if (partition != null || existing != null || toFormat != null) {
                 throw InvalidInputException.of("Invalid --to: none (expected where to write the rows)");
@@ -136,11 +136,11 @@ final class ScoreCommand implements Callable<Integer> {
             return Optional.empty();
         }
         Table table = new Table(to);
-        return Optional.of(new Destination(
+        return Optional.of(new ScoreDestination(
                 table,
                 toFormat == null ? table.format() : toFormat,
-                existing == null ? Destination.Existing.REFUSE : existing.choice(),
-                Optional.ofNullable(partition).map(Destination.Partition::parse)));
+                existing == null ? ScoreDestination.Existing.REFUSE : existing.choice(),
+                Optional.ofNullable(partition).map(ScoreDestination.Partition::parse)));
     }
 
     private ScoredTable scored(SparkSession session, SavedRun saved, TrainedModel model) throws IOException {
@@ -163,7 +163,7 @@ final class ScoreCommand implements Callable<Integer> {
         return ScoredTable.of(rows.table(), model, rows.features(), known, kept);
     }
 
-    private static void compute(ScoredTable scored, Optional<Destination> destination) {
+    private static void compute(ScoredTable scored, Optional<ScoreDestination> destination) {
         try {
             if (destination.isPresent()) {
                 destination.get().write(scored.rows());

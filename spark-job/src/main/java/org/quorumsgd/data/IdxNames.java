@@ -31,8 +31,8 @@ record IdxNames(Path directory, List<Path> files) {
     }
 
     /** The file of one kind; the usual name and a problem where there is none, or more than one set. */
-    Path file(Split split, String kind, DataProblems problems) {
-        List<String> splits = split == Split.TRAIN ? List.of("train") : List.of("t10k", "test");
+    Path file(NamedSplit split, String kind, DataProblems problems) {
+        List<String> splits = split == NamedSplit.TRAIN ? List.of("train") : List.of("t10k", "test");
         Path usual =
                 new Path(directory, splits.get(0) + "-" + kind + (kind.equals(IMAGES) ? "-idx3" : "-idx1") + "-ubyte");
         for (String ending : List.of("", ".gz")) {

@@ -109,10 +109,10 @@ public final class ImageDataSets {
                 ? CifarSource.Labels.TEN
                 : settings.classes().orElse(100) == 20 ? CifarSource.Labels.TWENTY : CifarSource.Labels.HUNDRED;
         return bothSplits(files, settings, (split, training) -> {
-            List<Path> found = isTen && split == Split.TRAIN ? batches(files, directory) : List.of();
+            List<Path> found = isTen && split == NamedSplit.TRAIN ? batches(files, directory) : List.of();
             Path usual = new Path(
                     directory,
-                    split == Split.TEST
+                    split == NamedSplit.TEST
                             ? isTen ? "test_batch.bin" : "test.bin"
                             : isTen ? "data_batch_1.bin" : "train.bin");
             List<HadoopFile> all = (found.isEmpty() ? List.of(usual) : found)
@@ -134,11 +134,11 @@ public final class ImageDataSets {
                 ? settings.path()
                 : settings.testPath();
         if (testPath.isEmpty()) {
-            List<HadoopFile> table = tables.of(settings.path(), Split.TRAIN);
+            List<HadoopFile> table = tables.of(settings.path(), NamedSplit.TRAIN);
             return heldOut(files, settings, KeptSource.of(ParquetSource.open(table, settings, null), null));
         }
         return bothSplits(files, settings, (split, training) -> {
-            List<HadoopFile> table = tables.of(split == Split.TRAIN ? settings.path() : testPath, split);
+            List<HadoopFile> table = tables.of(split == NamedSplit.TRAIN ? settings.path() : testPath, split);
             ImageSource ofTraining = training instanceof KeptSource kept ? kept.source() : null;
             return KeptSource.of(ParquetSource.open(table, settings, (ParquetSource) ofTraining), null);
         });
@@ -147,15 +147,15 @@ public final class ImageDataSets {
     /** Splits have folders of their names or of the user's choice; else the images are all there are. */
     private static ImageDataSet folder(HadoopFiles files, DataSettings settings) {
         Path root = files.directory(settings.path());
-        Map<Split, Path> folders = new EnumMap<>(Split.class);
+        Map<NamedSplit, Path> folders = new EnumMap<>(NamedSplit.class);
         for (FileStatus entry : files.entries(root)) {
             if (entry.isDirectory()) {
-                Split.of(entry.getPath().getName()).ifPresent(named -> folders.put(named, entry.getPath()));
+                NamedSplit.of(entry.getPath().getName()).ifPresent(named -> folders.put(named, entry.getPath()));
             }
         }
-        Path train = folders.getOrDefault(Split.TRAIN, root);
+        Path train = folders.getOrDefault(NamedSplit.TRAIN, root);
         Path test = settings.testPath().isEmpty()
-                ? folders.getOrDefault(Split.TEST, folders.get(Split.VALIDATION))
+                ? folders.getOrDefault(NamedSplit.TEST, folders.get(NamedSplit.VALIDATION))
                 : files.directory(settings.testPath());
         if (test == null) {
             return heldOut(files, settings, KeptSource.of(FolderSource.open(files, train, settings, null), null));
@@ -166,7 +166,7 @@ public final class ImageDataSets {
         }
         return bothSplits(files, settings, (split, training) -> {
             ImageSource ofTraining = training instanceof KeptSource kept ? kept.source() : null;
-            Path ofSplit = split == Split.TRAIN ? train : test;
+            Path ofSplit = split == NamedSplit.TRAIN ? train : test;
             return KeptSource.of(FolderSource.open(files, ofSplit, settings, (FolderSource) ofTraining), null);
         });
     }
@@ -189,13 +189,13 @@ public final class ImageDataSets {
 
     /** Opens one split; the training split, which comes first, says what both have in common. */
     private interface Opening {
-        ImageSource open(Split split, @Nullable ImageSource training);
+        ImageSource open(NamedSplit split, @Nullable ImageSource training);
     }
 
     private static ImageDataSet bothSplits(HadoopFiles files, DataSettings settings, Opening opening) {
         DataProblems problems = new DataProblems();
-        ImageSource train = problems.attempt(() -> opening.open(Split.TRAIN, null));
-        ImageSource test = problems.attempt(() -> opening.open(Split.TEST, train));
+        ImageSource train = problems.attempt(() -> opening.open(NamedSplit.TRAIN, null));
+        ImageSource test = problems.attempt(() -> opening.open(NamedSplit.TEST, train));
         if (train == null || test == null) {
             throw problems.exception();
         }

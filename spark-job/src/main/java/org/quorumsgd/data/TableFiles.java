@@ -28,7 +28,7 @@ final class TableFiles {
         this.files = files;
     }
 
-    List<HadoopFile> of(String path, Split split) {
+    List<HadoopFile> of(String path, NamedSplit split) {
         List<Path> found = new ArrayList<>();
         for (Path place : files.matching(path)) {
             if (files.isDirectory(place)) {
@@ -44,10 +44,11 @@ final class TableFiles {
     boolean hasTest(String path) {
         return files.matching(path).stream()
                 .filter(files::isDirectory)
-                .anyMatch(directory -> parts(directory).keySet().containsAll(List.of(Split.TRAIN, Split.TEST)));
+                .anyMatch(
+                        directory -> parts(directory).keySet().containsAll(List.of(NamedSplit.TRAIN, NamedSplit.TEST)));
     }
 
-    private List<Path> ofDirectory(Path directory, Split split) {
+    private List<Path> ofDirectory(Path directory, NamedSplit split) {
         LakeTable.refuse(files, directory);
         if (files.isDirectory(new Path(directory, DeltaLog.NAME))) {
             return DeltaLog.files(files, directory);
@@ -57,14 +58,15 @@ final class TableFiles {
             throw InvalidInputException.of(
                     "Invalid data directory: " + directory + " (expected files ending in " + ENDING + ")");
         }
-        Split other = split == Split.TRAIN ? Split.TEST : Split.TRAIN;
-        boolean isWhole = parts.keySet().stream().noneMatch(part -> part == other || part == Split.VALIDATION)
+        NamedSplit other = split == NamedSplit.TRAIN ? NamedSplit.TEST : NamedSplit.TRAIN;
+        boolean isWhole = parts.keySet().stream().noneMatch(part -> part == other || part == NamedSplit.VALIDATION)
                 || parts.size() == 1;
         if (isWhole) {
             return parts.values().stream().flatMap(List::stream).sorted().toList();
         }
         List<Path> wanted = Optional.ofNullable(parts.get(split))
-                .orElseGet(() -> split == Split.TEST ? parts.getOrDefault(Split.VALIDATION, List.of()) : List.of());
+                .orElseGet(() ->
+                        split == NamedSplit.TEST ? parts.getOrDefault(NamedSplit.VALIDATION, List.of()) : List.of());
         if (wanted.isEmpty() || parts.containsKey(UNNAMED)) {
             throw InvalidInputException.of(
                     "Invalid data directory: " + directory + " (expected files of one split, or names"
@@ -79,7 +81,7 @@ final class TableFiles {
         Map<Object, List<Path>> parts = new LinkedHashMap<>();
         for (FileStatus entry : files.entries(directory)) {
             String name = entry.getPath().getName();
-            Optional<Split> split = Split.of(name);
+            Optional<NamedSplit> split = NamedSplit.of(name);
             if (entry.isFile() && name.endsWith(ENDING)) {
                 parts.computeIfAbsent(split.isPresent() ? split.get() : UNNAMED, key -> new ArrayList<>())
                         .add(entry.getPath());

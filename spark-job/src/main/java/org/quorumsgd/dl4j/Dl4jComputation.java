@@ -9,17 +9,17 @@ import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.Model;
 import org.quorumsgd.config.BatchNormEvaluation;
 import org.quorumsgd.data.ImageShape;
-import org.quorumsgd.learning.Batch;
 import org.quorumsgd.learning.CrossEntropy;
-import org.quorumsgd.learning.Loss;
+import org.quorumsgd.learning.ExampleBatch;
 import org.quorumsgd.learning.NetworkComputation;
+import org.quorumsgd.learning.NetworkLoss;
 import org.quorumsgd.vector.Vector;
 
 /** Gradients and outputs of a Deeplearning4j network. */
 final class Dl4jComputation implements NetworkComputation {
     private final MultiLayerConfiguration configuration;
     private final ImageShape input;
-    private final Loss loss;
+    private final NetworkLoss loss;
     /** None where the network's own loss function is the loss. */
     private final @Nullable OutputLoss outputLoss;
 
@@ -29,7 +29,8 @@ final class Dl4jComputation implements NetworkComputation {
     /** One for each size: an agent's minibatches, and its probe batch when it is first asked for. */
     private final Map<Integer, Minibatch> minibatches = new HashMap<>();
 
-    Dl4jComputation(MultiLayerConfiguration configuration, ImageShape input, Loss loss, BatchNormEvaluation batchNorm) {
+    Dl4jComputation(
+            MultiLayerConfiguration configuration, ImageShape input, NetworkLoss loss, BatchNormEvaluation batchNorm) {
         this.configuration = configuration;
         this.input = input;
         this.loss = loss;
@@ -45,7 +46,7 @@ final class Dl4jComputation implements NetworkComputation {
     }
 
     @Override
-    public double gradient(Batch batch, long key, Vector parameters, Vector statistics, Vector result) {
+    public double gradient(ExampleBatch batch, long key, Vector parameters, Vector statistics, Vector result) {
         Minibatch minibatch = minibatches.computeIfAbsent(
                 batch.size(),
                 size -> Minibatch.empty(
@@ -71,12 +72,12 @@ final class Dl4jComputation implements NetworkComputation {
     }
 
     @Override
-    public float[] outputs(Batch batch, long key) {
+    public float[] outputs(ExampleBatch batch, long key) {
         return evaluator.outputs(batch);
     }
 
     @Override
-    public float[] recalibratedStatistics(Iterable<Batch> batches) {
+    public float[] recalibratedStatistics(Iterable<ExampleBatch> batches) {
         return evaluator.recalibratedStatistics(batches);
     }
 

@@ -11,9 +11,9 @@ import org.quorumsgd.agent.ParameterBlock;
 import org.quorumsgd.config.BatchNormEvaluation;
 import org.quorumsgd.config.StartPoint;
 import org.quorumsgd.data.ImageShape;
-import org.quorumsgd.learning.Loss;
 import org.quorumsgd.learning.Network;
 import org.quorumsgd.learning.NetworkComputation;
+import org.quorumsgd.learning.NetworkLoss;
 import org.quorumsgd.random.Purpose;
 import org.quorumsgd.random.RandomStreams;
 import org.quorumsgd.vector.HeapVector;
@@ -71,12 +71,12 @@ public record Dl4jNetwork(
     }
 
     @Override
-    public NetworkComputation open(Loss loss) {
+    public NetworkComputation open(NetworkLoss loss) {
         return PreparedComputation.of(this, loss).orElseGet(() -> openLayers(loss));
     }
 
     /** By Deeplearning4j's own layers, which can do any network. */
-    public NetworkComputation openLayers(Loss loss) {
+    public NetworkComputation openLayers(NetworkLoss loss) {
         Dl4jAcceleration.enable();
         return new Dl4jComputation(configuration(), input, loss, batchNormEvaluation);
     }

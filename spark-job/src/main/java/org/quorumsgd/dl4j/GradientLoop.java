@@ -5,8 +5,8 @@ import org.quorumsgd.agent.AgentState;
 import org.quorumsgd.config.BatchNormEvaluation;
 import org.quorumsgd.config.StartPoint;
 import org.quorumsgd.data.ImageShape;
-import org.quorumsgd.learning.Batch;
 import org.quorumsgd.learning.CrossEntropy;
+import org.quorumsgd.learning.ExampleBatch;
 import org.quorumsgd.learning.NetworkComputation;
 import org.quorumsgd.random.Purpose;
 import org.quorumsgd.random.RandomStreams;
@@ -19,7 +19,7 @@ import org.quorumsgd.vector.Vector;
 public final class GradientLoop implements AutoCloseable {
     private final NetworkComputation computation;
     private final AgentState start;
-    private final Batch batch;
+    private final ExampleBatch batch;
 
     /** @param json the network's configuration */
     public GradientLoop(String json, ImageShape shape, int classes, int batchSize) {
@@ -34,7 +34,7 @@ public final class GradientLoop implements AutoCloseable {
                 BatchNormEvaluation.RUNNING);
         computation = network.open(new CrossEntropy(classes));
         start = network.start(0);
-        batch = new Batch(new float[batchSize * shape.pixels()], new float[batchSize]);
+        batch = new ExampleBatch(new float[batchSize * shape.pixels()], new float[batchSize]);
         UniformRandomProvider random = streams.stream(Purpose.LAYERS, 0, 0);
         for (int j = 0; j < batch.features().length; j++) {
             batch.features()[j] = random.nextFloat();

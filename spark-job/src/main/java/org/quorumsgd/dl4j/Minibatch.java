@@ -5,7 +5,7 @@ import org.nd4j.linalg.api.buffer.DataType;
 import org.nd4j.linalg.api.ndarray.INDArray;
 import org.nd4j.linalg.factory.Nd4j;
 import org.quorumsgd.data.ImageShape;
-import org.quorumsgd.learning.Batch;
+import org.quorumsgd.learning.ExampleBatch;
 
 /**
  * Examples and labels of one minibatch in native memory, filled again for each step: features as the network's first layer takes them,
@@ -17,7 +17,7 @@ record Minibatch(INDArray features, INDArray labels) implements AutoCloseable {
                 Nd4j.create(type, Networks.inputArrayShape(network, input, size)), Nd4j.create(type, size, outputs));
     }
 
-    void fillLabels(Batch batch) {
+    void fillLabels(ExampleBatch batch) {
         int classes = (int) labels.size(1);
         float[] oneHot = new float[batch.size() * classes];
         int[] classOf = batch.labels();

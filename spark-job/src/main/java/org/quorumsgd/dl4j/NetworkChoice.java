@@ -10,7 +10,7 @@ import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.WholeFile;
 import org.quorumsgd.data.ImageShape;
 import org.quorumsgd.data.ModelFile;
-import org.quorumsgd.learning.Loss;
+import org.quorumsgd.learning.NetworkLoss;
 
 /** The network that a configuration names. */
 public final class NetworkChoice {
@@ -25,7 +25,10 @@ public final class NetworkChoice {
      * @throws InvalidInputException when the network does not fit the data or its file cannot be used
      */
     public static String json(
-            Configuration configuration, ImageShape input, Loss loss, org.apache.hadoop.conf.Configuration hadoop) {
+            Configuration configuration,
+            ImageShape input,
+            NetworkLoss loss,
+            org.apache.hadoop.conf.Configuration hadoop) {
         Dl4jAcceleration.enable();
         NetworkSettings settings = new NetworkSettings(
                 input, loss, configuration.value(Keys.MODEL_DROPOUT), configuration.value(Keys.MODEL_L2));

@@ -10,7 +10,7 @@ import org.nd4j.linalg.factory.Nd4j;
 import org.quorumsgd.agent.Model;
 import org.quorumsgd.config.BatchNormEvaluation;
 import org.quorumsgd.data.ImageShape;
-import org.quorumsgd.learning.Batch;
+import org.quorumsgd.learning.ExampleBatch;
 
 /**
  * Outputs of a model on held-out examples, without dropout.
@@ -40,7 +40,7 @@ final class NetworkEvaluator implements AutoCloseable {
     }
 
     /** Of the last layer, example after example. */
-    float[] outputs(Batch batch) {
+    float[] outputs(ExampleBatch batch) {
         INDArray features = features(batch);
         INDArray output = Temporaries.keptFor(() -> network.output(features, batchStatistics));
         float[] values = new float[Math.toIntExact(output.length())];
@@ -55,9 +55,9 @@ final class NetworkEvaluator implements AutoCloseable {
     }
 
     /** Each batch is normalised by its own statistics, as in training. */
-    float[] recalibratedStatistics(Iterable<Batch> batches) {
+    float[] recalibratedStatistics(Iterable<ExampleBatch> batches) {
         BatchNormMeans means = new BatchNormMeans(layout);
-        for (Batch batch : batches) {
+        for (ExampleBatch batch : batches) {
             INDArray features = features(batch);
             network.setInput(features);
             // Layers keep their inputs.
@@ -72,7 +72,7 @@ final class NetworkEvaluator implements AutoCloseable {
         return means.statistics();
     }
 
-    private INDArray features(Batch batch) {
+    private INDArray features(ExampleBatch batch) {
         INDArray features = Nd4j.create(
                 network.params().dataType(),
                 Networks.inputArrayShape(network.getLayerWiseConfigurations(), input, batch.size()));

@@ -3,7 +3,7 @@ package org.quorumsgd.dl4j;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.data.ImageShape;
 import org.quorumsgd.learning.CrossEntropy;
-import org.quorumsgd.learning.Loss;
+import org.quorumsgd.learning.NetworkLoss;
 
 /**
  * What every preset needs.
@@ -13,7 +13,7 @@ import org.quorumsgd.learning.Loss;
  * @param dropout probability in [0, 1) that an input of the last layer is dropped in training; 0 is none
  * @param l2 coefficient c >= 0 of the penalty c/2 |w|^2; on weights only, never on biases or batch norm
  */
-public record NetworkSettings(ImageShape input, Loss loss, double dropout, double l2) {
+public record NetworkSettings(ImageShape input, NetworkLoss loss, double dropout, double l2) {
     /** Of a classifier. */
     public NetworkSettings(ImageShape input, int classes, double dropout, double l2) {
         this(input, new CrossEntropy(classes), dropout, l2);

@@ -6,28 +6,28 @@ import org.nd4j.linalg.activations.IActivation;
 import org.nd4j.linalg.api.ndarray.INDArray;
 import org.nd4j.linalg.factory.Nd4j;
 import org.nd4j.linalg.lossfunctions.ILossFunction;
-import org.quorumsgd.learning.Batch;
-import org.quorumsgd.learning.Loss;
+import org.quorumsgd.learning.ExampleBatch;
+import org.quorumsgd.learning.NetworkLoss;
 import org.quorumsgd.learning.OutputGradient;
 
-/** A {@link Loss} in the place of a loss function of Deeplearning4j's; it has the targets from the batch, not from the labels. */
+/** A {@link NetworkLoss} in the place of a loss function of Deeplearning4j's; it has the targets from the batch, not from the labels. */
 final class OutputLoss implements ILossFunction {
     private static final long serialVersionUID = 1L;
 
-    private final Loss loss;
-    private transient @Nullable Batch batch;
+    private final NetworkLoss loss;
+    private transient @Nullable ExampleBatch batch;
 
-    OutputLoss(Loss loss) {
+    OutputLoss(NetworkLoss loss) {
         this.loss = loss;
     }
 
     /** The batch that the network is about to take. */
-    void take(Batch next) {
+    void take(ExampleBatch next) {
         batch = next;
     }
 
     private OutputGradient at(INDArray preOutput) {
-        Batch taken = batch;
+        ExampleBatch taken = batch;
         if (taken == null) {
             throw new IllegalStateException("no batch taken");
         }

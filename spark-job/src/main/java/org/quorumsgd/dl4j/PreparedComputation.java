@@ -8,9 +8,9 @@ import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.Model;
 import org.quorumsgd.dl4j.prepared.Blueprint;
 import org.quorumsgd.dl4j.prepared.PreparedNetwork;
-import org.quorumsgd.learning.Batch;
-import org.quorumsgd.learning.Loss;
+import org.quorumsgd.learning.ExampleBatch;
 import org.quorumsgd.learning.NetworkComputation;
+import org.quorumsgd.learning.NetworkLoss;
 import org.quorumsgd.vector.Vector;
 
 /** The numbers of {@link Dl4jComputation}, sooner. It leaves recalibration to that one, and batches too large for Java's buffers. */
@@ -18,14 +18,14 @@ final class PreparedComputation implements NetworkComputation {
     private static final Remembered<List<Object>, Optional<PreparedNetworks>> SHARED = new Remembered<>();
 
     private final Dl4jNetwork network;
-    private final Loss loss;
+    private final NetworkLoss loss;
     private final PreparedNetworks prepared;
     private final double largestBatch;
     private @Nullable NetworkComputation general;
     private @Nullable Model judged;
     private boolean closed;
 
-    private PreparedComputation(Dl4jNetwork network, Loss loss, PreparedNetworks prepared) {
+    private PreparedComputation(Dl4jNetwork network, NetworkLoss loss, PreparedNetworks prepared) {
         this.network = network;
         this.loss = loss;
         this.prepared = prepared;
@@ -35,7 +35,7 @@ final class PreparedComputation implements NetworkComputation {
     }
 
     /** None for a network without a {@link Blueprint}, on a GPU, and without oneDNN. */
-    static Optional<NetworkComputation> of(Dl4jNetwork network, Loss loss) {
+    static Optional<NetworkComputation> of(Dl4jNetwork network, NetworkLoss loss) {
         NativeReport library = Dl4jAcceleration.enable();
         if (!library.accelerated() || !library.device().equals(NativeReport.CPU)) {
             return Optional.empty();
@@ -50,7 +50,7 @@ final class PreparedComputation implements NetworkComputation {
     }
 
     @Override
-    public double gradient(Batch batch, long key, Vector parameters, Vector statistics, Vector gradient) {
+    public double gradient(ExampleBatch batch, long key, Vector parameters, Vector statistics, Vector gradient) {
         return batch.size() > largestBatch
                 ? general().gradient(batch, key, parameters, statistics, gradient)
                 : prepared.use(one -> one.gradient(loss, batch, key, parameters, statistics, gradient));
@@ -67,14 +67,14 @@ final class PreparedComputation implements NetworkComputation {
     }
 
     @Override
-    public float[] outputs(Batch batch, long key) {
+    public float[] outputs(ExampleBatch batch, long key) {
         return batch.size() > largestBatch
                 ? loadedGeneral().outputs(batch, key)
                 : prepared.use(one -> one.outputs(judged(), batch, network.batchNormEvaluation()));
     }
 
     @Override
-    public float[] recalibratedStatistics(Iterable<Batch> batches) {
+    public float[] recalibratedStatistics(Iterable<ExampleBatch> batches) {
         return loadedGeneral().recalibratedStatistics(batches);
     }
 

@@ -26,8 +26,8 @@ import org.quorumsgd.dl4j.NetworkChoice;
 import org.quorumsgd.dl4j.NetworkMemory;
 import org.quorumsgd.dl4j.StateDict;
 import org.quorumsgd.files.RunDirectory;
-import org.quorumsgd.learning.Loss;
 import org.quorumsgd.learning.Network;
+import org.quorumsgd.learning.NetworkLoss;
 import org.quorumsgd.random.RandomStreams;
 import org.quorumsgd.run.QuorumHash;
 import org.quorumsgd.score.SavedRun;
@@ -48,7 +48,7 @@ import org.quorumsgd.torch.TorchPreset;
 public record ChosenNetwork(
         Configuration configuration,
         ImageShape input,
-        Loss loss,
+        NetworkLoss loss,
         String json,
         @Nullable ScriptNetwork script,
         int parameters,
@@ -68,7 +68,10 @@ public record ChosenNetwork(
 
     /** @throws InvalidInputException with every problem of the model */
     static ChosenNetwork of(
-            Configuration configuration, ImageShape input, Loss loss, org.apache.hadoop.conf.Configuration hadoop) {
+            Configuration configuration,
+            ImageShape input,
+            NetworkLoss loss,
+            org.apache.hadoop.conf.Configuration hadoop) {
         Problems problems = new Problems();
         String json = "";
         ScriptNetwork script = null;

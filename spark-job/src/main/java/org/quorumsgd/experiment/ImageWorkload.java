@@ -24,7 +24,7 @@ import org.quorumsgd.data.Normalisation;
 import org.quorumsgd.dl4j.OnnxModel;
 import org.quorumsgd.learning.CrossEntropy;
 import org.quorumsgd.learning.LearningProblem;
-import org.quorumsgd.learning.Loss;
+import org.quorumsgd.learning.NetworkLoss;
 import org.quorumsgd.run.ModelCard;
 
 /** A network on labelled images. */
@@ -74,7 +74,7 @@ public record ImageWorkload(Configuration configuration, AgentImages images, Dat
                 Objects.requireNonNull(network, "network"));
     }
 
-    private static Loss loss(AgentImages images) {
+    private static NetworkLoss loss(AgentImages images) {
         return new CrossEntropy(images.dataSet().classes());
     }
 

@@ -1,7 +1,7 @@
 package org.quorumsgd.learning;
 
 /** |o - t| of one output o; the gradient at o = t is 0. */
-public record Absolute() implements Loss {
+public record Absolute() implements NetworkLoss {
     @Override
     public int outputs() {
         return 1;

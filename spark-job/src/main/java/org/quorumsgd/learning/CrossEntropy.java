@@ -9,14 +9,14 @@ import org.quorumsgd.agent.EvaluationSums;
  * @param classes at least 2
  * @param weighted whether examples count differently in training, which backends leave to {@link #of}
  */
-public record CrossEntropy(int classes, boolean weighted) implements Loss {
+public record CrossEntropy(int classes, boolean weighted) implements NetworkLoss {
     /** Of examples that count the same. */
     public CrossEntropy(int classes) {
         this(classes, false);
     }
 
     /** Whether a backend computes this loss and its gradient by itself. */
-    public static boolean isOfBackend(Loss loss) {
+    public static boolean isOfBackend(NetworkLoss loss) {
         return loss instanceof CrossEntropy crossEntropy && !crossEntropy.weighted;
     }
 
@@ -46,7 +46,7 @@ public record CrossEntropy(int classes, boolean weighted) implements Loss {
     }
 
     @Override
-    public EvaluationSums evaluate(float[] probabilities, Batch batch) {
+    public EvaluationSums evaluate(float[] probabilities, ExampleBatch batch) {
         return EvaluationSums.ofClassifier(probabilities, batch.labels(), classes);
     }
 }

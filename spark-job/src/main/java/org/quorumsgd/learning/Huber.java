@@ -1,7 +1,7 @@
 package org.quorumsgd.learning;
 
 /** d^2 / 2 for a difference d = o - t of up to 1 to either side, |d| - 1/2 beyond (Huber 1964). */
-public record Huber() implements Loss {
+public record Huber() implements NetworkLoss {
     @Override
     public int outputs() {
         return 1;

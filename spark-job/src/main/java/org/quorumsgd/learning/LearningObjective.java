@@ -40,7 +40,7 @@ final class LearningObjective implements Objective {
 
     @Override
     public double gradient(long step, Vector parameters, Vector statistics, Vector gradient) {
-        Batch batch = training(examples.training(), examples.sampler().batch(step));
+        ExampleBatch batch = training(examples.training(), examples.sampler().batch(step));
         problem.examples()
                 .augmentation()
                 .apply(batch.features(), problem.examples().shape(), streams.stream(Purpose.AUGMENTATION, agent, step));
@@ -49,7 +49,7 @@ final class LearningObjective implements Objective {
 
     @Override
     public double probe(Vector parameters, Vector statistics, Vector gradient) {
-        Batch batch = training(
+        ExampleBatch batch = training(
                 examples.probe(), IntStream.range(0, examples.probe().size()).toArray());
         return computation.gradient(
                 batch, streams.key(Purpose.PROBE, agent, PROBE_LAYERS), parameters, statistics.copy(), gradient);
@@ -64,7 +64,7 @@ final class LearningObjective implements Objective {
         computation.load(model);
         EvaluationSums sums = EvaluationSums.ZERO;
         for (int begin = 0; begin < shard.size(); begin += problem.evaluationBatchSize()) {
-            Batch batch = range(shard, begin, Math.min(shard.size(), begin + problem.evaluationBatchSize()));
+            ExampleBatch batch = range(shard, begin, Math.min(shard.size(), begin + problem.evaluationBatchSize()));
             sums = sums.plus(problem.loss().evaluate(computation.outputs(batch, begin), batch));
         }
         computation.unload();
@@ -89,13 +89,13 @@ final class LearningObjective implements Objective {
         return HeapVector.owning(statistics);
     }
 
-    private Batch training(Examples held, int[] positions) {
-        Batch batch = Batch.of(held, width, positions);
+    private ExampleBatch training(Examples held, int[] positions) {
+        ExampleBatch batch = ExampleBatch.of(held, width, positions);
         return problem.examples().weighted() ? batch.weighted(held, positions) : batch;
     }
 
-    private Batch range(Examples held, int begin, int end) {
-        return Batch.of(held, width, IntStream.range(begin, end).toArray());
+    private ExampleBatch range(Examples held, int begin, int end) {
+        return ExampleBatch.of(held, width, IntStream.range(begin, end).toArray());
     }
 
     @Override

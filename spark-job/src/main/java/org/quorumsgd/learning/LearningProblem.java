@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * @param probeBatchSize examples of the probe batch over all agents
  */
 public record LearningProblem(
-        Network network, DealtExamples examples, Loss loss, int evaluationBatchSize, int probeBatchSize)
+        Network network, DealtExamples examples, NetworkLoss loss, int evaluationBatchSize, int probeBatchSize)
         implements Problem {
     private static final Logger LOG = LoggerFactory.getLogger(LearningProblem.class);
 

@@ -10,7 +10,7 @@ public final class Losses {
      * @param classes of cross-entropy; unused by the others
      * @param weighted whether examples count differently
      */
-    public static Loss of(TrainingLoss name, int classes, boolean weighted) {
+    public static NetworkLoss of(TrainingLoss name, int classes, boolean weighted) {
         return switch (name) {
             case CROSS_ENTROPY -> new CrossEntropy(classes, weighted);
             case SQUARED -> new Squared();

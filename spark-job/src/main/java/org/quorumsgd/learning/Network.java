@@ -23,5 +23,5 @@ public interface Network extends Serializable {
     String enable();
 
     /** The network in the memory of this process. */
-    NetworkComputation open(Loss loss);
+    NetworkComputation open(NetworkLoss loss);
 }

@@ -11,7 +11,7 @@ public interface NetworkComputation extends AutoCloseable {
      *
      * @param key of what the network draws, such as dropout
      */
-    double gradient(Batch batch, long key, Vector parameters, Vector statistics, Vector gradient);
+    double gradient(ExampleBatch batch, long key, Vector parameters, Vector statistics, Vector gradient);
 
     /** Takes over the model that is judged until the next call; it must not change meanwhile. */
     void load(Model model);
@@ -24,10 +24,10 @@ public interface NetworkComputation extends AutoCloseable {
      *
      * @param key of what a network draws even so
      */
-    float[] outputs(Batch batch, long key);
+    float[] outputs(ExampleBatch batch, long key);
 
     /** The means over batches of the statistics by which training would normalise each of them, shape (m,), m > 0. */
-    float[] recalibratedStatistics(Iterable<Batch> batches);
+    float[] recalibratedStatistics(Iterable<ExampleBatch> batches);
 
     /** See {@link org.quorumsgd.agent.Objective#residence}. */
     default Residence residence() {

@@ -8,7 +8,7 @@ package org.quorumsgd.learning;
 @SuppressWarnings("ArrayRecordComponent") // a bare array goes to native memory, and no one compares it
 public record OutputGradient(double lossSum, float[] gradient) {
     /** @param outputs of the network, example after example */
-    public static OutputGradient of(Loss loss, float[] outputs, Batch batch) {
+    public static OutputGradient of(NetworkLoss loss, float[] outputs, ExampleBatch batch) {
         float[] gradient = new float[outputs.length];
         double sum = 0;
         for (int b = 0; b < batch.size(); b++) {

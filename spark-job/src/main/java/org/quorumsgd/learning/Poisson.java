@@ -1,7 +1,7 @@
 package org.quorumsgd.learning;
 
 /** exp(o) - t o, of a count t whose expected value is exp(o): -ln of its Poisson probability, without ln t!. */
-public record Poisson() implements Loss {
+public record Poisson() implements NetworkLoss {
     @Override
     public int outputs() {
         return 1;

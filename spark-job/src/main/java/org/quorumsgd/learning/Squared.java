@@ -1,7 +1,7 @@
 package org.quorumsgd.learning;
 
 /** (o - t)^2 / 2 of one output o. */
-public record Squared() implements Loss {
+public record Squared() implements NetworkLoss {
     @Override
     public int outputs() {
         return 1;

@@ -115,7 +115,7 @@ public final class QuorumClassificationModel extends ProbabilisticClassification
             }
             return row.toArray();
         };
-        return Fit.scoring(rows, run, getFeaturesCol()).with(List.of(rows.columns()), added, values);
+        return EstimatorFit.scoring(rows, run, getFeaturesCol()).with(List.of(rows.columns()), added, values);
     }
 
     /** The class with the largest ratio of probability and threshold, as Spark ML has it. */
@@ -151,7 +151,7 @@ public final class QuorumClassificationModel extends ProbabilisticClassification
     /** Of one row; a table goes through {@link #transform}, many rows at a time. */
     @Override
     public Vector predictRaw(Vector features) {
-        return logarithms(byClass(run.model().outputs(Fit.floats(features)), places()));
+        return logarithms(byClass(run.model().outputs(EstimatorFit.floats(features)), places()));
     }
 
     @Override

@@ -83,7 +83,7 @@ public final class QuorumClassifier extends ProbabilisticClassifier<Vector, Quor
 
     @Override
     public QuorumClassificationModel train(Dataset<?> rows) {
-        TrainedRun run = Fit.of(this, rows, getFeaturesCol(), getLabelCol(), List.of());
+        TrainedRun run = EstimatorFit.of(this, rows, getFeaturesCol(), getLabelCol(), List.of());
         return new QuorumClassificationModel(uid(), run);
     }
 

@@ -58,7 +58,7 @@ public final class QuorumRegressionModel extends RegressionModel<Vector, QuorumR
 
     @Override
     public Dataset<Row> transform(Dataset<?> rows) {
-        return Fit.scoring(rows, run, getFeaturesCol())
+        return EstimatorFit.scoring(rows, run, getFeaturesCol())
                 .with(
                         List.of(rows.columns()),
                         List.of(transformSchema(rows.schema()).apply(getPredictionCol())),
@@ -68,7 +68,7 @@ public final class QuorumRegressionModel extends RegressionModel<Vector, QuorumR
     /** Of one row; a table goes through {@link #transform}, many rows at a time. */
     @Override
     public double predict(Vector features) {
-        return run.model().prediction(run.model().outputs(Fit.floats(features))[0]);
+        return run.model().prediction(run.model().outputs(EstimatorFit.floats(features))[0]);
     }
 
     @Override

@@ -83,7 +83,7 @@ public final class QuorumRegressor extends Regressor<Vector, QuorumRegressor, Qu
 
     @Override
     public QuorumRegressionModel train(Dataset<?> rows) {
-        TrainedRun run = Fit.of(this, rows, getFeaturesCol(), getLabelCol(), List.of("model.loss=squared"));
+        TrainedRun run = EstimatorFit.of(this, rows, getFeaturesCol(), getLabelCol(), List.of("model.loss=squared"));
         return new QuorumRegressionModel(uid(), run);
     }
 

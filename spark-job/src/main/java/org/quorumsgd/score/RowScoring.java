@@ -24,7 +24,7 @@ public final class RowScoring {
     private final TrainedModel model;
     private final FeatureColumn features;
     private @Nullable Labels labels;
-    private @Nullable Verdict verdict;
+    private @Nullable PartitionSums verdict;
 
     private RowScoring(Dataset<Row> rows, TrainedModel model, FeatureColumn features) {
         this.rows = rows;
@@ -39,7 +39,7 @@ public final class RowScoring {
     }
 
     /** Judges the model on the way, on rows whose label it knows. */
-    RowScoring judging(String label, Verdict told) {
+    RowScoring judging(String label, PartitionSums told) {
         labels = new Labels(rows.schema().fieldIndex(label), model.classes());
         verdict = told;
         return this;
@@ -77,7 +77,7 @@ public final class RowScoring {
             @Nullable Labels labels,
             int[] kept,
             OutputColumns added,
-            @Nullable Verdict verdict)
+            @Nullable PartitionSums verdict)
             implements MapPartitionsFunction<Row, Row> {
         @Override
         public Iterator<Row> call(Iterator<Row> rows) {
@@ -89,7 +89,7 @@ public final class RowScoring {
             ScoredRows scored = new ScoredRows(rows, trained, computation, features, labels, kept, added);
             TaskContext.get().addTaskCompletionListener(task -> {
                 if (verdict != null) {
-                    verdict.add(new Verdict.Shard(task.partitionId(), scored.sums()));
+                    verdict.add(new PartitionSums.Shard(task.partitionId(), scored.sums()));
                 }
                 computation.close();
             });

@@ -30,15 +30,15 @@ import org.quorumsgd.dl4j.Dl4jNetwork;
 import org.quorumsgd.dl4j.SavedNetwork;
 import org.quorumsgd.files.HadoopDirectory;
 import org.quorumsgd.files.RunDirectory;
-import org.quorumsgd.learning.Loss;
 import org.quorumsgd.learning.Losses;
 import org.quorumsgd.learning.Network;
+import org.quorumsgd.learning.NetworkLoss;
 import org.quorumsgd.random.RandomStreams;
 import org.quorumsgd.run.Manifest;
 import org.quorumsgd.run.ModelCard;
 import org.quorumsgd.table.RowNumbers;
 import org.quorumsgd.table.TableData;
-import org.quorumsgd.table.TableReader;
+import org.quorumsgd.table.TableOpener;
 import org.quorumsgd.torch.ScriptFile;
 import org.quorumsgd.torch.ScriptNetwork;
 import org.quorumsgd.torch.TorchPreset;
@@ -115,7 +115,7 @@ public record SavedRun(
     public TrainedModel model() throws IOException {
         ImageShape input = new ImageShape(
                 card.input().get(0), card.input().get(1), card.input().get(2));
-        Loss loss =
+        NetworkLoss loss =
                 Losses.of(configuration.value(Keys.MODEL_LOSS), card.classes().size(), false);
         Network network;
         Model model;
@@ -157,7 +157,7 @@ public record SavedRun(
 
     /** Options that the run's table was read with, where it was files of this format. */
     public Map<String, String> readerOptions(String format) {
-        return TableReader.options(configuration, format);
+        return TableOpener.options(configuration, format);
     }
 
     /** Any rows with the columns that the run was trained on; its label may be missing. */

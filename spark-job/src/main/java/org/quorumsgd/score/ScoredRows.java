@@ -11,7 +11,7 @@ import org.apache.spark.sql.Row;
 import org.apache.spark.sql.RowFactory;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.EvaluationSums;
-import org.quorumsgd.learning.Batch;
+import org.quorumsgd.learning.ExampleBatch;
 import org.quorumsgd.learning.NetworkComputation;
 
 /** The rows of a partition with what a model makes of them, batch by batch. */
@@ -72,7 +72,7 @@ final class ScoredRows implements Iterator<Row> {
             taking.add(rows.next());
         }
         ModelInput input = model.input();
-        Batch batch = new Batch(new float[taking.size() * input.features()], new float[taking.size()]);
+        ExampleBatch batch = new ExampleBatch(new float[taking.size() * input.features()], new float[taking.size()]);
         for (int b = 0; b < taking.size(); b++) {
             input.copy(features.numbers(taking.get(b), input.numbers()), batch.features(), b * input.features());
         }
@@ -109,7 +109,7 @@ final class ScoredRows implements Iterator<Row> {
                 known++;
             }
         }
-        Batch batch = new Batch(new float[0], Arrays.copyOf(targets, known));
+        ExampleBatch batch = new ExampleBatch(new float[0], Arrays.copyOf(targets, known));
         sums = sums.plus(model.loss().evaluate(Arrays.copyOf(judged, known * each), batch));
     }
 }

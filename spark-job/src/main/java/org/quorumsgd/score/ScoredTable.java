@@ -21,9 +21,9 @@ public final class ScoredTable {
     private static final String PROBABILITY = "probability";
 
     private final Dataset<Row> rows;
-    private final Verdict verdict;
+    private final PartitionSums verdict;
 
-    private ScoredTable(Dataset<Row> rows, Verdict verdict) {
+    private ScoredTable(Dataset<Row> rows, PartitionSums verdict) {
         this.rows = rows;
         this.verdict = verdict;
     }
@@ -39,7 +39,7 @@ public final class ScoredTable {
     public static ScoredTable of(
             Dataset<Row> rows, TrainedModel model, String features, Optional<String> label, List<String> kept) {
         check(rows.schema(), features, label, kept);
-        Verdict verdict = new Verdict();
+        PartitionSums verdict = new PartitionSums();
         rows.sparkSession().sparkContext().register(verdict, "verdict");
         RowScoring scoring = RowScoring.of(rows, model, features);
         label.ifPresent(name -> scoring.judging(name, verdict));

@@ -4,9 +4,9 @@ import java.util.List;
 import org.quorumsgd.agent.AgentState;
 import org.quorumsgd.agent.Model;
 import org.quorumsgd.agent.ParameterBlock;
-import org.quorumsgd.learning.Loss;
 import org.quorumsgd.learning.Network;
 import org.quorumsgd.learning.NetworkComputation;
+import org.quorumsgd.learning.NetworkLoss;
 
 /** A network whose agents all start at a given model. */
 record StartedNetwork(Network network, Model start) implements Network {
@@ -36,7 +36,7 @@ record StartedNetwork(Network network, Model start) implements Network {
     }
 
     @Override
-    public NetworkComputation open(Loss loss) {
+    public NetworkComputation open(NetworkLoss loss) {
         return network.open(loss);
     }
 }

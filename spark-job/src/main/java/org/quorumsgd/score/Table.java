@@ -7,7 +7,7 @@ import org.apache.spark.sql.Row;
 import org.apache.spark.sql.RuntimeConfig;
 import org.apache.spark.sql.SparkSession;
 import org.quorumsgd.config.InvalidInputException;
-import org.quorumsgd.table.TableReader;
+import org.quorumsgd.table.TableOpener;
 
 /**
  * Rows by a name, as people give it: {@code scores.parquet}, {@code ./scores}, {@code s3a://bucket/scores}, or {@code sales.scores}, a
@@ -19,7 +19,7 @@ public record Table(String name) {
     /** Whether the name says by itself that it is a path of a file system. */
     public boolean isPath() {
         return !CATALOG.matcher(name).matches()
-                || TableReader.formatByName(name).isPresent();
+                || TableOpener.formatByName(name).isPresent();
     }
 
     /** Whether it is a path here: a single word is one too where the catalog forgets its tables with the application. */
@@ -38,7 +38,7 @@ public record Table(String name) {
 
     /** The format that its name tells; Parquet where it tells none. */
     public String format() {
-        return TableReader.formatByName(name).orElse("parquet");
+        return TableOpener.formatByName(name).orElse("parquet");
     }
 
     /**
@@ -50,12 +50,12 @@ public record Table(String name) {
     public Dataset<Row> read(SparkSession session, String format, Map<String, String> options) {
         boolean isPath = isPath(session);
         try {
-            return isPath ? TableReader.read(session, name, format, options) : session.table(name);
+            return isPath ? TableOpener.read(session, name, format, options) : session.table(name);
         } catch (InvalidInputException e) {
             throw e;
         } catch (Exception e) { // Spark's own are checked ones that its methods do not declare
             String expected = isPath ? "a table that Spark reads as " + format : "a table of Spark's catalog";
-            throw TableReader.unreadable("--data", name, expected, e);
+            throw TableOpener.unreadable("--data", name, expected, e);
         }
     }
 

@@ -7,10 +7,10 @@ import java.util.List;
 import org.quorumsgd.agent.Model;
 import org.quorumsgd.data.ImageShape;
 import org.quorumsgd.data.Normalisation;
-import org.quorumsgd.learning.Batch;
-import org.quorumsgd.learning.Loss;
+import org.quorumsgd.learning.ExampleBatch;
 import org.quorumsgd.learning.Network;
 import org.quorumsgd.learning.NetworkComputation;
+import org.quorumsgd.learning.NetworkLoss;
 
 /**
  * A model that has been trained, as it travels to where rows are.
@@ -21,7 +21,7 @@ import org.quorumsgd.learning.NetworkComputation;
  */
 @DefaultSerializer(JavaSerializer.class) // Kryo by itself cannot make lists that do not change
 public record TrainedModel(
-        Network network, Model model, ModelInput input, Loss loss, List<String> classes, int batchSize)
+        Network network, Model model, ModelInput input, NetworkLoss loss, List<String> classes, int batchSize)
         implements Serializable {
     public TrainedModel {
         classes = List.copyOf(classes);
@@ -33,7 +33,7 @@ public record TrainedModel(
             Model model,
             Normalisation normalisation,
             ImageShape shape,
-            Loss loss,
+            NetworkLoss loss,
             List<String> classes,
             int batchSize) {
         return new TrainedModel(
@@ -66,7 +66,7 @@ public record TrainedModel(
 
     /** What the network gives for one row; for many see {@link RowScoring}. */
     public float[] outputs(float[] row) {
-        Batch batch = new Batch(new float[input.features()], new float[1]);
+        ExampleBatch batch = new ExampleBatch(new float[input.features()], new float[1]);
         input.copy(row, batch.features(), 0);
         try (NetworkComputation computation = open()) {
             return computation.outputs(batch, 0);

@@ -22,9 +22,9 @@ import org.quorumsgd.experiment.Experiment;
 import org.quorumsgd.experiment.ImageWorkload;
 import org.quorumsgd.experiment.Topologies;
 import org.quorumsgd.learning.LearningProblem;
-import org.quorumsgd.learning.Loss;
 import org.quorumsgd.learning.Network;
 import org.quorumsgd.learning.NetworkComputation;
+import org.quorumsgd.learning.NetworkLoss;
 import org.quorumsgd.session.Ensembles;
 import org.quorumsgd.session.Exchange;
 
@@ -94,7 +94,7 @@ public record OracleContender(Experiment experiment, LearningProblem problem) im
 
     private record Layers(Dl4jNetwork network) implements Network {
         @Override
-        public NetworkComputation open(Loss loss) {
+        public NetworkComputation open(NetworkLoss loss) {
             return network.openLayers(loss);
         }
 

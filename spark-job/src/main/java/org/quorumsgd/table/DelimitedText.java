@@ -35,7 +35,7 @@ final class DelimitedText {
     private DelimitedText() {}
 
     /** @param given options that the user has set */
-    static TableReader.Opening opening(SparkSession session, String path, Map<String, String> given) {
+    static TableOpener.Opening opening(SparkSession session, String path, Map<String, String> given) {
         Map<String, String> options = new LinkedHashMap<>(USUAL);
         given.forEach((name, value) -> options.put(usualName(name), value));
         String line = firstLine(session, path, options);

@@ -61,7 +61,7 @@ public record FirstLook(
      * @param label if it is known
      */
     public static FirstLook at(SparkSession session, Configuration configuration, Optional<String> label) {
-        TableReader reader = new TableReader(configuration);
+        TableOpener reader = new TableOpener(configuration);
         Dataset<Row> table = reader.open(session);
         String learnt = label(table.schema(), label);
         Map<String, String> leftOut = new LinkedHashMap<>();

@@ -22,8 +22,8 @@ import org.quorumsgd.data.DealtTable;
 import org.quorumsgd.data.HadoopFiles;
 import org.quorumsgd.data.TableColumn;
 import org.quorumsgd.data.TablePreparation;
-import org.quorumsgd.learning.Loss;
 import org.quorumsgd.learning.Losses;
+import org.quorumsgd.learning.NetworkLoss;
 import org.quorumsgd.random.Purpose;
 import org.quorumsgd.random.RandomStreams;
 
@@ -32,7 +32,7 @@ public final class TableData {
     private static final int MOST_FEATURES = 4096;
 
     private final Configuration configuration;
-    private final TableReader reader;
+    private final TableOpener reader;
     private final SelectedColumns columns;
     private final TableScan scan;
     private final RowHash hash;
@@ -40,7 +40,7 @@ public final class TableData {
 
     private TableData(
             Configuration configuration,
-            TableReader reader,
+            TableOpener reader,
             SelectedColumns columns,
             TableScan scan,
             RowHash hash,
@@ -59,7 +59,7 @@ public final class TableData {
      * @throws InvalidInputException with every problem of the table
      */
     public static TableData open(SparkSession session, Configuration configuration) {
-        TableReader reader = new TableReader(configuration);
+        TableOpener reader = new TableOpener(configuration);
         Dataset<Row> table = reader.open(session);
         SelectedColumns columns = SelectedColumns.of(table.schema(), configuration);
         RowHash hash = new RowHash(new RandomStreams(0).key(Purpose.SPLIT, 0, 0), columns);
@@ -186,7 +186,7 @@ public final class TableData {
         return lossName().isOfClasses();
     }
 
-    public Loss loss() {
+    public NetworkLoss loss() {
         return Losses.of(lossName(), scan.labels().size(), isWeighted());
     }
 

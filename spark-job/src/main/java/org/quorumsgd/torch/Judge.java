@@ -1,15 +1,15 @@
 package org.quorumsgd.torch;
 
 import org.quorumsgd.agent.Model;
-import org.quorumsgd.learning.Batch;
+import org.quorumsgd.learning.ExampleBatch;
 
 /** Outputs of models on held-out examples, in native memory of its own; as {@code NetworkComputation} has its methods. */
 interface Judge extends AutoCloseable {
     void load(Model judged);
 
-    float[] outputs(Batch batch, long key);
+    float[] outputs(ExampleBatch batch, long key);
 
-    float[] recalibratedStatistics(Iterable<Batch> batches);
+    float[] recalibratedStatistics(Iterable<ExampleBatch> batches);
 
     @Override
     void close();

@@ -1,7 +1,7 @@
 package org.quorumsgd.torch;
 
 import org.apache.commons.rng.UniformRandomProvider;
-import org.quorumsgd.learning.Batch;
+import org.quorumsgd.learning.ExampleBatch;
 import org.quorumsgd.vector.Vector;
 
 /** Loss and gradient of a network on a minibatch, in native memory of its own. */
@@ -11,7 +11,8 @@ interface LossGradient extends AutoCloseable {
      *
      * @param random of dropout and whatever else the network draws
      */
-    double take(Batch batch, UniformRandomProvider random, Vector parameters, Vector statistics, Vector gradient);
+    double take(
+            ExampleBatch batch, UniformRandomProvider random, Vector parameters, Vector statistics, Vector gradient);
 
     @Override
     void close();

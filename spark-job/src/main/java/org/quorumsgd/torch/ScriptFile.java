@@ -20,8 +20,8 @@ import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.data.ImageShape;
 import org.quorumsgd.data.ModelFile;
-import org.quorumsgd.learning.Batch;
 import org.quorumsgd.learning.CrossEntropy;
+import org.quorumsgd.learning.ExampleBatch;
 import org.quorumsgd.random.Purpose;
 import org.quorumsgd.random.RandomStreams;
 import org.quorumsgd.vector.HeapVector;
@@ -200,7 +200,7 @@ public final class ScriptFile {
         try (LossGradient gradient =
                 new ScriptGradient(network, new CrossEntropy(classes), new DeviceMemory(TorchDevice.CPU))) {
             UniformRandomProvider random = new RandomStreams(0).stream(Purpose.LAYERS, 0, 0);
-            gradient.take(new Batch(pixels, new float[batch]), random, x, statistics.copy(), x.zeros());
+            gradient.take(new ExampleBatch(pixels, new float[batch]), random, x, statistics.copy(), x.zeros());
         } catch (RuntimeException e) { // libtorch's, or of a pass
             invalid(cause(e) + " in training mode", expected);
         }

@@ -3,20 +3,20 @@ package org.quorumsgd.torch;
 import org.apache.commons.rng.UniformRandomProvider;
 import org.bytedeco.javacpp.PointerScope;
 import org.bytedeco.pytorch.Tensor;
-import org.quorumsgd.learning.Batch;
-import org.quorumsgd.learning.Loss;
+import org.quorumsgd.learning.ExampleBatch;
+import org.quorumsgd.learning.NetworkLoss;
 import org.quorumsgd.vector.Vector;
 
 /** Of a TorchScript in training mode. */
 final class ScriptGradient implements LossGradient {
     private final ScriptNetwork network;
-    private final Loss loss;
+    private final NetworkLoss loss;
     private final DeviceMemory memory;
     private final ScriptModule file;
     private final L2Penalty penalty;
     private final float[] mean;
 
-    ScriptGradient(ScriptNetwork network, Loss loss, DeviceMemory memory) {
+    ScriptGradient(ScriptNetwork network, NetworkLoss loss, DeviceMemory memory) {
         this.network = network;
         this.loss = loss;
         this.memory = memory;
@@ -27,7 +27,7 @@ final class ScriptGradient implements LossGradient {
 
     @Override
     public double take(
-            Batch batch, UniformRandomProvider random, Vector parameters, Vector statistics, Vector gradient) {
+            ExampleBatch batch, UniformRandomProvider random, Vector parameters, Vector statistics, Vector gradient) {
         TorchLibrary.oneThread();
         return FirstPasses.alone(
                 network.shape(FirstPasses.Direction.GRADIENT, batch.size()),
@@ -35,7 +35,7 @@ final class ScriptGradient implements LossGradient {
     }
 
     private double step(
-            Batch batch, UniformRandomProvider random, Vector parameters, Vector statistics, Vector gradient) {
+            ExampleBatch batch, UniformRandomProvider random, Vector parameters, Vector statistics, Vector gradient) {
         float[] x = parameters.hostValues();
         double value;
         float[] running;

@@ -7,9 +7,9 @@ import org.bytedeco.pytorch.NoGradGuard;
 import org.bytedeco.pytorch.Tensor;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.Model;
-import org.quorumsgd.learning.Batch;
 import org.quorumsgd.learning.CrossEntropy;
-import org.quorumsgd.learning.Loss;
+import org.quorumsgd.learning.ExampleBatch;
+import org.quorumsgd.learning.NetworkLoss;
 import org.quorumsgd.vector.VectorStore;
 
 /** Of TorchScripts, in evaluation mode. */
@@ -19,7 +19,7 @@ final class ScriptJudge implements Judge {
     private final ScriptModule file;
     private @Nullable Model judged;
 
-    ScriptJudge(ScriptNetwork network, Loss loss) {
+    ScriptJudge(ScriptNetwork network, NetworkLoss loss) {
         this.network = network;
         this.probabilities = loss instanceof CrossEntropy;
         this.file = ScriptModule.load(network.bytes());
@@ -31,7 +31,7 @@ final class ScriptJudge implements Judge {
     }
 
     @Override
-    public float[] outputs(Batch batch, long key) {
+    public float[] outputs(ExampleBatch batch, long key) {
         Model model = judged;
         if (model == null) {
             throw new IllegalStateException("no model loaded");
@@ -41,7 +41,7 @@ final class ScriptJudge implements Judge {
                 network.shape(FirstPasses.Direction.FORWARD, batch.size()), () -> outputs(model, batch, key));
     }
 
-    private float[] outputs(Model model, Batch batch, long key) {
+    private float[] outputs(Model model, ExampleBatch batch, long key) {
         try (PointerScope tensorsOfThisBatch = new PointerScope();
                 NoGradGuard plain = new NoGradGuard()) {
             ScriptPass pass = new ScriptPass(
@@ -57,7 +57,7 @@ final class ScriptJudge implements Judge {
 
     /** A module tells what it makes of a batch's statistics, not what they were. */
     @Override
-    public float[] recalibratedStatistics(Iterable<Batch> batches) {
+    public float[] recalibratedStatistics(Iterable<ExampleBatch> batches) {
         throw new UnsupportedOperationException("recalibrated statistics of a TorchScript");
     }
 

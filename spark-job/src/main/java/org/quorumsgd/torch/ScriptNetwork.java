@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.AgentState;
 import org.quorumsgd.agent.ParameterBlock;
 import org.quorumsgd.data.ImageShape;
-import org.quorumsgd.learning.Loss;
 import org.quorumsgd.learning.Network;
 import org.quorumsgd.learning.NetworkComputation;
+import org.quorumsgd.learning.NetworkLoss;
 import org.quorumsgd.vector.HeapVector;
 import org.quorumsgd.vector.Vector;
 
@@ -139,7 +139,7 @@ public final class ScriptNetwork implements Network {
     }
 
     @Override
-    public NetworkComputation open(Loss loss) {
+    public NetworkComputation open(NetworkLoss loss) {
         TorchLibrary.enable();
         DeviceMemory memory = new DeviceMemory(TorchDevice.CPU);
         return new TorchComputation(memory, new ScriptGradient(this, loss, memory), new ScriptJudge(this, loss));

@@ -4,7 +4,7 @@ import java.util.function.DoubleSupplier;
 import org.apache.commons.rng.UniformRandomProvider;
 import org.quorumsgd.agent.Model;
 import org.quorumsgd.agent.Residence;
-import org.quorumsgd.learning.Batch;
+import org.quorumsgd.learning.ExampleBatch;
 import org.quorumsgd.learning.NetworkComputation;
 import org.quorumsgd.random.RandomStreams;
 import org.quorumsgd.vector.Vector;
@@ -25,7 +25,7 @@ final class TorchComputation implements NetworkComputation {
 
     /** Rounds come with vectors of the residence; what else asks for gradients is not counted among their bytes. */
     @Override
-    public double gradient(Batch batch, long key, Vector parameters, Vector statistics, Vector result) {
+    public double gradient(ExampleBatch batch, long key, Vector parameters, Vector statistics, Vector result) {
         UniformRandomProvider random = RandomStreams.ofKey(key);
         DoubleSupplier work = () -> gradient.take(batch, random, parameters, statistics, result);
         return result instanceof DeviceVector
@@ -39,12 +39,12 @@ final class TorchComputation implements NetworkComputation {
     }
 
     @Override
-    public float[] outputs(Batch batch, long key) {
+    public float[] outputs(ExampleBatch batch, long key) {
         return judge.outputs(batch, key);
     }
 
     @Override
-    public float[] recalibratedStatistics(Iterable<Batch> batches) {
+    public float[] recalibratedStatistics(Iterable<ExampleBatch> batches) {
         return judge.recalibratedStatistics(batches);
     }
 

@@ -7,9 +7,9 @@ import org.bytedeco.pytorch.NoGradGuard;
 import org.bytedeco.pytorch.Tensor;
 import org.quorumsgd.agent.Model;
 import org.quorumsgd.config.BatchNormEvaluation;
-import org.quorumsgd.learning.Batch;
 import org.quorumsgd.learning.CrossEntropy;
-import org.quorumsgd.learning.Loss;
+import org.quorumsgd.learning.ExampleBatch;
+import org.quorumsgd.learning.NetworkLoss;
 
 /**
  * Of presets, without dropout. Batch norm uses the statistics of the model, running or recalibrated, or those of the evaluation
@@ -23,7 +23,11 @@ final class TorchEvaluator implements Judge {
     private final TorchModel model;
 
     TorchEvaluator(
-            TorchNetwork network, Loss loss, BatchNormEvaluation batchNorm, Arithmetic arithmetic, TorchDevice device) {
+            TorchNetwork network,
+            NetworkLoss loss,
+            BatchNormEvaluation batchNorm,
+            Arithmetic arithmetic,
+            TorchDevice device) {
         this.network = network;
         this.probabilities = loss instanceof CrossEntropy;
         this.batchStatistics = batchNorm == BatchNormEvaluation.BATCH;
@@ -41,7 +45,7 @@ final class TorchEvaluator implements Judge {
     }
 
     @Override
-    public float[] outputs(Batch batch, long key) {
+    public float[] outputs(ExampleBatch batch, long key) {
         TorchLibrary.oneThread();
         try (NoGradGuard plain = new NoGradGuard();
                 PointerScope tensorsOfThisBatch = new PointerScope()) {
@@ -52,11 +56,11 @@ final class TorchEvaluator implements Judge {
     }
 
     @Override
-    public float[] recalibratedStatistics(Iterable<Batch> batches) {
+    public float[] recalibratedStatistics(Iterable<ExampleBatch> batches) {
         TorchLibrary.oneThread();
         double[] sums = new double[network.statisticCount()];
         int count = 0;
-        for (Batch batch : batches) {
+        for (ExampleBatch batch : batches) {
             float[] moments = moments(batch);
             for (int j = 0; j < sums.length; j++) {
                 sums[j] += moments[j];
@@ -70,7 +74,7 @@ final class TorchEvaluator implements Judge {
         return means;
     }
 
-    private float[] moments(Batch batch) {
+    private float[] moments(ExampleBatch batch) {
         try (NoGradGuard plain = new NoGradGuard();
                 PointerScope tensorsOfThisBatch = new PointerScope()) {
             Pass pass = Pass.byBatch();
@@ -79,7 +83,7 @@ final class TorchEvaluator implements Judge {
         }
     }
 
-    private Tensor logits(Batch batch, Pass pass) {
+    private Tensor logits(ExampleBatch batch, Pass pass) {
         return FirstPasses.alone(
                 model.shape(FirstPasses.Direction.FORWARD, batch.size()),
                 () -> model.logits(model.input(batch.features(), batch.size()), pass));

@@ -6,8 +6,8 @@ import org.bytedeco.pytorch.NoGradGuard;
 import org.bytedeco.pytorch.Scalar;
 import org.bytedeco.pytorch.Tensor;
 import org.bytedeco.pytorch.global.torch.ScalarType;
-import org.quorumsgd.learning.Batch;
-import org.quorumsgd.learning.Loss;
+import org.quorumsgd.learning.ExampleBatch;
+import org.quorumsgd.learning.NetworkLoss;
 import org.quorumsgd.vector.Vector;
 
 /** Of a preset. */
@@ -16,14 +16,14 @@ final class TorchGradient implements LossGradient {
     private static final double STATISTICS_RATE = 0.1;
 
     private final TorchNetwork network;
-    private final Loss loss;
+    private final NetworkLoss loss;
     private final DeviceMemory memory;
     private final TorchModel model;
     private final L2Penalty penalty;
     private final float[] mean;
 
     /** @param memory where the network is */
-    TorchGradient(TorchNetwork network, Loss loss, Arithmetic arithmetic, DeviceMemory memory) {
+    TorchGradient(TorchNetwork network, NetworkLoss loss, Arithmetic arithmetic, DeviceMemory memory) {
         this.network = network;
         this.loss = loss;
         this.memory = memory;
@@ -34,7 +34,7 @@ final class TorchGradient implements LossGradient {
 
     @Override
     public double take(
-            Batch batch, UniformRandomProvider random, Vector parameters, Vector statistics, Vector gradient) {
+            ExampleBatch batch, UniformRandomProvider random, Vector parameters, Vector statistics, Vector gradient) {
         TorchLibrary.oneThread();
         return FirstPasses.alone(
                 model.shape(FirstPasses.Direction.GRADIENT, batch.size()),
@@ -42,7 +42,7 @@ final class TorchGradient implements LossGradient {
     }
 
     private double step(
-            Batch batch, UniformRandomProvider random, Vector parameters, Vector statistics, Vector gradient) {
+            ExampleBatch batch, UniformRandomProvider random, Vector parameters, Vector statistics, Vector gradient) {
         try (PointerScope tensorsOfThisStep = new PointerScope()) {
             Tensor before = memory.tensor(statistics);
             try (NoGradGuard plain = new NoGradGuard()) {

@@ -7,9 +7,9 @@ import org.bytedeco.pytorch.Scalar;
 import org.bytedeco.pytorch.Tensor;
 import org.bytedeco.pytorch.TensorOptional;
 import org.quorumsgd.agent.EvaluationSums;
-import org.quorumsgd.learning.Batch;
 import org.quorumsgd.learning.CrossEntropy;
-import org.quorumsgd.learning.Loss;
+import org.quorumsgd.learning.ExampleBatch;
+import org.quorumsgd.learning.NetworkLoss;
 import org.quorumsgd.learning.OutputGradient;
 
 /**
@@ -28,7 +28,7 @@ record TorchLoss(double mean, Tensor differentiable) {
      *
      * @param outputs of the network before any softmax, [b, outputs]
      */
-    static TorchLoss of(Loss loss, Tensor outputs, Batch batch, DeviceMemory memory) {
+    static TorchLoss of(NetworkLoss loss, Tensor outputs, ExampleBatch batch, DeviceMemory memory) {
         if (CrossEntropy.isOfBackend(loss)) {
             Tensor losses = crossEntropies(
                     outputs,

@@ -8,9 +8,9 @@ import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.GpuAlgorithms;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.data.ImageShape;
-import org.quorumsgd.learning.Loss;
 import org.quorumsgd.learning.Network;
 import org.quorumsgd.learning.NetworkComputation;
+import org.quorumsgd.learning.NetworkLoss;
 
 /**
  * A preset in libtorch.
@@ -71,7 +71,7 @@ public record TorchPreset(
     }
 
     @Override
-    public NetworkComputation open(Loss loss) {
+    public NetworkComputation open(NetworkLoss loss) {
         TorchLibrary.enable();
         TorchDevice place = TorchDevice.gpuOr(processor);
         if (!place.isCpu()) {

@@ -30,7 +30,7 @@ final class TableFilesTest {
         Pictures.write(directory.resolve(name), content.getBytes(StandardCharsets.UTF_8));
     }
 
-    private List<String> of(String path, Split split) {
+    private List<String> of(String path, NamedSplit split) {
         return tables.of(directory + path, split).stream()
                 .map(file -> file.name().substring(("file:" + directory + "/").length()))
                 .toList();
@@ -39,39 +39,40 @@ final class TableFilesTest {
     @Test
     void foldersOfPartitionsBelongToTheTableAndOthersDoNot() {
         files("day=1/part-0.parquet", "day=2/hour=3/part-0.parquet", "_temporary/part-9.parquet", "old/part-8.parquet");
-        assertThat(of("", Split.TRAIN)).containsExactly("day=1/part-0.parquet", "day=2/hour=3/part-0.parquet");
+        assertThat(of("", NamedSplit.TRAIN)).containsExactly("day=1/part-0.parquet", "day=2/hour=3/part-0.parquet");
     }
 
     @Test
     void splitsInOneDirectoryAreToldByTheirNames() {
         files("train-00000-of-00002.parquet", "train-00001-of-00002.parquet", "test-00000-of-00001.parquet");
         assertThat(tables.hasTest(directory.toString())).isTrue();
-        assertThat(of("", Split.TRAIN)).containsExactly("train-00000-of-00002.parquet", "train-00001-of-00002.parquet");
-        assertThat(of("", Split.TEST)).containsExactly("test-00000-of-00001.parquet");
-        assertThat(of("/train-*1-of*.parquet", Split.TEST)).containsExactly("train-00001-of-00002.parquet");
+        assertThat(of("", NamedSplit.TRAIN))
+                .containsExactly("train-00000-of-00002.parquet", "train-00001-of-00002.parquet");
+        assertThat(of("", NamedSplit.TEST)).containsExactly("test-00000-of-00001.parquet");
+        assertThat(of("/train-*1-of*.parquet", NamedSplit.TEST)).containsExactly("train-00001-of-00002.parquet");
     }
 
     @Test
     void splitsInFoldersAreToldByTheirNames() {
         files("train/part-0.parquet", "test/part-0.parquet", "validation/part-0.parquet");
-        assertThat(of("", Split.TRAIN)).containsExactly("train/part-0.parquet");
-        assertThat(of("", Split.TEST)).containsExactly("test/part-0.parquet");
+        assertThat(of("", NamedSplit.TRAIN)).containsExactly("train/part-0.parquet");
+        assertThat(of("", NamedSplit.TEST)).containsExactly("test/part-0.parquet");
     }
 
     @Test
     void testFilesBesideFilesWithoutASplitAreNotTrainedOn() {
         files("part-0.parquet", "test.parquet");
-        assertThat(problemsOf(() -> of("", Split.TRAIN)))
+        assertThat(problemsOf(() -> of("", NamedSplit.TRAIN)))
                 .containsExactly(
                         "Invalid data directory: file:" + directory + " (expected files of one split, or names that"
                                 + " begin with train and test; a pattern such as file:" + directory
                                 + "/part-*.parquet takes some of them)");
-        assertThat(of("/part-*.parquet", Split.TRAIN)).containsExactly("part-0.parquet");
+        assertThat(of("/part-*.parquet", NamedSplit.TRAIN)).containsExactly("part-0.parquet");
     }
 
     @Test
     void aPatternWithoutFilesIsNamed() {
-        assertThat(problemsOf(() -> of("/part-*.parquet", Split.TRAIN)))
+        assertThat(problemsOf(() -> of("/part-*.parquet", NamedSplit.TRAIN)))
                 .containsExactly(
                         "Invalid data path: " + directory + "/part-*.parquet (expected a pattern that files match)");
     }
@@ -88,8 +89,8 @@ final class TableFilesTest {
                 {"remove":{"path":"a.parquet"}}
                 {"add":{"path":"day=1%202/c.parquet"}}
                 """);
-        assertThat(of("", Split.TRAIN)).containsExactly("b.parquet", "day=1 2/c.parquet");
-        assertThat(problemsOf(() -> of("/day=1 2", Split.TRAIN)))
+        assertThat(of("", NamedSplit.TRAIN)).containsExactly("b.parquet", "day=1 2/c.parquet");
+        assertThat(problemsOf(() -> of("/day=1 2", NamedSplit.TRAIN)))
                 .singleElement()
                 .asString()
                 .contains("a folder of the Delta table")
@@ -105,7 +106,7 @@ final class TableFilesTest {
                 "{\"protocol\":{\"minReaderVersion\":3}}\n{\"add\":{\"path\":\"a.parquet\"}}");
         text("later/" + COMMIT.formatted(7), "{\"add\":{\"path\":\"a.parquet\"}}");
         for (String table : List.of("/delta", "/later", "/hudi", "/iceberg", "/iceberg/data")) {
-            assertThat(problemsOf(() -> of(table, Split.TRAIN)))
+            assertThat(problemsOf(() -> of(table, NamedSplit.TRAIN)))
                     .singleElement()
                     .asString()
                     .startsWith("Invalid data directory: file:" + directory)

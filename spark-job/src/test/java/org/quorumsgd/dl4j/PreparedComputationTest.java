@@ -36,10 +36,10 @@ import org.quorumsgd.agent.Model;
 import org.quorumsgd.config.BatchNormEvaluation;
 import org.quorumsgd.config.StartPoint;
 import org.quorumsgd.data.ImageShape;
-import org.quorumsgd.learning.Batch;
 import org.quorumsgd.learning.CrossEntropy;
-import org.quorumsgd.learning.Loss;
+import org.quorumsgd.learning.ExampleBatch;
 import org.quorumsgd.learning.NetworkComputation;
+import org.quorumsgd.learning.NetworkLoss;
 import org.quorumsgd.learning.Squared;
 import org.quorumsgd.random.RandomStreams;
 import org.quorumsgd.vector.HeapVector;
@@ -47,18 +47,18 @@ import org.quorumsgd.vector.Vector;
 
 final class PreparedComputationTest {
     private static final ImageShape DIGIT = new ImageShape(1, 8, 8);
-    private static final Loss CLASSES = new CrossEntropy(10);
+    private static final NetworkLoss CLASSES = new CrossEntropy(10);
 
     /** Few, so that many windows of a pooling have equal maxima. */
     private static final float[] PIXELS = {0, 0, 0, 0, 0, 1, -2.3f, 0.7f};
 
     private final SplittableRandom random = new SplittableRandom(1);
 
-    record Case(String name, ImageShape input, Loss loss, MultiLayerConfiguration layers) {
+    record Case(String name, ImageShape input, NetworkLoss loss, MultiLayerConfiguration layers) {
         static Case of(
                 String name,
                 ImageShape input,
-                Loss loss,
+                NetworkLoss loss,
                 double dropout,
                 double l2,
                 Function<NetworkSettings, MultiLayerConfiguration> preset) {
@@ -154,7 +154,7 @@ final class PreparedComputationTest {
                     NetworkComputation theirs = network.openLayers(tried.loss)) {
                 assertThat(ours).isInstanceOf(PreparedComputation.class);
                 for (int size : List.of(16, 16, 1, 2, 67, 16)) {
-                    Batch batch = batch(tried, size);
+                    ExampleBatch batch = batch(tried, size);
                     Model model = near(network.start(0), size == 2 ? 2 : 0.05f);
                     List<HeapVector> expected = numbers(theirs, batch, model);
                     List<HeapVector> found = numbers(ours, batch, model);
@@ -174,7 +174,7 @@ final class PreparedComputationTest {
     @MethodSource("prepared")
     void aRunThatDivergesIsToldSoAndSpoilsNoOther(Case tried) {
         Dl4jNetwork network = tried.network(BatchNormEvaluation.RUNNING);
-        Batch batch = batch(tried, 5);
+        ExampleBatch batch = batch(tried, 5);
         Model model = near(network.start(0), 0.05f);
         try (NetworkComputation sound = network.open(tried.loss)) {
             List<HeapVector> before = numbers(sound, batch, model);
@@ -235,7 +235,7 @@ final class PreparedComputationTest {
     }
 
     /** Loss, in two floats; gradient; statistics; outputs. */
-    private static List<HeapVector> numbers(NetworkComputation computation, Batch batch, Model model) {
+    private static List<HeapVector> numbers(NetworkComputation computation, ExampleBatch batch, Model model) {
         Vector gradient = model.parameters().zeros();
         Vector statistics = model.statistics().copy();
         double loss = computation.gradient(batch, batch.size(), model.parameters(), statistics, gradient);
@@ -262,8 +262,8 @@ final class PreparedComputationTest {
         return HeapVector.owning(values);
     }
 
-    private Batch batch(Case tried, int size) {
-        Batch batch = new Batch(new float[size * tried.input.pixels()], new float[size], new float[size]);
+    private ExampleBatch batch(Case tried, int size) {
+        ExampleBatch batch = new ExampleBatch(new float[size * tried.input.pixels()], new float[size], new float[size]);
         for (int j = 0; j < batch.features().length; j++) {
             batch.features()[j] = PIXELS[random.nextInt(PIXELS.length)];
         }

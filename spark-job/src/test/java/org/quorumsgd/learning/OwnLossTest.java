@@ -30,7 +30,7 @@ import org.quorumsgd.vector.Vector;
 /** A loss that no library has: one class, and both backends train by it. */
 final class OwnLossTest {
     /** Two outputs, their distances to the target and to its half, to the fourth power. */
-    private record Quartic() implements Loss {
+    private record Quartic() implements NetworkLoss {
         @Override
         public int outputs() {
             return 2;
@@ -49,7 +49,7 @@ final class OwnLossTest {
     private static final ImageShape SHAPE = new ImageShape(7, 1, 1);
     private static final int AGENT = 1;
 
-    private static LearningProblem problem(Backend backend, Loss loss) {
+    private static LearningProblem problem(Backend backend, NetworkLoss loss) {
         Configuration configuration = ConfigurationLoader.fromText(
                 "model { preset = mlp, hidden = [12, 8], l2 = 0.015625 }", "test", List.of());
         AgentImages images = GaussianImages.ofTwoAgents(SHAPE, 4, 100, 6);
@@ -120,7 +120,7 @@ final class OwnLossTest {
     @ParameterizedTest
     @EnumSource(Backend.class)
     void crossEntropyInJavaIsThatOfTheBackends(Backend backend) {
-        record Wrapped(CrossEntropy inner) implements Loss {
+        record Wrapped(CrossEntropy inner) implements NetworkLoss {
             @Override
             public int outputs() {
                 return inner.outputs();

@@ -69,8 +69,8 @@ final class TextFilesTest {
     private List<String> rows(String name, String text, Charset encoding) throws IOException {
         Path file = directory.resolve(name);
         Files.write(file, text.getBytes(encoding));
-        String format = TableReader.formatByName(name).orElseThrow();
-        return MalformedRow.told(() -> TableReader.read(session, file.toString(), format, Map.of())
+        String format = TableOpener.formatByName(name).orElseThrow();
+        return MalformedRow.told(() -> TableOpener.read(session, file.toString(), format, Map.of())
                 .toJSON()
                 .collectAsList());
     }
@@ -215,7 +215,7 @@ final class TextFilesTest {
     }
 
     private static Dataset<Row> scored(String path, TablePreparation preparation) {
-        Dataset<Row> table = TableReader.read(session, path, "csv", Map.of());
+        Dataset<Row> table = TableOpener.read(session, path, "csv", Map.of());
         return table.select(RowNumbers.of(table.schema(), preparation));
     }
 

@@ -20,8 +20,8 @@ import org.bytedeco.pytorch.Scalar;
 import org.junit.jupiter.api.Test;
 import org.quorumsgd.agent.AgentState;
 import org.quorumsgd.agent.Objective;
-import org.quorumsgd.learning.Batch;
 import org.quorumsgd.learning.CrossEntropy;
+import org.quorumsgd.learning.ExampleBatch;
 import org.quorumsgd.random.Purpose;
 import org.quorumsgd.random.RandomStreams;
 import org.quorumsgd.vector.HeapVector;
@@ -131,7 +131,7 @@ final class FirstPassesTest {
                 new DeviceMemory(TorchDevice.CPU))) {
             together.await();
             loss.take(
-                    new Batch(pixels, new float[pixels.length / BothBackends.PHOTO.pixels()]),
+                    new ExampleBatch(pixels, new float[pixels.length / BothBackends.PHOTO.pixels()]),
                     new RandomStreams(1).stream(Purpose.LAYERS, 0, 0),
                     HeapVector.owning(point.clone()),
                     HeapVector.owning(statistics.clone()),

@@ -33,7 +33,7 @@ import org.nd4j.linalg.learning.regularization.Regularization;
 import org.nd4j.linalg.lossfunctions.impl.LossMCXENT;
 import org.nd4j.linalg.lossfunctions.impl.LossNegativeLogLikelihood;
 import org.quorumsgd.learning.CrossEntropy;
-import org.quorumsgd.learning.Loss;
+import org.quorumsgd.learning.NetworkLoss;
 
 /**
  * The stages of a network that consists of convolutions, max pooling of 2 x 2 and batch norm, then of dense layers, with ReLU, dropout
@@ -77,7 +77,7 @@ public final class Blueprint {
     }
 
     /** Whether it would be trained by this loss in Deeplearning4j too, and not by another of its own. */
-    public boolean trainsBy(Loss loss) {
+    public boolean trainsBy(NetworkLoss loss) {
         return crossEntropy || !CrossEntropy.isOfBackend(loss);
     }
 

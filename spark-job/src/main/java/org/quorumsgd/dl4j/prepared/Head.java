@@ -4,9 +4,9 @@ import java.util.Arrays;
 import org.nd4j.linalg.api.ops.impl.reduce.same.Sum;
 import org.nd4j.linalg.api.ops.impl.transforms.strict.Log;
 import org.nd4j.linalg.factory.Nd4j;
-import org.quorumsgd.learning.Batch;
 import org.quorumsgd.learning.CrossEntropy;
-import org.quorumsgd.learning.Loss;
+import org.quorumsgd.learning.ExampleBatch;
+import org.quorumsgd.learning.NetworkLoss;
 import org.quorumsgd.learning.OutputGradient;
 
 /** What becomes of the last layer's sums z, shape (examples, outputs): probabilities, a loss and its gradient. */
@@ -41,7 +41,7 @@ final class Head {
     }
 
     /** Summed over the batch; leaves its gradient by z. */
-    double loss(Loss loss, Batch batch) {
+    double loss(NetworkLoss loss, ExampleBatch batch) {
         if (CrossEntropy.isOfBackend(loss)) {
             return crossEntropy(batch.labels(), loss.outputs());
         }

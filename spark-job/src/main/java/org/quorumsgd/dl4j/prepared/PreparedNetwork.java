@@ -8,8 +8,8 @@ import java.util.Map;
 import org.nd4j.linalg.factory.Nd4j;
 import org.quorumsgd.agent.Model;
 import org.quorumsgd.config.BatchNormEvaluation;
-import org.quorumsgd.learning.Batch;
-import org.quorumsgd.learning.Loss;
+import org.quorumsgd.learning.ExampleBatch;
+import org.quorumsgd.learning.NetworkLoss;
 import org.quorumsgd.vector.Vector;
 
 /** Gradients and outputs of a {@link Blueprint}, for one thread at a time. No result depends on an earlier call. */
@@ -42,7 +42,8 @@ public final class PreparedNetwork implements AutoCloseable {
     }
 
     /** As {@link org.quorumsgd.learning.NetworkComputation#gradient} promises. */
-    public double gradient(Loss loss, Batch batch, long key, Vector point, Vector running, Vector gradient) {
+    public double gradient(
+            NetworkLoss loss, ExampleBatch batch, long key, Vector point, Vector running, Vector gradient) {
         float[] x = point.hostValues();
         load(x, running.hostValues());
         Nd4j.getRandom().setSeed(key);
@@ -86,7 +87,7 @@ public final class PreparedNetwork implements AutoCloseable {
 
     /** Example after example, without dropout. A model is read once for all calls in a row with that very object. */
     @SuppressWarnings("ReferenceEquality")
-    public float[] outputs(Model model, Batch batch, BatchNormEvaluation batchNorm) {
+    public float[] outputs(Model model, ExampleBatch batch, BatchNormEvaluation batchNorm) {
         if (loaded.get() != model) {
             load(model.parameters().hostValues(), model.statistics().hostValues());
             loaded = new WeakReference<>(model);
@@ -106,7 +107,7 @@ public final class PreparedNetwork implements AutoCloseable {
         statistics.put(0, running, 0, statistics.capacity());
     }
 
-    private Pass forward(Batch batch, Tape.Mode mode) {
+    private Pass forward(ExampleBatch batch, Tape.Mode mode) {
         if (batch.size() > largest || passes.size() > MOST_SIZES) {
             passes.clear();
             activations.close();

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** One configuration, saved by editors of several systems. */
-final class ConfigurationTextTest {
+final class SavedTextTest {
     private static final String TEXT = "# settings\nagents = 2\noutput.dir = \"Büro\" # of the café\nepochs = 7\n";
 
     @TempDir

@@ -28,7 +28,7 @@ import org.quorumsgd.config.InvalidInputException;
  * @param existing what happens to rows that are there
  * @param partition the part of the table that is written, such as {@code night=2026-12-18}; none writes it whole
  */
-public record Destination(Table table, String format, Existing existing, Optional<Partition> partition) {
+public record ScoreDestination(Table table, String format, Existing existing, Optional<Partition> partition) {
     /** What to do where rows are already. */
     public enum Existing {
         REFUSE,

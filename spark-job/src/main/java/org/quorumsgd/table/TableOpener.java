@@ -18,7 +18,7 @@ import org.quorumsgd.config.Keys;
 import org.quorumsgd.data.ComposedText;
 
 /** Opens tables by Spark, which knows their formats. What has been found out of a file without types holds until the next reader. */
-public final class TableReader {
+public final class TableOpener {
     private final Configuration configuration;
     private final Map<String, Opening> openings = new ConcurrentHashMap<>();
 
@@ -27,7 +27,7 @@ public final class TableReader {
         Dataset<Row> in(SparkSession session);
     }
 
-    TableReader(Configuration configuration) {
+    TableOpener(Configuration configuration) {
         this.configuration = configuration;
     }
 

@@ -5,7 +5,7 @@ import org.quorumsgd.agent.EvaluationSums;
 import org.quorumsgd.agent.Scores;
 
 /** What a network's outputs cost. A new loss is one implementation: every backend trains by {@link #of} and is judged by {@link #evaluate}. */
-public interface Loss extends Serializable {
+public interface NetworkLoss extends Serializable {
     /** Numbers that the network gives for an example. */
     int outputs();
 
@@ -29,7 +29,7 @@ public interface Loss extends Serializable {
      *
      * @param outputs of the network, example after example
      */
-    default EvaluationSums evaluate(float[] outputs, Batch batch) {
+    default EvaluationSums evaluate(float[] outputs, ExampleBatch batch) {
         float[] predictions = new float[batch.size()];
         for (int b = 0; b < predictions.length; b++) {
             predictions[b] = prediction(outputs[b * outputs()]);

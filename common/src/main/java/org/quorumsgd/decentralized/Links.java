@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
  * every agent in the order in which they were sent, whatever paths they take. Parcels that arrive at the same time do so in the
  * order in which they set out. Not thread-safe.
  */
-final class Network {
+final class Links {
     private static final Comparator<Delivery> ARRIVAL =
             Comparator.comparingDouble(Delivery::time).thenComparingLong(Delivery::order);
 
@@ -30,7 +30,7 @@ final class Network {
 
     private long order;
 
-    Network(Topology topology, LinkDelays delays) {
+    Links(Topology topology, LinkDelays delays) {
         int agents = topology.agents();
         this.topology = topology;
         this.forwards = !topology.isComplete();
@@ -44,7 +44,7 @@ final class Network {
     }
 
     /** Goes on. */
-    Network(Topology topology, LinkDelays delays, NetworkState state) {
+    Links(Topology topology, LinkDelays delays, NetworkState state) {
         this(topology, delays);
         int agents = topology.agents();
         for (int agent = 0; agent < agents; agent++) {

@@ -12,7 +12,7 @@ import java.util.List;
  * The text of a configuration file, as the editors of any system save it: UTF-8, or UTF-16 and UTF-32 with a byte-order mark
  * or told by their zeros; lines end in LF, CR LF or CR alone.
  */
-public final class ConfigurationText {
+public final class SavedText {
     /** What stands for a byte that is no UTF-8: the character is lost. */
     static final char LOST = '\uFFFD';
 
@@ -24,7 +24,7 @@ public final class ConfigurationText {
             StandardCharsets.UTF_16LE,
             StandardCharsets.UTF_16BE);
 
-    private ConfigurationText() {}
+    private SavedText() {}
 
     /** @throws InvalidInputException where the file cannot be read */
     static String read(Path file) {

@@ -20,7 +20,7 @@ import org.quorumsgd.random.Purpose;
 import org.quorumsgd.random.RandomStreams;
 import org.quorumsgd.vector.HeapVector;
 
-final class NetworkTest {
+final class LinksTest {
     private static final RandomStreams STREAMS = new RandomStreams(5);
 
     static Stream<Topology> topologies() {
@@ -42,7 +42,7 @@ final class NetworkTest {
         int agents = topology.agents();
         LinkDelays delays =
                 new DrawnLinkDelays(agents, new ExponentialServiceTimes(STREAMS, Purpose.LINK), 3, List.of());
-        Network network = new Network(topology, delays);
+        Links network = new Links(topology, delays);
         UniformRandomProvider random = STREAMS.stream(Purpose.SIMULATION, 0, 0);
         long[] sent = new long[agents];
         List<List<Parcel>> collected = IntStream.range(0, agents)
@@ -77,7 +77,7 @@ final class NetworkTest {
 
     @Test
     void aRingForwardsOneLinkADelay() {
-        Network network = new Network(Topology.ring(7), constant(7, 2, List.of()));
+        Links network = new Links(Topology.ring(7), constant(7, 2, List.of()));
         network.broadcast(parcel(0, 0), 10);
         for (int distance = 1; distance <= 3; distance++) {
             network.deliverUntil(10 + 2 * distance - 0.1);
@@ -92,7 +92,7 @@ final class NetworkTest {
     @Test
     void whereAllAreLinkedToAllEveryParcelGoesStraight() {
         LinkDelays slow = (from, to, parcel) -> from == 0 && to == 2 ? 50 : 1;
-        Network straight = new Network(Topology.allToAll(3), slow);
+        Links straight = new Links(Topology.allToAll(3), slow);
         straight.broadcast(parcel(0, 0), 0);
         straight.deliverUntil(49);
         assertThat(straight.collect(1)).hasSize(1);
@@ -101,7 +101,7 @@ final class NetworkTest {
         assertThat(straight.collect(2)).hasSize(1);
         Topology triangleWithTail =
                 Topology.of(4, List.of(new Link(0, 1), new Link(0, 2), new Link(1, 2), new Link(2, 3)));
-        Network forwarding = new Network(triangleWithTail, slow);
+        Links forwarding = new Links(triangleWithTail, slow);
         forwarding.broadcast(parcel(0, 0), 0);
         forwarding.deliverUntil(2);
         assertThat(forwarding.collect(2)).as("by way of 1").hasSize(1);
@@ -111,7 +111,7 @@ final class NetworkTest {
 
     @Test
     void aLinkKeepsTheOrderOfWhatItCarries() {
-        Network network = new Network(Topology.ring(2), (from, to, parcel) -> parcel == 0 ? 9 : 1);
+        Links network = new Links(Topology.ring(2), (from, to, parcel) -> parcel == 0 ? 9 : 1);
         network.broadcast(parcel(0, 0), 0);
         network.broadcast(parcel(0, 1), 1);
         network.deliverUntil(8.9);
@@ -124,7 +124,7 @@ final class NetworkTest {
     @Test
     void whatIsForwardedDoesNotWaitForWhatIsSentLater() {
         Topology star = Topology.of(4, List.of(new Link(0, 1), new Link(0, 2), new Link(0, 3)));
-        Network network = new Network(star, constant(4, 1.5, List.of()));
+        Links network = new Links(star, constant(4, 1.5, List.of()));
         network.broadcast(parcel(1, 0), 0);
         network.broadcast(parcel(0, 0), 2);
         network.deliverUntil(3);
@@ -151,7 +151,7 @@ final class NetworkTest {
 
     @Test
     void aDelayThatIsNoTimeIsRefused() {
-        Network network = new Network(Topology.ring(2), (from, to, parcel) -> Double.NaN);
+        Links network = new Links(Topology.ring(2), (from, to, parcel) -> Double.NaN);
         assertThatThrownBy(() -> network.broadcast(parcel(0, 0), 0))
                 .hasMessageStartingWith("Invalid delay of the link from 0 to 1: NaN");
         assertThatThrownBy(() -> network.broadcast(parcel(0, 0), 0)).hasMessageStartingWith("Invalid number");

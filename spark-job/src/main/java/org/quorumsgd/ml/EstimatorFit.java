@@ -34,13 +34,13 @@ import org.quorumsgd.session.RunConsole;
 import org.quorumsgd.session.RunLauncher;
 
 /** Trains on the rows of an estimator as {@code quorum train} does on a table: they are one, by a name that only this fit knows. */
-final class Fit {
+final class EstimatorFit {
     private static final String FEATURES = "features";
     private static final String LABEL = "label";
     private static final String WEIGHT = "weight";
     private static final String SPLIT = "split";
 
-    private Fit() {}
+    private EstimatorFit() {}
 
     /** @param defaults of keys, each {@code KEY=VALUE}, below those that the estimator has been told */
     static TrainedRun of(Params estimator, Dataset<?> rows, String features, String label, List<String> defaults) {

@@ -6,7 +6,7 @@ import org.apache.spark.util.AccumulatorV2;
 import org.quorumsgd.agent.EvaluationSums;
 
 /** The sums of each partition, added in the order of partitions: a task that runs again changes nothing. */
-final class Verdict extends AccumulatorV2<Verdict.Shard, EvaluationSums> {
+final class PartitionSums extends AccumulatorV2<PartitionSums.Shard, EvaluationSums> {
     private static final long serialVersionUID = 1L;
 
     /** What one partition has found. */
@@ -21,7 +21,7 @@ final class Verdict extends AccumulatorV2<Verdict.Shard, EvaluationSums> {
 
     @Override
     public synchronized AccumulatorV2<Shard, EvaluationSums> copy() {
-        Verdict copy = new Verdict();
+        PartitionSums copy = new PartitionSums();
         copy.shards.putAll(shards);
         return copy;
     }
@@ -38,7 +38,7 @@ final class Verdict extends AccumulatorV2<Verdict.Shard, EvaluationSums> {
 
     @Override
     public synchronized void merge(AccumulatorV2<Shard, EvaluationSums> other) {
-        shards.putAll(((Verdict) other).shards);
+        shards.putAll(((PartitionSums) other).shards);
     }
 
     @Override

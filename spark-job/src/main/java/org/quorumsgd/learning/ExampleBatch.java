@@ -10,26 +10,26 @@ import org.quorumsgd.data.Examples;
  * @param weights of the examples' losses in training, one an example; none where all are 1
  */
 @SuppressWarnings("ArrayRecordComponent") // bare arrays go to native memory, and no one compares batches
-public record Batch(float[] features, float[] targets, float[] weights) {
+public record ExampleBatch(float[] features, float[] targets, float[] weights) {
     private static final float[] NONE = new float[0];
 
     /** Of examples that count the same. */
-    public Batch(float[] features, float[] targets) {
+    public ExampleBatch(float[] features, float[] targets) {
         this(features, targets, NONE);
     }
 
     /** The same with the examples' weights. */
-    Batch weighted(Examples examples, int[] positions) {
+    ExampleBatch weighted(Examples examples, int[] positions) {
         float[] found = new float[positions.length];
         for (int b = 0; b < positions.length; b++) {
             found[b] = examples.weight(positions[b]);
         }
-        return new Batch(features, targets, found);
+        return new ExampleBatch(features, targets, found);
     }
 
     /** @param width features of an example */
-    static Batch of(Examples examples, int width, int[] positions) {
-        Batch batch = new Batch(new float[positions.length * width], new float[positions.length]);
+    static ExampleBatch of(Examples examples, int width, int[] positions) {
+        ExampleBatch batch = new ExampleBatch(new float[positions.length * width], new float[positions.length]);
         for (int b = 0; b < positions.length; b++) {
             examples.copyFeatures(positions[b], batch.features, b * width);
             batch.targets[b] = examples.target(positions[b]);

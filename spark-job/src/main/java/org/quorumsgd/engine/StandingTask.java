@@ -1,9 +1,12 @@
 package org.quorumsgd.engine;
 
+import java.util.concurrent.TimeUnit;
 import org.apache.spark.SparkEnv;
 import org.apache.spark.api.java.function.Function;
 import org.apache.spark.rpc.RpcEndpointRef;
+import org.apache.spark.rpc.RpcTimeout;
 import org.apache.spark.util.RpcUtils;
+import scala.concurrent.duration.Duration;
 import scala.reflect.ClassTag$;
 
 /**
@@ -14,6 +17,9 @@ import scala.reflect.ClassTag$;
  * @param mailbox its own among these
  */
 record StandingTask(String endpoint, int mailbox) implements Function<Integer, Integer> {
+    /** An executor whose driver is gone ends by itself. */
+    private static final RpcTimeout PATIENCE = new RpcTimeout(Duration.create(365, TimeUnit.DAYS), "a task's patience");
+
     @Override
     public Integer call(Integer partition) {
         SparkEnv env = SparkEnv.get();
@@ -35,9 +41,7 @@ record StandingTask(String endpoint, int mailbox) implements Function<Integer, I
     }
 
     private Object[] ask(RpcEndpointRef driver, int answered, Object answer) {
-        return driver.askSync(
-                new Object[] {mailbox, answered, answer},
-                RpcUtils.INFINITE_TIMEOUT(),
-                ClassTag$.MODULE$.apply(Object[].class));
+        Object[] message = {mailbox, answered, answer};
+        return driver.askSync(message, PATIENCE, ClassTag$.MODULE$.apply(Object[].class));
     }
 }

@@ -34,7 +34,7 @@ for panel, power in zip(panels, (7, 8, 9)):
         vector = 32 * n / (gigabits * 1e9)
         panel.plot(p, p * vector, line, color="#D55E00", label=f"spread: the driver's link, {gigabits} Gbit/s")
         panel.plot(p, 2 * vector * p / holders, line, color="#0072B2", label=f"sharded: the links, {gigabits} Gbit/s")
-    panel.plot(p, tasks, color="#009E73", label="sharded: the driver's orders")
+    panel.plot(p, tasks, color="#009E73", label="sharded: the driver's orders, at most")
     panel.plot(p, tasks + copies, color="#222222", linewidth=2.5, label="sharded: orders, copies and sums")
     panel.set(xscale="log", yscale="log", xlabel="agents p", title=f"n = $10^{power}$")
     panel.set_xticks(p[::2], [f"{agents:,}" for agents in p[::2]])

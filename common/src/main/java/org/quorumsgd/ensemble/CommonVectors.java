@@ -18,18 +18,20 @@ record CommonVectors(Vector centre, Vector weightedCentre, Vector velocity, Quor
     /**
      * With the quorum variable and the average at the centres.
      *
+     * @param centre of the positions
      * @param agents p positions, then p velocities
      * @param gains one an agent
      */
-    static CommonVectors means(List<Vector> agents, double[] gains) {
-        List<float[]> values = agents.stream().map(Vector::hostValues).toList();
-        List<float[]> positions = values.subList(0, gains.length);
-        Vector centre = CentreOfMass.of(positions);
+    static CommonVectors means(Vector centre, List<Vector> agents, double[] gains) {
         boolean equal = Arrays.stream(gains).allMatch(gain -> gain == gains[0]);
-        Vector weighted = equal ? centre : CentreOfMass.weighted(positions, gains);
-        Vector first = agents.get(gains.length);
-        Vector velocity = first.length() == 0 ? first : CentreOfMass.of(values.subList(gains.length, values.size()));
+        Vector weighted = equal ? centre : CentreOfMass.weighted(values(agents.subList(0, gains.length)), gains);
+        List<Vector> velocities = agents.subList(gains.length, agents.size());
+        Vector velocity = velocities.get(0).length() == 0 ? velocities.get(0) : CentreOfMass.of(values(velocities));
         return new CommonVectors(centre, weighted, velocity, QuorumState.of(weighted), centre);
+    }
+
+    private static List<float[]> values(List<Vector> vectors) {
+        return vectors.stream().map(Vector::hostValues).toList();
     }
 
     CommonVectors with(QuorumState nextQuorum, Vector nextAverage) {

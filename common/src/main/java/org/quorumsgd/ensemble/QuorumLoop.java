@@ -14,6 +14,7 @@ import org.quorumsgd.agent.Model;
 import org.quorumsgd.agent.RoundPlan;
 import org.quorumsgd.agent.Split;
 import org.quorumsgd.coupling.Judgement;
+import org.quorumsgd.measure.CentreAndSpread;
 import org.quorumsgd.measure.UpdateAlignment;
 import org.quorumsgd.quorum.QuorumDynamics;
 import org.quorumsgd.quorum.QuorumState;
@@ -92,7 +93,8 @@ public final class QuorumLoop implements TrainingLoop {
 
     private static SliceFunction atRest(double[] gains, QuorumDynamics dynamics, Reporting reporting) {
         return (begin, agents) -> {
-            CommonVectors means = CommonVectors.means(agents, gains);
+            Vector centre = CentreAndSpread.of(agents.subList(0, gains.length)).centre();
+            CommonVectors means = CommonVectors.means(centre, agents, gains);
             QuorumState quorum = dynamics.start(means.weightedCentre());
             Vector average = reporting.sourceOf(quorum.quorum(), means.centre());
             return new SliceFunction.Result(means.with(quorum, average).list(), List.of());

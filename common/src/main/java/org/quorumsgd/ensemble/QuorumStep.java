@@ -3,6 +3,7 @@ package org.quorumsgd.ensemble;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.quorumsgd.measure.CentreAndSpread;
 import org.quorumsgd.measure.Synchronization;
 import org.quorumsgd.quorum.QuorumDynamics;
 import org.quorumsgd.quorum.QuorumState;
@@ -51,7 +52,8 @@ record QuorumStep(
     public Result apply(int begin, List<Vector> inputs) {
         int agents = gains.length;
         CommonVectors before = CommonVectors.of(inputs.subList(2 * agents, inputs.size()));
-        CommonVectors means = CommonVectors.means(inputs.subList(0, 2 * agents), gains);
+        CentreAndSpread spread = CentreAndSpread.of(inputs.subList(0, agents));
+        CommonVectors means = CommonVectors.means(spread.centre(), inputs.subList(0, 2 * agents), gains);
         QuorumState quorum = dynamics == null
                 ? before.quorum()
                 : dynamics.next(
@@ -62,7 +64,7 @@ record QuorumStep(
         List<ExactSum> sums = new ArrayList<>();
         sums.add(Slices.squaredNorm(quorum.quorum()));
         sums.add(Slices.squaredDistance(means.centre(), before.centre()));
-        sums.addAll(Synchronization.squares(inputs.subList(0, agents), means.centre(), quorum.quorum()));
+        sums.addAll(Synchronization.squares(spread, quorum.quorum()));
         return new Result(means.with(quorum, average.vector()).list(), sums);
     }
 }

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.quorumsgd.vector.HeapVector;
 import org.quorumsgd.vector.Sums;
+import org.quorumsgd.vector.Window;
 
 /**
  * xbar = (1/p) sum_i x^i. Each coordinate is summed in double precision in the order of the list and rounded once, so p
@@ -25,10 +26,11 @@ public final class CentreOfMass {
     public static HeapVector of(List<float[]> positions) {
         int n = commonLength(positions);
         float[] mean = new float[n];
+        Window[] whole = positions.stream().map(Window::of).toArray(Window[]::new);
         IntStream blocks = IntStream.range(0, (n + BLOCK - 1) / BLOCK);
         // Each coordinate has a sum of its own, so no bit depends on who adds which block.
         ((long) n * positions.size() < WORTH_THREADS ? blocks : blocks.parallel())
-                .forEach(block -> Sums.of(n).mean(positions, mean, block * BLOCK, Math.min(n, (block + 1) * BLOCK)));
+                .forEach(block -> Sums.of(n).mean(whole, mean, block * BLOCK, Math.min(n, (block + 1) * BLOCK)));
         return HeapVector.owning(mean);
     }
 

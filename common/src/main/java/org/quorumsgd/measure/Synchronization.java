@@ -2,7 +2,6 @@ package org.quorumsgd.measure;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.IntStream;
 import org.quorumsgd.vector.ExactSum;
 import org.quorumsgd.vector.HeapVector;
 import org.quorumsgd.vector.Slices;
@@ -17,27 +16,19 @@ import org.quorumsgd.vector.Vector;
  * @param distances |x^i - xbar| of each agent, in agent order
  */
 public record Synchronization(double spread, double centreNorm, double centreQuorumDistance, List<Double> distances) {
-    private static final int IN_ONE_PASS = 4;
-
     public Synchronization {
         distances = List.copyOf(distances);
     }
 
     public static Synchronization of(List<HeapVector> positions, Vector centre, Vector quorum) {
-        return of(squares(positions, centre, quorum));
+        return of(squares(CentreAndSpread.around(centre, positions), quorum));
     }
 
     /** |xbar|^2, |xbar - q|^2, then each |x^i - xbar|^2; of slices they add up. */
-    public static List<ExactSum> squares(List<? extends Vector> positions, Vector centre, Vector quorum) {
-        List<ExactSum> squares =
-                new ArrayList<>(List.of(Slices.squaredNorm(centre), Slices.squaredDistance(centre, quorum)));
-        List<Integer> firsts = IntStream.iterate(0, i -> i < positions.size(), i -> i + IN_ONE_PASS)
-                .boxed()
-                .toList();
-        squares.addAll(Threads.over(firsts, (long) IN_ONE_PASS * centre.length())
-                .map(i -> positions.subList(i, Math.min(positions.size(), i + IN_ONE_PASS)))
-                .flatMap(some -> Slices.squaredDistances(some, centre).stream())
-                .toList());
+    public static List<ExactSum> squares(CentreAndSpread agents, Vector quorum) {
+        List<ExactSum> squares = new ArrayList<>(
+                List.of(Slices.squaredNorm(agents.centre()), Slices.squaredDistance(agents.centre(), quorum)));
+        squares.addAll(agents.squares());
         return squares;
     }
 

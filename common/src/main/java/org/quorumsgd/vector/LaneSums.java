@@ -1,7 +1,6 @@
 package org.quorumsgd.vector;
 
 import java.util.Arrays;
-import java.util.List;
 import jdk.incubator.vector.DoubleVector;
 import jdk.incubator.vector.FloatVector;
 import jdk.incubator.vector.VectorOperators;
@@ -14,7 +13,6 @@ import jdk.incubator.vector.VectorSpecies;
 final class LaneSums implements Sums {
     private static final VectorSpecies<Float> FLOATS = FloatVector.SPECIES_128;
     private static final VectorSpecies<Double> DOUBLES = DoubleVector.SPECIES_256;
-    private static final int LANES = 4;
     private static final int BLOCK = 512;
 
     static boolean fitProcessor() {
@@ -31,7 +29,7 @@ final class LaneSums implements Sums {
         for (int j = whole; j < end; j++) {
             s[0] += (double) x[j] * y[j];
         }
-        return (s[0] + s[1]) + (s[2] + s[3]);
+        return Sums.total(s);
     }
 
     private static void addProducts(float[] x, float[] y, int begin, int end, double[] s) {
@@ -42,37 +40,26 @@ final class LaneSums implements Sums {
         sum.intoArray(s, 0);
     }
 
-    @Override
-    public double squaredDistance(float[] x, float[] y, int begin, int end) {
-        double[] s = new double[LANES];
-        int whole = wholeLanes(begin, end);
-        for (int j = begin; j < whole; j += Math.min(BLOCK, whole - j)) {
-            addSquares(x, y, j, j + Math.min(BLOCK, whole - j), s);
-        }
-        return withLastSquares(s, x, y, whole, end);
-    }
-
     /** Two sums side by side: each addition waits for the one before in its own sum only. */
     @Override
-    public double[] squaredDistances(List<float[]> x, float[] y, int begin, int end) {
-        double[][] s = new double[x.size()][LANES];
+    public void addSquaredDistances(Window[] x, float[] y, int begin, int end, double[][] partial) {
         int whole = wholeLanes(begin, end);
         for (int j = begin; j < whole; j += Math.min(BLOCK, whole - j)) {
             int to = j + Math.min(BLOCK, whole - j);
             int i = 0;
-            for (; i + 2 <= x.size(); i += 2) {
-                addSquares(x.get(i), x.get(i + 1), y, j, to, s[i], s[i + 1]);
+            for (; i + 2 <= x.length; i += 2) {
+                addSquares(x[i], x[i + 1], y, j, to, partial[i], partial[i + 1]);
             }
-            if (i < x.size()) {
-                addSquares(x.get(i), y, j, to, s[i]);
+            if (i < x.length) {
+                addSquares(x[i], y, j, to, partial[i]);
             }
         }
-        double[] sums = new double[x.size()];
-        Arrays.setAll(sums, i -> withLastSquares(s[i], x.get(i), y, whole, end));
-        return sums;
+        if (whole < end) {
+            PlainSums.LOOPS.addSquaredDistances(x, y, whole, end, partial);
+        }
     }
 
-    private static void addSquares(float[] a, float[] b, float[] y, int begin, int end, double[] sa, double[] sb) {
+    private static void addSquares(Window a, Window b, float[] y, int begin, int end, double[] sa, double[] sb) {
         DoubleVector ofA = DoubleVector.fromArray(DOUBLES, sa, 0);
         DoubleVector ofB = DoubleVector.fromArray(DOUBLES, sb, 0);
         for (int j = begin; j < end; j += LANES) {
@@ -86,14 +73,7 @@ final class LaneSums implements Sums {
         ofB.intoArray(sb, 0);
     }
 
-    private static double withLastSquares(double[] s, float[] x, float[] y, int whole, int end) {
-        for (int j = whole; j < end; j++) {
-            s[0] += PlainSums.square((double) x[j] - y[j]);
-        }
-        return (s[0] + s[1]) + (s[2] + s[3]);
-    }
-
-    private static void addSquares(float[] x, float[] y, int begin, int end, double[] s) {
+    private static void addSquares(Window x, float[] y, int begin, int end, double[] s) {
         DoubleVector sum = DoubleVector.fromArray(DOUBLES, s, 0);
         for (int j = begin; j < end; j += LANES) {
             DoubleVector d = widened(x, j).sub(widened(y, j));
@@ -103,24 +83,24 @@ final class LaneSums implements Sums {
     }
 
     @Override
-    public void mean(List<float[]> x, float[] mean, int begin, int end) {
+    public void mean(Window[] x, float[] mean, int begin, int end) {
         int whole = wholeLanes(begin, end);
         double[] sums = new double[whole - begin];
         Arrays.fill(sums, -0.0);
         int i = 0;
-        for (; i + 4 <= x.size(); i += 4) {
-            add(x.get(i), x.get(i + 1), x.get(i + 2), x.get(i + 3), begin, sums);
+        for (; i + 4 <= x.length; i += 4) {
+            add(x[i], x[i + 1], x[i + 2], x[i + 3], begin, sums);
         }
-        for (; i < x.size(); i++) {
-            add(x.get(i), begin, sums);
+        for (; i < x.length; i++) {
+            add(x[i], begin, sums);
         }
-        divide(sums, x.size(), mean, begin);
+        divide(sums, x.length, mean, begin);
         if (whole < end) {
             PlainSums.LOOPS.mean(x, mean, whole, end);
         }
     }
 
-    private static void add(float[] a, float[] b, float[] c, float[] d, int begin, double[] sums) {
+    private static void add(Window a, Window b, Window c, Window d, int begin, double[] sums) {
         for (int j = 0; j < sums.length; j += LANES) {
             DoubleVector.fromArray(DOUBLES, sums, j)
                     .add(widened(a, begin + j))
@@ -131,7 +111,7 @@ final class LaneSums implements Sums {
         }
     }
 
-    private static void add(float[] a, int begin, double[] sums) {
+    private static void add(Window a, int begin, double[] sums) {
         for (int j = 0; j < sums.length; j += LANES) {
             DoubleVector.fromArray(DOUBLES, sums, j).add(widened(a, begin + j)).intoArray(sums, j);
         }
@@ -142,6 +122,10 @@ final class LaneSums implements Sums {
             DoubleVector quotient = DoubleVector.fromArray(DOUBLES, sums, j).div(count);
             ((FloatVector) quotient.convertShape(VectorOperators.D2F, FLOATS, 0)).intoArray(mean, begin + j);
         }
+    }
+
+    private static DoubleVector widened(Window x, int j) {
+        return widened(x.values(), x.offset() + j);
     }
 
     private static DoubleVector widened(float[] x, int j) {

@@ -1,7 +1,6 @@
 package org.quorumsgd.vector;
 
 import java.util.Arrays;
-import java.util.List;
 
 /** The sums as loops: for every JVM, and the oracle of {@link LaneSums}. */
 enum PlainSums implements Sums {
@@ -27,52 +26,60 @@ enum PlainSums implements Sums {
     }
 
     @Override
-    public double squaredDistance(float[] x, float[] y, int begin, int end) {
-        double s0 = 0;
-        double s1 = 0;
-        double s2 = 0;
-        double s3 = 0;
+    public void addSquaredDistances(Window[] x, float[] y, int begin, int end, double[][] partial) {
+        for (int i = 0; i < x.length; i++) {
+            addSquares(x[i].values(), x[i].offset(), y, begin, end, partial[i]);
+        }
+    }
+
+    private static void addSquares(float[] x, int offset, float[] y, int begin, int end, double[] s) {
+        double s0 = s[0];
+        double s1 = s[1];
+        double s2 = s[2];
+        double s3 = s[3];
         int j = begin;
         for (; j < end - 3; j += 4) {
-            s0 += square((double) x[j] - y[j]);
-            s1 += square((double) x[j + 1] - y[j + 1]);
-            s2 += square((double) x[j + 2] - y[j + 2]);
-            s3 += square((double) x[j + 3] - y[j + 3]);
+            s0 += square((double) x[offset + j] - y[j]);
+            s1 += square((double) x[offset + j + 1] - y[j + 1]);
+            s2 += square((double) x[offset + j + 2] - y[j + 2]);
+            s3 += square((double) x[offset + j + 3] - y[j + 3]);
         }
         for (; j < end; j++) {
-            s0 += square((double) x[j] - y[j]);
+            s0 += square((double) x[offset + j] - y[j]);
         }
-        return (s0 + s1) + (s2 + s3);
+        s[0] = s0;
+        s[1] = s1;
+        s[2] = s2;
+        s[3] = s3;
     }
 
     @Override
-    public void mean(List<float[]> x, float[] mean, int begin, int end) {
+    public void mean(Window[] x, float[] mean, int begin, int end) {
         double[] sums = new double[end - begin];
-        // A sum begun at -0.0 keeps a mean of negative zeros negative, so the mean of one vector is that vector to the
-        // bit.
+        // Begun at -0.0, a mean of negative zeros stays negative: the mean of one vector is that vector to the bit.
         Arrays.fill(sums, -0.0);
         int i = 0;
         // Four at a time: the same additions, with a quarter of the sums' loads and stores.
-        for (; i + 4 <= x.size(); i += 4) {
-            float[] a = x.get(i);
-            float[] b = x.get(i + 1);
-            float[] c = x.get(i + 2);
-            float[] d = x.get(i + 3);
-            for (int j = 0; j < sums.length; j++) {
-                sums[j] = sums[j] + a[begin + j] + b[begin + j] + c[begin + j] + d[begin + j];
-            }
+        for (; i + 4 <= x.length; i += 4) {
+            add(x[i], x[i + 1], x[i + 2], x[i + 3], begin, sums);
         }
-        for (float[] rest : x.subList(i, x.size())) {
+        for (; i < x.length; i++) {
             for (int j = 0; j < sums.length; j++) {
-                sums[j] += rest[begin + j];
+                sums[j] += x[i].at(begin + j);
             }
         }
         for (int j = 0; j < sums.length; j++) {
-            mean[begin + j] = (float) (sums[j] / x.size());
+            mean[begin + j] = (float) (sums[j] / x.length);
         }
     }
 
-    static double square(double d) {
+    private static void add(Window a, Window b, Window c, Window d, int begin, double[] sums) {
+        for (int j = 0; j < sums.length; j++) {
+            sums[j] = sums[j] + a.at(begin + j) + b.at(begin + j) + c.at(begin + j) + d.at(begin + j);
+        }
+    }
+
+    private static double square(double d) {
         return d * d;
     }
 }

@@ -13,7 +13,7 @@ public interface SliceFunction extends Serializable {
      * Does it on some of the coordinates.
      *
      * @param begin the first coordinate of a slice
-     * @param inputs from there to the end of a slice, on the heap; those of length 0 as they are
+     * @param inputs from there to the end of a slice, in this JVM and not to be written; those of length 0 as they are
      */
     Result apply(int begin, List<Vector> inputs);
 

@@ -1,7 +1,6 @@
 package org.quorumsgd.vector;
 
 import java.util.Arrays;
-import java.util.List;
 
 /** How every vector is cut, wherever it lies: by its length alone, so that no bit depends on who works on which slice. */
 public final class Slices {
@@ -45,21 +44,6 @@ public final class Slices {
     public static ExactSum squaredDistance(Vector x, Vector y) {
         HeapVector here = HeapVector.owning(x.hostValues());
         return sum(x.length(), (begin, end) -> here.squaredDistance(y, begin, end));
-    }
-
-    /** The same for each of a few x^i, in one pass. */
-    public static List<ExactSum> squaredDistances(List<? extends Vector> x, Vector y) {
-        List<float[]> values = x.stream().map(Vector::hostValues).toList();
-        float[] from = y.hostValues();
-        List<ExactSum> sums = List.of();
-        for (int slice = 0; slice < Math.max(1, count(from.length)); slice++) {
-            int begin = slice * LENGTH;
-            double[] partial =
-                    Sums.of(from.length).squaredDistances(values, from, begin, begin + length(from.length, slice));
-            sums = ExactSum.plus(
-                    sums, Arrays.stream(partial).mapToObj(ExactSum::of).toList());
-        }
-        return sums;
     }
 
     /** sum_j x_j^2. */

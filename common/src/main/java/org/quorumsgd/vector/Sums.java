@@ -1,7 +1,5 @@
 package org.quorumsgd.vector;
 
-import java.util.List;
-
 /**
  * Sums of floats in double precision, over the coordinates from begin to end, that one not included. The order of addition is fixed:
  * coordinate begin + 4 m + l goes to the partial sum s_l, up to three last ones to s_0, and the result is (s_0 + s_1) + (s_2 + s_3). So
@@ -14,6 +12,13 @@ public interface Sums {
     /** What a JVM is started with to have them. */
     String JVM_OPTION = "--add-modules=" + MODULE;
 
+    /** How many partial sums there are. */
+    int LANES = 4;
+
+    static double total(double[] s) {
+        return (s[0] + s[1]) + (s[2] + s[3]);
+    }
+
     /** For vectors so long. On short ones the processor's vectors would not earn what it takes to compile them. */
     static Sums of(int coordinates) {
         return coordinates < 1 << 18 ? PlainSums.LOOPS : FastestSums.HERE;
@@ -23,15 +28,20 @@ public interface Sums {
     double dot(float[] x, float[] y, int begin, int end);
 
     /** sum_j (x_j - y_j)^2. */
-    double squaredDistance(float[] x, float[] y, int begin, int end);
-
-    /** The same for each of the x^i; y is read once for them all, where that is faster. */
-    default double[] squaredDistances(List<float[]> x, float[] y, int begin, int end) {
-        return x.stream()
-                .mapToDouble(each -> squaredDistance(each, y, begin, end))
-                .toArray();
+    default double squaredDistance(float[] x, float[] y, int begin, int end) {
+        double[][] partial = new double[1][LANES];
+        addSquaredDistances(new Window[] {Window.of(x)}, y, begin, end, partial);
+        return total(partial[0]);
     }
 
+    /**
+     * Goes on with that sum for each of the x^i. Ranges that follow each other, all but the last a multiple of four long, give the bits
+     * of one range.
+     *
+     * @param partial s_0 to s_3 of each
+     */
+    void addSquaredDistances(Window[] x, float[] y, int begin, int end, double[][] partial);
+
     /** mean_j := (x^0_j + ... + x^(p-1)_j) / p, added from the left and rounded once; for some thousand coordinates at a time. */
-    void mean(List<float[]> x, float[] mean, int begin, int end);
+    void mean(Window[] x, float[] mean, int begin, int end);
 }

@@ -2,6 +2,7 @@ package org.quorumsgd.vector;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
@@ -29,12 +30,34 @@ final class SumsTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4})
-    void soDoDistancesInOnePass(int agents) {
+    void soDoDistancesThatAreSummedPieceByPieceThroughWindows(int agents) {
         List<float[]> x = Stream.generate(this::ofAllSizes).limit(agents).toList();
         float[] y = ofAllSizes();
-        for (int end : new int[] {1, 3, 514, LENGTH}) {
-            assertThat(lanes.squaredDistances(x, y, 1, end)).isEqualTo(PlainSums.LOOPS.squaredDistances(x, y, 1, end));
+        for (Sums sums : List.of(lanes, PlainSums.LOOPS)) {
+            double[][] partial = new double[agents][Sums.LANES];
+            sums.addSquaredDistances(windows(x, 1, 521), y, 1, 521, partial);
+            sums.addSquaredDistances(windows(x, 521, LENGTH), y, 521, LENGTH, partial);
+
+            for (int i = 0; i < agents; i++) {
+                assertThat(Sums.total(partial[i])).isEqualTo(inTheOrderOfTheContract(x.get(i), y));
+            }
         }
+    }
+
+    /** From coordinate 1, which leaves three last ones. */
+    private static double inTheOrderOfTheContract(float[] x, float[] y) {
+        double[] s = new double[4];
+        for (int j = 1; j < LENGTH; j++) {
+            double d = (double) x[j] - y[j];
+            s[j < LENGTH - 3 ? (j - 1) % 4 : 0] += d * d;
+        }
+        return (s[0] + s[1]) + (s[2] + s[3]);
+    }
+
+    private static Window[] windows(List<float[]> x, int begin, int end) {
+        return x.stream()
+                .map(each -> new Window(Arrays.copyOfRange(each, begin, end), -begin))
+                .toArray(Window[]::new);
     }
 
     @ParameterizedTest
@@ -48,8 +71,8 @@ final class SumsTest {
         float[] expected = new float[LENGTH];
         float[] actual = new float[LENGTH];
 
-        PlainSums.LOOPS.mean(x, expected, 1, LENGTH - 1);
-        lanes.mean(x, actual, 1, LENGTH - 1);
+        PlainSums.LOOPS.mean(windows(x, 0, LENGTH), expected, 1, LENGTH - 1);
+        lanes.mean(windows(x, 1, LENGTH - 1), actual, 1, LENGTH - 1);
 
         assertThat(HeapVector.owning(actual)).isEqualTo(HeapVector.owning(expected));
     }

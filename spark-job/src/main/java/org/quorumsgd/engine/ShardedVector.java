@@ -71,7 +71,7 @@ final class ShardedVector implements StoredVector, Serializable {
     @Override
     public float[] slice(int slice) {
         float[] values = new float[Slices.length(length, slice)];
-        SliceBlocks.read(List.of(wanted(slice, FloatBuffer.wrap(values))));
+        SliceBlocks.read(List.of(wanted(slice, SliceBlocks.floats(FloatBuffer.wrap(values)))));
         return values;
     }
 
@@ -83,7 +83,7 @@ final class ShardedVector implements StoredVector, Serializable {
     /** From all holders at once. */
     Vector copyInto(float[] values) {
         SliceBlocks.read(IntStream.range(0, Slices.count(length))
-                .mapToObj(slice -> wanted(slice, part(values, slice)))
+                .mapToObj(slice -> wanted(slice, SliceBlocks.floats(part(values, slice))))
                 .toList());
         return HeapVector.owning(values);
     }
@@ -98,8 +98,8 @@ final class ShardedVector implements StoredVector, Serializable {
         return values;
     }
 
-    SliceBlocks.Wanted wanted(int slice, FloatBuffer into) {
-        return new SliceBlocks.Wanted(holders.get(slice % holders.size()), block(slice), SliceBlocks.floats(into));
+    SliceBlocks.Wanted wanted(int slice, SliceBlocks.Reader into) {
+        return new SliceBlocks.Wanted(holders.get(slice % holders.size()), block(slice), into);
     }
 
     private RDDBlockId block(int slice) {

@@ -1,5 +1,6 @@
 package org.quorumsgd.engine;
 
+import io.netty.buffer.ByteBuf;
 import java.io.DataInputStream;
 import java.io.FileInputStream;
 import java.io.IOException;
@@ -22,6 +23,7 @@ import java.util.stream.Collectors;
 import org.apache.spark.SparkEnv;
 import org.apache.spark.TaskContext;
 import org.apache.spark.network.buffer.ManagedBuffer;
+import org.apache.spark.network.buffer.NettyManagedBuffer;
 import org.apache.spark.network.shuffle.BlockFetchingListener;
 import org.apache.spark.network.util.JavaUtils;
 import org.apache.spark.storage.BlockManager;
@@ -148,9 +150,20 @@ final class SliceBlocks {
         }
     }
 
+    /** The values where they lie, until the block is released; null unless that is this heap. */
+    static @Nullable FloatBuffer onThisHeap(ManagedBuffer data) throws IOException {
+        try (InputStream in = data.createInputStream()) {
+            return data.size() > 1 && in instanceof ChunkedByteBufferInputStream ? floats(data.nioByteBuffer()) : null;
+        }
+    }
+
     /** @param into has room for exactly the block's values */
     static Reader floats(FloatBuffer into) {
         return data -> {
+            if (data.size() > 1 && data instanceof NettyManagedBuffer) {
+                received((ByteBuf) data.convertToNetty(), into.slice());
+                return;
+            }
             try (InputStream in = data.createInputStream()) {
                 if (data.size() == 1) {
                     int begin = into.arrayOffset() + into.position();
@@ -166,6 +179,25 @@ final class SliceBlocks {
                 }
             }
         };
+    }
+
+    /** From the pieces in which the bytes came, which may end within a value; releases them. */
+    private static void received(ByteBuf bytes, FloatBuffer into) {
+        try {
+            int at = 0;
+            for (ByteBuffer piece : bytes.nioBuffers()) {
+                int value = at / Float.BYTES;
+                int rest = Math.min(piece.remaining(), Math.floorMod(-at, Float.BYTES));
+                if (rest > 0) {
+                    into.put(value++, bytes.getFloatLE(bytes.readerIndex() + at - at % Float.BYTES));
+                }
+                at += piece.remaining();
+                FloatBuffer whole = floats(piece.position(piece.position() + rest));
+                into.put(value, whole, 0, whole.remaining());
+            }
+        } finally {
+            bytes.release();
+        }
     }
 
     /** @param into has room for exactly the block's bytes */

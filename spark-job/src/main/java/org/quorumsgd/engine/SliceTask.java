@@ -1,12 +1,10 @@
 package org.quorumsgd.engine;
 
 import java.io.Serializable;
-import java.nio.FloatBuffer;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
 import org.quorumsgd.vector.ExactSum;
-import org.quorumsgd.vector.HeapVector;
 import org.quorumsgd.vector.SliceFunction;
 import org.quorumsgd.vector.Slices;
 import org.quorumsgd.vector.Vector;
@@ -29,30 +27,32 @@ record SliceTask(List<Vector> inputs, SliceFunction function, List<Integer> grou
     public Made apply(Integer task) {
         Made made = new Made(List.of(), List.of());
         for (int slice = task; slice < Slices.count(inputs.get(0).length()); slice += tasks) {
-            IdentityHashMap<Vector, Vector> read = read(slice);
-            List<Vector> slices = inputs.stream()
-                    .map(input -> read.getOrDefault(input, input))
-                    .toList();
-            SliceFunction.Result result = function.apply(slice * Slices.LENGTH, slices);
-            made = new Made(leave(slice, slices, result.vectors()), ExactSum.plus(made.sums, result.sums()));
-            read.values().forEach(each -> SpareArrays.FLOATS.giveBack(each.hostValues()));
+            IdentityHashMap<Vector, GatheredSlice> gathered = new IdentityHashMap<>();
+            try {
+                List<Vector> slices = gather(slice, gathered);
+                SliceFunction.Result result = function.apply(slice * Slices.LENGTH, slices);
+                made = new Made(leave(slice, slices, result.vectors()), ExactSum.plus(made.sums, result.sums()));
+            } finally {
+                gathered.values().forEach(GatheredSlice::close);
+            }
         }
         return made;
     }
 
     /** That slice of each input that has any; inputs that are the same vector are read once. */
-    private IdentityHashMap<Vector, Vector> read(int slice) {
-        IdentityHashMap<Vector, Vector> read = new IdentityHashMap<>();
+    private List<Vector> gather(int slice, IdentityHashMap<Vector, GatheredSlice> gathered) {
         List<SliceBlocks.Wanted> wanted = new ArrayList<>();
         for (Vector input : inputs) {
-            if (input.length() > 0 && !read.containsKey(input)) {
-                float[] into = SpareArrays.FLOATS.take(Slices.length(input.length(), slice));
-                wanted.add(((ShardedVector) input).wanted(slice, FloatBuffer.wrap(into)));
-                read.put(input, HeapVector.owning(into));
+            if (input.length() > 0 && !gathered.containsKey(input)) {
+                GatheredSlice into = new GatheredSlice(Slices.length(input.length(), slice));
+                wanted.add(((ShardedVector) input).wanted(slice, into));
+                gathered.put(input, into);
             }
         }
         SliceBlocks.read(wanted);
-        return read;
+        return inputs.stream()
+                .map(input -> input.length() == 0 ? input : gathered.get(input))
+                .toList();
     }
 
     /** Writes those outputs that are new, and tells the origins of all. */

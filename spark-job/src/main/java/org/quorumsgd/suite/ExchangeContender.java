@@ -113,6 +113,7 @@ public final class ExchangeContender implements Contender {
                 ensembles(experiment),
                 Optional.empty(),
                 Optional.empty())) {
+            exchange.loop().advance(); // makes the arrays that all later rounds use again
             for (int round = 0; round < rounds; round++) {
                 millis[round] =
                         1e-6 * nanosBeyondSteps(() -> exchange.loop().advance().reports());

@@ -7,7 +7,7 @@ import java.util.stream.DoubleStream;
 import org.quorumsgd.agent.CommonSignal;
 import org.quorumsgd.agent.RoundPlan;
 import org.quorumsgd.ensemble.Ensemble;
-import org.quorumsgd.measure.CentreOfMass;
+import org.quorumsgd.measure.CentreAndSpread;
 import org.quorumsgd.measure.Synchronization;
 import org.quorumsgd.vector.ExactSum;
 import org.quorumsgd.vector.HeapVector;
@@ -60,8 +60,9 @@ final class RoundParts implements AutoCloseable {
     /** As in a round: of the old one, with two norms and two distances. */
     private void newCentre() {
         ensemble.store().map("centre", List.of(centre), (begin, old) -> {
-            Vector next = centreOf(old);
-            List<ExactSum> sums = new ArrayList<>(Synchronization.squares(old, next, next));
+            CentreAndSpread spread = CentreAndSpread.of(old);
+            Vector next = spread.centre();
+            List<ExactSum> sums = new ArrayList<>(Synchronization.squares(spread, next));
             sums.add(Slices.squaredNorm(next));
             return new SliceFunction.Result(List.of(next), sums);
         });
@@ -76,12 +77,11 @@ final class RoundParts implements AutoCloseable {
     }
 
     private static SliceFunction.Result sums(int begin, List<Vector> x) {
-        Vector mean = centreOf(x);
-        return SliceFunction.Result.of(Synchronization.squares(x, mean, mean));
+        return SliceFunction.Result.of(CentreAndSpread.of(x).squares());
     }
 
     private static Vector centreOf(List<Vector> x) {
-        return CentreOfMass.of(x.stream().map(Vector::hostValues).toList());
+        return CentreAndSpread.of(x).centre();
     }
 
     private static double beyond(DoubleSupplier without, DoubleSupplier work) {

@@ -1,0 +1,78 @@
+package org.quorumsgd.engine;
+
+import java.io.IOException;
+import java.nio.FloatBuffer;
+import java.util.Objects;
+import org.apache.spark.network.buffer.ManagedBuffer;
+import org.jspecify.annotations.Nullable;
+import org.quorumsgd.vector.StoredVector;
+import org.quorumsgd.vector.Window;
+
+/**
+ * One slice while a task works on it. A block that lies on this heap stays there, locked, and is copied only as far as it is asked
+ * for; any other is read into a spare array.
+ */
+final class GatheredSlice implements StoredVector, Window.Source, SliceBlocks.Reader, AutoCloseable {
+    private final int length;
+    private @Nullable ManagedBuffer locked;
+    private @Nullable FloatBuffer inPlace;
+    private float @Nullable [] whole;
+    private float[] shown = {};
+
+    GatheredSlice(int length) {
+        this.length = length;
+    }
+
+    @Override
+    public synchronized void read(ManagedBuffer data) throws IOException {
+        inPlace = SliceBlocks.onThisHeap(data);
+        if (inPlace == null) {
+            whole = SpareArrays.FLOATS.take(length);
+            SliceBlocks.floats(FloatBuffer.wrap(whole)).read(data);
+        } else {
+            locked = data.retain();
+        }
+    }
+
+    @Override
+    public int length() {
+        return length;
+    }
+
+    @Override
+    public synchronized Window window(int begin, int end) {
+        if (whole != null) {
+            return Window.of(whole);
+        }
+        if (shown.length < end - begin) {
+            shown = new float[end - begin];
+        }
+        Objects.requireNonNull(inPlace).get(begin, shown, 0, end - begin);
+        return new Window(shown, -begin);
+    }
+
+    @Override
+    public synchronized float[] hostValues() {
+        if (whole == null) {
+            whole = SpareArrays.FLOATS.take(length);
+            Objects.requireNonNull(inPlace).get(0, whole);
+        }
+        return whole;
+    }
+
+    @Override
+    public float[] slice(int slice) {
+        return hostValues().clone();
+    }
+
+    /** Its values are others' from now on. */
+    @Override
+    public synchronized void close() {
+        if (locked != null) {
+            locked.release();
+        }
+        if (whole != null) {
+            SpareArrays.FLOATS.giveBack(whole);
+        }
+    }
+}

@@ -29,7 +29,10 @@ public final class JobProcess implements AutoCloseable {
     /** Ten times what an idle machine needs: a test that waits so long has failed. */
     private static final Duration LIMIT = Duration.ofMinutes(5);
 
-    private static final long POLL_MILLIS = 40;
+    /** Between two looks: a look that reads logs or asks a server must leave the cores to those whom it waits for. */
+    private static final long SHORTEST_PAUSE_MILLIS = 40;
+
+    private static final long LONGEST_PAUSE_MILLIS = 250;
 
     /** Short-lived JVMs spend most of their time compiling themselves. */
     public static final String LIGHT_JVM = "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=256m";
@@ -60,8 +63,6 @@ public final class JobProcess implements AutoCloseable {
             environment.put("SPARK_LOCAL_IP", "127.0.0.1");
             environment.put("SPARK_DRIVER_MEMORY", "1g");
             environment.put("SPARK_SUBMIT_OPTS", LIGHT_JVM);
-            environment.put("SPARK_DAEMON_MEMORY", "512m");
-            environment.put("SPARK_DAEMON_JAVA_OPTS", LIGHT_JVM);
             environment.put("SPARK_WORKER_DIR", directory.resolve("work").toString());
             environment.put("SPARK_LOCAL_DIRS", directory.resolve("local").toString());
             return new JobProcess(directory, builder.start(), out, err);
@@ -138,6 +139,17 @@ public final class JobProcess implements AutoCloseable {
         return command;
     }
 
+    /** Master or worker of a standalone cluster, up to its arguments. */
+    public static List<String> daemon(Path directory, String name) {
+        return List.of(
+                "env",
+                "SPARK_DAEMON_MEMORY=512m",
+                "SPARK_DAEMON_CLASSPATH=" + SharedClasses.path(),
+                "SPARK_DAEMON_JAVA_OPTS=" + LIGHT_JVM + " " + SharedClasses.options(),
+                sparkHome(directory).resolve("bin/spark-class").toString(),
+                "org.apache.spark.deploy." + name);
+    }
+
     public boolean isAlive() {
         return process.isAlive();
     }
@@ -166,18 +178,20 @@ public final class JobProcess implements AutoCloseable {
     /** Waits until something has come true while the process runs. */
     public void await(String what, BooleanSupplier condition) {
         long deadline = System.nanoTime() + LIMIT.toNanos();
+        long look = System.nanoTime();
         // Its life is looked at first: the condition may come true just before its end.
         for (boolean alive = isAlive(); !condition.getAsBoolean(); alive = isAlive()) {
             if (!alive || System.nanoTime() > deadline) {
                 fail("never came true: " + what + "\n" + logs());
             }
-            pause();
+            pause(20 * TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - look));
+            look = System.nanoTime();
         }
     }
 
-    private static void pause() {
+    private static void pause(long millis) {
         try {
-            Thread.sleep(POLL_MILLIS);
+            Thread.sleep(Math.max(SHORTEST_PAUSE_MILLIS, Math.min(LONGEST_PAUSE_MILLIS, millis)));
         } catch (InterruptedException e) {
             throw new IllegalStateException(e);
         }

@@ -11,11 +11,11 @@ import java.util.stream.Stream;
 import org.quorumsgd.compat.SparkLine;
 
 /** The classes of Spark and of the job as {@code bin/share-classes} has laid them out: processes that map them start with half the processor time. */
-final class SharedClasses {
+public final class SharedClasses {
     private SharedClasses() {}
 
     /** The jars of Spark and of the job, in one order. A class path has to begin with them, or the archive is of no use. */
-    static String path() {
+    public static String path() {
         try (Stream<Path> jars = Files.list(JobProcess.SPARK_HOME.resolve("jars"))) {
             return Stream.concat(jars.sorted(), Stream.of(JobProcess.JAR))
                     .map(Path::toString)
@@ -26,7 +26,7 @@ final class SharedClasses {
     }
 
     /** For a JVM, which says on standard error if the archive does not fit. */
-    static String options() {
+    public static String options() {
         try {
             // Does nothing where the archive is as new as the jar.
             Process made = new ProcessBuilder(

@@ -34,9 +34,7 @@ public final class Standalone implements AutoCloseable {
     }
 
     private JobProcess daemon(String name, String... arguments) {
-        List<String> command = new ArrayList<>();
-        command.add(JobProcess.sparkHome(directory).resolve("bin/spark-class").toString());
-        command.add("org.apache.spark.deploy." + name);
+        List<String> command = new ArrayList<>(JobProcess.daemon(directory, name));
         command.addAll(List.of(arguments));
         return JobProcess.start(directory, command.toArray(String[]::new));
     }

@@ -60,10 +60,10 @@ final class YarnIT {
     }
 
     @Test
-    void clientModeTrainsOnGpusOfYarnEncryptedWithDataAndRunOnHdfs() throws IOException {
+    void clientModeTrainsShardedOnGpusOfYarnEncryptedWithDataAndRunOnHdfs() throws IOException {
         cluster.put(Digits.writtenTo(directory.resolve("digits")), "/data/digits");
         Path configuration = write("on-hdfs.conf", SHORT + """
-                rounds = 8
+                rounds = 8, placement = sharded
                 data { format = idx, path = "%s" }
                 """.formatted(cluster.uri("/data/digits")));
         Path seen = directory.resolve("discovered");

@@ -105,8 +105,7 @@ final class HostCutOffIT {
 
     private JobProcess daemon(HostNetwork network, int host, String name, String... arguments) {
         List<String> command = new ArrayList<>(network.on(host));
-        command.add(JobProcess.sparkHome(directory).resolve("bin/spark-class").toString());
-        command.add("org.apache.spark.deploy." + name);
+        command.addAll(JobProcess.daemon(directory, name));
         command.addAll(List.of("--host", HostNetwork.address(host), "--webui-port", "0"));
         command.addAll(List.of("--properties-file", settings.toString()));
         command.addAll(List.of(arguments));

@@ -12,6 +12,7 @@ import org.apache.spark.launcher.JavaModuleOptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorumsgd.cli.JobProcess;
+import org.quorumsgd.cli.SharedClasses;
 
 final class LostExecutorIT {
     @Test
@@ -22,12 +23,14 @@ final class LostExecutorIT {
         Files.createSymbolicLink(home.resolve("jars"), Path.of(System.getProperty("quorum.spark.home"), "jars"));
         List<String> command = new ArrayList<>(
                 List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx1g"));
-        command.addAll(List.of(JobProcess.LIGHT_JVM.split(" ")));
-        command.add("-Dspark.executor.extraJavaOptions=" + JobProcess.LIGHT_JVM);
+        String jvm = JobProcess.LIGHT_JVM + " " + SharedClasses.options();
+        command.addAll(List.of(jvm.split(" ")));
+        command.add("-Dspark.executor.extraJavaOptions=" + jvm);
         command.addAll(List.of(JavaModuleOptions.defaultModuleOptions().split(" ")));
         command.addAll(List.of(
                 "-cp",
-                System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
+                SharedClasses.path() + ":"
+                        + System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
                 LostExecutorProgram.class.getName(),
                 folder.toString()));
         ProcessBuilder builder = new ProcessBuilder(command)

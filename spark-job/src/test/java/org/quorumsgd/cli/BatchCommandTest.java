@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.spark.SparkContext;
@@ -165,6 +166,7 @@ final class BatchCommandTest {
             // Between two jobs there is nothing to cancel.
             while (!Thread.interrupted() && victim.manifest().status() == RunStatus.RUNNING) {
                 SparkContext.getOrCreate().cancelJobGroup("cell-4");
+                LockSupport.parkNanos(1_000_000);
             }
         });
         killer.start();

@@ -12,6 +12,8 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.quorumsgd.driver.ExitCode;
 
 /** An executor that neither works nor dies, as one that swaps or is cut off. */
@@ -43,9 +45,11 @@ final class StoppedExecutorIT {
     private Path directory;
 
     @Tag("long")
-    @Test
-    void itIsNamedAndWaitedForAndNoBitChanges() throws IOException {
-        Path configuration = Files.writeString(directory.resolve("stopped.conf"), CONFIGURATION);
+    @ParameterizedTest
+    @ValueSource(strings = {"spread", "sharded"})
+    void itIsNamedAndWaitedForAndNoBitChanges(String placement) throws IOException {
+        Path configuration =
+                Files.writeString(directory.resolve("stopped.conf"), CONFIGURATION + "placement = " + placement);
 
         try (JobProcess job = submit(train(configuration, "wait", "wait"))) {
             ProcessHandle stopped = stopAnExecutor(job, "wait");

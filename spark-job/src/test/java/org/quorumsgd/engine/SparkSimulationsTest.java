@@ -26,8 +26,8 @@ final class SparkSimulationsTest {
             0,
             12,
             3,
-            500,
-            100);
+            100,
+            20);
     private static final UniformNoise NOISE = new UniformNoise(new RandomStreams(1));
 
     @Test

@@ -29,7 +29,7 @@ public interface Sums {
 
     /** sum_j (x_j - y_j)^2. */
     default double squaredDistance(float[] x, float[] y, int begin, int end) {
-        double[][] partial = new double[1][LANES];
+        double[][] partial = {new double[LANES]};
         addSquaredDistances(new Window[] {Window.of(x)}, y, begin, end, partial);
         return total(partial[0]);
     }

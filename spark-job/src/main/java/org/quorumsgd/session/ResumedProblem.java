@@ -7,6 +7,7 @@ import org.quorumsgd.agent.AgentState;
 import org.quorumsgd.agent.Objective;
 import org.quorumsgd.agent.ParameterBlock;
 import org.quorumsgd.agent.Problem;
+import org.quorumsgd.engine.TaskHadoop;
 import org.quorumsgd.files.AgentStateFiles;
 
 /**

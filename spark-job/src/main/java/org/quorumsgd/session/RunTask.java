@@ -15,6 +15,7 @@ import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.driver.ExitCode;
 import org.quorumsgd.driver.Interruption;
 import org.quorumsgd.engine.DriverLink;
+import org.quorumsgd.engine.TaskHadoop;
 import org.quorumsgd.experiment.Experiment;
 import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.files.UnbegunRun;

@@ -7,6 +7,7 @@ import java.util.Map;
 import org.quorumsgd.agent.AgentQuestion;
 import org.quorumsgd.agent.AgentState;
 import org.quorumsgd.agent.Objective;
+import org.quorumsgd.engine.TaskHadoop;
 import org.quorumsgd.files.AgentStateFiles;
 import org.quorumsgd.files.UnwrittenException;
 

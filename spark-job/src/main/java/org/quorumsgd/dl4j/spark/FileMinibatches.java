@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.nd4j.common.loader.Source;
 import org.nd4j.linalg.dataset.api.MultiDataSet;
 import org.quorumsgd.dl4j.Minibatches;
+import org.quorumsgd.engine.TaskHadoop;
 
 /**
  * Minibatches in files on any Hadoop file system, read where they are needed.
@@ -35,7 +36,7 @@ record FileMinibatches(List<List<Piece>> minibatches, int agents, Reader reader)
         MultiDataSet read(Source source) throws IOException;
 
         default MultiDataSet read(String path) throws IOException {
-            return read(new RemoteFileSource(path, new Path(path).getFileSystem(MinibatchFiles.configurationOfTask())));
+            return read(new RemoteFileSource(path, new Path(path).getFileSystem(TaskHadoop.configuration())));
         }
     }
 

@@ -73,6 +73,10 @@
     <nullaway.version>0.14.3</nullaway.version>
     <palantir.format.version>2.103.0</palantir.format.version>
 
+    <lint.excluded>.*/generated-sources/.*</lint.excluded>
+    <!-- They fail nothing, and take most of Error Prone's time. -->
+    <lint.warnings>-XepDisableAllWarnings</lint.warnings>
+
     <jvm.opens>"@${maven.multiModuleProjectDirectory}/conf/jvm.options"</jvm.opens>
     <jvm.tests>-Xmx2g -XX:+UseSerialGC</jvm.tests>
     <!-- Most of what tests with Spark load runs a few times only: the optimising compiler would cost more than it saves. -->
@@ -295,6 +299,38 @@
   </dependencies>
 
   <profiles>
+    <!-- bin/lint. In a folder of its own, so that it can go on beside a build. -->
+    <profile>
+      <id>lint</id>
+      <build>
+        <directory>${project.basedir}/target/lint</directory>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <compilerArgs combine.children="append">
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+                <arg>-Xplugin:ErrorProne ${lint.warnings} -XepExcludedPaths:${lint.excluded} -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</arg>
+              </compilerArgs>
+              <annotationProcessorPaths>
+                <path>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${errorprone.version}</version>
+                </path>
+                <path>
+                  <groupId>com.uber.nullaway</groupId>
+                  <artifactId>nullaway</artifactId>
+                  <version>${nullaway.version}</version>
+                </path>
+              </annotationProcessorPaths>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <profile>
       <id>spark4</id>
       <modules>
@@ -391,22 +427,7 @@
             <compilerArgs>
               <arg>-parameters</arg>
               <arg>--add-modules=jdk.incubator.vector</arg>
-              <arg>-XDcompilePolicy=simple</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</arg>
             </compilerArgs>
-            <annotationProcessorPaths>
-              <path>
-                <groupId>com.google.errorprone</groupId>
-                <artifactId>error_prone_core</artifactId>
-                <version>${errorprone.version}</version>
-              </path>
-              <path>
-                <groupId>com.uber.nullaway</groupId>
-                <artifactId>nullaway</artifactId>
-                <version>${nullaway.version}</version>
-              </path>
-            </annotationProcessorPaths>
           </configuration>
         </plugin>
         <plugin>
@@ -535,14 +556,6 @@
             <removeUnusedImports/>
           </java>
         </configuration>
-        <executions>
-          <execution>
-            <phase>verify</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>

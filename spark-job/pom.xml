@@ -525,47 +525,54 @@
           </execution>
         </executions>
       </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-enforcer-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>no-class-twice</id>
-            <phase>verify</phase>
-            <goals>
-              <goal>enforce</goal>
-            </goals>
-            <configuration>
-              <rules>
-                <banDuplicateClasses>
-                  <findAllDuplicates>true</findAllDuplicates>
-                  <ignoreClasses>
-                    <!-- Annotations and a table of domain names inside ND4J's shaded libraries; not in quorum.jar. -->
-                    <ignoreClass>javax.annotation.*</ignoreClass>
-                    <ignoreClass>com.google.thirdparty.publicsuffix.*</ignoreClass>
-                    <!-- Spark's own: its distribution has the same pairs. -->
-                    <ignoreClass>org.apache.commons.logging.*</ignoreClass>
-                    <ignoreClass>org.apache.orc.protobuf.*</ignoreClass>
-                    <ignoreClass>org.apache.spark.unused.UnusedStubClass</ignoreClass>
-                    <ignoreClass>shaded.parquet.it.unimi.dsi.fastutil.*</ignoreClass>
-                    <ignoreClass>spire.scalacompat.*</ignoreClass>
-                    <ignoreClass>META-INF.versions.9.javax.xml.bind.ModuleUtil</ignoreClass>
-                  </ignoreClasses>
-                  <scopes>
-                    <scope>compile</scope>
-                    <scope>provided</scope>
-                    <scope>runtime</scope>
-                  </scopes>
-                </banDuplicateClasses>
-              </rules>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
     </plugins>
   </build>
 
   <profiles>
+    <profile>
+      <id>lint</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>no-class-twice</id>
+                <phase>compile</phase>
+                <goals>
+                  <goal>enforce</goal>
+                </goals>
+                <configuration>
+                  <rules>
+                    <banDuplicateClasses>
+                      <findAllDuplicates>true</findAllDuplicates>
+                      <ignoreClasses>
+                        <!-- Annotations and a table of domain names inside ND4J's shaded libraries; not in quorum.jar. -->
+                        <ignoreClass>javax.annotation.*</ignoreClass>
+                        <ignoreClass>com.google.thirdparty.publicsuffix.*</ignoreClass>
+                        <!-- Spark's own: its distribution has the same pairs. -->
+                        <ignoreClass>org.apache.commons.logging.*</ignoreClass>
+                        <ignoreClass>org.apache.orc.protobuf.*</ignoreClass>
+                        <ignoreClass>org.apache.spark.unused.UnusedStubClass</ignoreClass>
+                        <ignoreClass>shaded.parquet.it.unimi.dsi.fastutil.*</ignoreClass>
+                        <ignoreClass>spire.scalacompat.*</ignoreClass>
+                        <ignoreClass>META-INF.versions.9.javax.xml.bind.ModuleUtil</ignoreClass>
+                      </ignoreClasses>
+                      <scopes>
+                        <scope>compile</scope>
+                        <scope>provided</scope>
+                        <scope>runtime</scope>
+                      </scopes>
+                    </banDuplicateClasses>
+                  </rules>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- libtorch for GPUs from sm_75 to sm_120 (T4, A100, H100, B200, RTX 50) in place of the one for CPUs, 0.4 GB more; CUDA 13, cuDNN 9
          and NCCL come from the machine. Without a driver it computes on the CPU, without libcudart and libcupti it does not load. -->
     <profile>

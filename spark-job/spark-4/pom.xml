@@ -34,12 +34,15 @@
 
     <!-- Its rules are about the class path of Spark 3.5; JobJarIT holds this jar against that of Spark 4. -->
     <enforcer.skip>true</enforcer.skip>
+    <!-- spark-job checks the shared sources. -->
+    <lint.excluded>(?!.*/spark-4/src/).*</lint.excluded>
     <quorum.jar>${project.build.directory}/quorum-spark4_2.13.jar</quorum.jar>
     <spark.home>${project.build.directory}/spark-home</spark.home>
     <!-- Which tests run here too; bin/test chooses fewer unit tests. -->
     <spark4.tests>*Test</spark4.tests>
-    <spark4.without-tarball>false</spark4.without-tarball>
-    <spark4.its>JobJarIT,OtherSparkIT,QuorumTabOfARunIT#pageShows*,YarnIT#clusterModeReads*</spark4.its>
+    <!-- Neither the tarball nor the archive of classes, which pays from the sixth process on. -->
+    <spark4.jar-only>false</spark4.jar-only>
+    <spark4.its>JobJarIT,OtherSparkIT,QuorumTabOfARunIT#pageShows*,YarnIT#clusterMode*</spark4.its>
     <jvm.tests>${jvm.spark-tests}</jvm.tests>
   </properties>
 
@@ -120,14 +123,6 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
-          <!-- spark-job has checked the shared sources. -->
-          <compilerArgs>
-            <arg>-parameters</arg>
-            <arg>--add-modules=jdk.incubator.vector</arg>
-            <arg>-XDcompilePolicy=simple</arg>
-            <arg>--should-stop=ifError=FLOW</arg>
-            <arg>-Xplugin:ErrorProne -XepExcludedPaths:(?!.*/spark-4/src/).* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</arg>
-          </compilerArgs>
           <!-- Deeplearning4j has its Spark module for Scala 2.12 only. -->
           <excludes>
             <exclude>**/dl4j/spark/**</exclude>
@@ -231,6 +226,7 @@
               <goal>exec</goal>
             </goals>
             <configuration>
+              <skip>${spark4.jar-only}</skip>
               <executable>${project.basedir}/../../bin/share-classes</executable>
               <arguments>
                 <argument>4</argument>
@@ -256,7 +252,7 @@
               <finalName>quorum-${project.version}-spark4</finalName>
               <appendAssemblyId>false</appendAssemblyId>
               <attach>false</attach>
-              <skipAssembly>${spark4.without-tarball}</skipAssembly>
+              <skipAssembly>${spark4.jar-only}</skipAssembly>
               <tarLongFileMode>posix</tarLongFileMode>
             </configuration>
           </execution>

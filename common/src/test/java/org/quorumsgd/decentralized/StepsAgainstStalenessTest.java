@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.quorumsgd.agent.AgentRules;
 import org.quorumsgd.asynchronous.ConstantServiceTimes;
@@ -42,6 +43,7 @@ final class StepsAgainstStalenessTest {
     }
 
     /** T = O(sigma / eps^2), which knows no staleness, until the term of the staleness is as large. */
+    @Tag("long")
     @Test
     void withNoiseLittleStalenessCostsNothingAndMuchAsMuchAsWithoutNoise() {
         double none = mean(points(0, 1));

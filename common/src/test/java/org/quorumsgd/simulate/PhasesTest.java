@@ -8,6 +8,7 @@ import java.util.function.DoublePredicate;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 import org.apache.commons.math3.stat.StatUtils;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -78,6 +79,7 @@ final class PhasesTest {
     }
 
     /** At a well, true minima are 0.13 below zero; a quorum that feels the noise of all agents stays 0.05 above. */
+    @Tag("long")
     @Test
     void aScheduleBringsTheQuorumToMinimaOfTheTrueLoss() {
         SimulationRules schedule = new SimulationRules(

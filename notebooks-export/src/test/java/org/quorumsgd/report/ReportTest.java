@@ -21,6 +21,7 @@ import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import javax.imageio.ImageIO;
 import org.apache.commons.math3.stat.StatUtils;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorumsgd.config.ClockName;
@@ -64,6 +65,7 @@ class ReportTest {
         assertThat(html).contains("<title>&lt;/script>");
     }
 
+    @Tag("long")
     @Test
     void aHundredThousandRoundsAreLessThan600Kilobytes() throws IOException {
         Path run = MadeUpRun.of("qsgd", 1, 0.1).of(100_000, 2).write(directory.resolve("run"));

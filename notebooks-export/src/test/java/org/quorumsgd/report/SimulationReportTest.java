@@ -12,6 +12,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorumsgd.run.CurvesTable;
@@ -69,6 +70,7 @@ final class SimulationReportTest {
         assertThat(html(run("fig-4", 100))).contains("in 100 dimensions").contains("data:image/png;base64,");
     }
 
+    @Tag("long")
     @Test
     void aReportOfAWholeFigureIsFarBelowAMegabyte() throws IOException {
         assertThat(html(run("fig-1", 1)).getBytes(StandardCharsets.UTF_8)).hasSizeBetween(50_000, MOST_BYTES);

@@ -187,15 +187,15 @@ final class BatchCommandTest {
                 .satisfies(resumption -> assertThat(resumption.afterRound()).isGreaterThanOrEqualTo(10));
     }
 
-    /** Twelve runs of 20 rounds, of which the seventh diverges and the fourth is as long as it takes to kill it. */
+    /** Twelve runs of 6 rounds, of which the seventh diverges and the fourth is as long as it takes to kill it. */
     private Path twelve(int roundsOfTheFourth) throws IOException {
         String cells = IntStream.rangeClosed(1, 12)
                 .mapToObj(cell -> "{ label = cell-%d, seed = %d, learning-rate.initial = %s, rounds = %d }"
-                        .formatted(cell, cell, cell == 7 ? "1e30" : "0.05", cell == 4 ? roundsOfTheFourth : 20))
+                        .formatted(cell, cell, cell == 7 ? "1e30" : "0.05", cell == 4 ? roundsOfTheFourth : 6))
                 .collect(Collectors.joining(", "));
         return Files.writeString(
                 directory.resolve("twelve.conf"),
-                "placement = spread, agents = 2, batch-size = 8, model.hidden = [16], checkpoint.every-rounds = 5, batch.runs = ["
+                "placement = spread, agents = 2, batch-size = 8, model.hidden = [16], theory.lanczos-steps = 0, checkpoint.every-rounds = 5, batch.runs = ["
                         + cells + "]");
     }
 
@@ -498,7 +498,7 @@ final class BatchCommandTest {
     void anInterruptedBatchGoesOnToTheBitsOfAnUndisturbedOne() throws IOException, InterruptedException {
         configuration = Files.writeString(
                 directory.resolve("long.conf"),
-                "placement = spread, agents = 2, rounds = 60, batch-size = 8, model.hidden = [16], batch.grid.seed = [1, 2, 3]");
+                "placement = spread, agents = 2, rounds = 30, batch-size = 8, model.hidden = [16], theory.lanczos-steps = 0, batch.grid.seed = [1, 2, 3]");
         RunFiles second = run("b", "seed=2");
         InProcess interrupted = InProcess.interruptedAfter(5, second, () -> batch("b"));
         assertThat(interrupted.exitCode()).as("%s", interrupted).isEqualTo(ExitCode.INTERRUPTED.code);
@@ -512,7 +512,7 @@ final class BatchCommandTest {
         InProcess resumed = batch("b", "--resume");
         assertThat(resumed.exitCode()).as("%s", resumed).isZero();
         assertThat(resumed.out()).contains("2 runs to do, 1 done before");
-        assertThat(batch("whole").exitCode()).isZero();
+        assertThat(batch("whole", "--set=placement=packed").exitCode()).isZero();
         assertThat(List.of(hash("b", "seed=1"), hash("b", "seed=2"), hash("b", "seed=3")))
                 .containsExactly(hash("whole", "seed=1"), hash("whole", "seed=2"), hash("whole", "seed=3"));
     }

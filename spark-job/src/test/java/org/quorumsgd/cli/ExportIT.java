@@ -52,6 +52,7 @@ final class ExportIT {
         batch = directory.resolve("night");
     }
 
+    @Tag("long")
     @Test
     void notebookOfARunShowsItsNumbers() throws IOException, InterruptedException {
         Path run = run(10, 1);

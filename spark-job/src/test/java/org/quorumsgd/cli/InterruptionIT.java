@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.quorumsgd.driver.ExitCode;
 import org.quorumsgd.run.AgentsTable;
 import org.quorumsgd.run.QuorumHash;
@@ -28,10 +28,30 @@ final class InterruptionIT {
     @TempDir
     private Path directory;
 
-    @ParameterizedTest
-    @CsvSource({"HUP, local[2]", "INT, 'local-cluster[1,2,1024]'"})
-    void signalEndsTheRunAfterItsRoundAndResumingItGivesTheBitsOfAnUndisturbedRun(String signal, String master)
-            throws IOException {
+    @Test
+    void signalEndsTheRunAfterItsRoundAndResumingItGivesTheBitsOfAnUndisturbedRun() throws IOException {
+        interruptARun("INT", "local[2]");
+    }
+
+    @Test
+    void signalEndsSimulationsWithoutTablesAndSaysSo() throws IOException {
+        interruptSimulations("HUP", "local[2]");
+    }
+
+    /** FaultMatrixIT ends its runs on such executors by SIGTERM. */
+    @Tag("long")
+    @Test
+    void soForARunOnAnExecutorOfItsOwn() throws IOException {
+        interruptARun("HUP", "local-cluster[1,2,1024]");
+    }
+
+    @Tag("long")
+    @Test
+    void soForSimulationsOnAnExecutorOfTheirOwn() throws IOException {
+        interruptSimulations("INT", "local-cluster[1,2,1024]");
+    }
+
+    private void interruptARun(String signal, String master) throws IOException {
         Path configuration = Files.writeString(
                 directory.resolve("long.conf"),
                 "placement = spread, agents = %d, rounds = 1000000, batch-size = 8, lineage.cut-every-rounds = 2, model.hidden = [16]"
@@ -71,9 +91,7 @@ final class InterruptionIT {
                         LongStream.rangeClosed(1, rounds).boxed().toList());
     }
 
-    @ParameterizedTest
-    @CsvSource({"TERM, local[2]", "INT, 'local-cluster[1,2,1024]'"})
-    void signalEndsSimulationsWithoutTablesAndSaysSo(String signal, String master) throws IOException {
+    private void interruptSimulations(String signal, String master) throws IOException {
         Path configuration = Files.writeString(
                 directory.resolve("long.conf"), "simulation { steps = 200000, simulations = 20000, gains = [0, 1] }");
         RunFiles run = new RunFiles(directory.resolve("run"));

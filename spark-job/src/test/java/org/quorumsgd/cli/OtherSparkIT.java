@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorumsgd.driver.ExitCode;
@@ -23,12 +24,22 @@ final class OtherSparkIT {
     private Path directory;
 
     @Test
-    void aRunOfTheDigitsPassesToAndFroAndEndsWithTheBitsOfTheOracle() throws IOException {
+    void aRunOfTheDigitsGoesOnUnderSpark4ToTheBitsOfTheOracle() throws IOException {
+        endUnderSpark4After(List.of("3.5"));
+    }
+
+    @Tag("long")
+    @Test
+    void soDoesOneThatHasPassedToAndFro() throws IOException {
+        endUnderSpark4After(List.of("4", "3.5"));
+    }
+
+    private void endUnderSpark4After(List<String> sparks) throws IOException {
         Path configuration = Files.writeString(
                 directory.resolve("digits.conf"),
                 Files.readString(DIGITS) + "theory.lanczos-steps = 2, epochs = 1000\n");
         RunFiles run = new RunFiles(directory.resolve("digits"));
-        for (String spark : List.of("4", "3.5")) {
+        for (String spark : sparks) {
             long before = run.roundsSoFar();
             try (JobProcess job = train("SPARK_HOME=", "--spark", spark)) {
                 job.await("rounds", () -> run.roundsSoFar() > before + 20);
@@ -44,7 +55,7 @@ final class OtherSparkIT {
         }
 
         assertThat(run.manifest().versions().get("spark")).startsWith("4.");
-        assertThat(run.manifest().resumptions()).hasSize(2).allMatch(each -> each.afterRound() > 20);
+        assertThat(run.manifest().resumptions()).hasSize(sparks.size()).allMatch(each -> each.afterRound() > 20);
         assertThat(run.summary().quorumSha256()).isEqualTo(Oracle.sha256(configuration));
     }
 

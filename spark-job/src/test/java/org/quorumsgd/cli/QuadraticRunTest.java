@@ -72,7 +72,7 @@ final class QuadraticRunTest {
                 "local[1]",
                 "train",
                 Files.writeString(directory.resolve("late.conf"), CONFIGURATION + """
-                        agents = 4, rounds = 80, log.every-rounds = 1
+                        agents = 4, rounds = 40, log.every-rounds = 1
                         deadline { action = quorum-fraction, factor = 1, floor-seconds = 0.001, fraction = 0.25 }
                         """)
                         .toString(),

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.StreamSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorumsgd.driver.ExitCode;
@@ -62,6 +63,7 @@ final class QuorumTabOfARunIT {
         }
     }
 
+    @Tag("long")
     @Test
     void pageOfARunOnAClockShowsTheNumbersOfRoundsCsv() throws IOException {
         Path file = Files.writeString(directory.resolve("clock.conf"), ON_A_CLOCK);

@@ -38,7 +38,7 @@ final class ResumeTest {
                 data.train-limit = 150
                 learning-rate { schedule = plateau, plateau-epochs = 1, plateau-tolerance = 0.1 }
                 model { preset = boffi-cnn, channels = [2, 2, 2], fully-connected = 8, dropout = 0.3 }
-                checkpoint.every-rounds = 3
+                checkpoint.every-rounds = 3, theory.lanczos-steps = 2
                 """.formatted(AGENTS));
         interrupted = new RunFiles(directory.resolve("run"));
         InProcess run = InProcess.interruptedAfter(8, interrupted, () -> train("run", "--set", "rounds=1000000"));
@@ -57,7 +57,7 @@ final class ResumeTest {
         byte[] bytes = Files.readAllBytes(vector);
         bytes[bytes.length - 1] ^= 1;
         Files.write(vector, bytes);
-        assertResumedEqualsUndisturbed("packed", "spread");
+        assertResumedEqualsUndisturbed("sharded", "spread");
     }
 
     @Test

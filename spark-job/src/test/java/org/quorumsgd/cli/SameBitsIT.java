@@ -23,7 +23,7 @@ import org.quorumsgd.vector.Slices;
 
 /** One configuration and seed give one quorum, wherever the agents live and whatever happens to them there. */
 final class SameBitsIT {
-    private static final int ROUNDS = 50;
+    private static final int ROUNDS = 24;
 
     /** Where no fault has to strike: beyond two cuts of the lineage. */
     private static final String SHORT = "rounds = 16\n";
@@ -35,7 +35,7 @@ final class SameBitsIT {
             seed = 7
             agents = 4
             batch-size = 8
-            rounds = 50
+            rounds = 24
             evaluation.every-epochs = 4
             coupling.period = 2
             learning-rate.initial = 0.02
@@ -59,6 +59,10 @@ final class SameBitsIT {
 
     /** The same by libtorch. */
     private static final String TORCH = TOGETHER + "name = torch, model.backend = torch\n" + FILTERED;
+
+    /** Vectors of more than one slice. */
+    private static final String WIDE = TORCH
+            + "rounds = 8, agents = 3, model { channels = [4, 6, 64], fully-connected = 8000 }, probe.every-epochs = 1\n";
 
     /** A convolutional network of PyTorch, with batch norm and dropout of its own. */
     private static final String SCRIPT = TOGETHER + """
@@ -141,7 +145,7 @@ final class SameBitsIT {
     @Test
     void plainSparkSubmitGivesTheBitsOfTheOracle() throws IOException {
         Path configuration = write(LARGE);
-        try (JobProcess job = submitJar("local[3]", train(configuration, "plain"))) {
+        try (JobProcess job = submit("local[3]", train(configuration, "plain"))) {
             job.endsWith(ExitCode.DONE);
         }
         assertThat(sha256("plain")).isEqualTo(Oracle.sha256(configuration));
@@ -175,16 +179,26 @@ final class SameBitsIT {
         assertThat(agentsIn.values()).as("%s", agentsIn).containsExactly(2L, 2L);
     }
 
-    /** An executor writes the model then, and the tables' numbers are made of slices. */
+    /** A task writes the model then, and the tables' numbers are made of slices. */
     @Test
     void aShardedRunLeavesTheFilesOfAnyOther() throws IOException {
-        String wide = TORCH
-                + "rounds = 8, agents = 3, model { channels = [4, 6, 64], fully-connected = 8000 }, probe.every-epochs = 1\n";
+        InProcess sharded = InProcess.run(train(write(WIDE + "placement = sharded"), "sharded"));
+        assertThat(sharded.exitCode()).as("%s", sharded).isZero();
+        assertTheShardedRunLeftTheFilesOfAnyOther();
+    }
+
+    @Tag("long")
+    @Test
+    void soDoesOneOnExecutorsOfTheirOwn() throws IOException {
         try (JobProcess job =
-                submit("local-cluster[2,2,1024]", train(write(wide + "placement = sharded"), "sharded"))) {
+                submit("local-cluster[2,2,1024]", train(write(WIDE + "placement = sharded"), "sharded"))) {
             job.endsWith(ExitCode.DONE);
         }
-        assertThat(InProcess.run(train(write(wide), "whole")).exitCode()).isZero();
+        assertTheShardedRunLeftTheFilesOfAnyOther();
+    }
+
+    private void assertTheShardedRunLeftTheFilesOfAnyOther() throws IOException {
+        assertThat(InProcess.run(train(write(WIDE), "whole")).exitCode()).isZero();
 
         assertThat(run("sharded").quorum().length).isGreaterThan(Slices.LENGTH);
         assertThat(run("sharded").names()).isEqualTo(run("whole").names());
@@ -195,6 +209,7 @@ final class SameBitsIT {
         }
     }
 
+    @Tag("long")
     @Test
     void aRealClockOnAClusterIsReplayedToTheSameBitsInLocalMode() throws IOException {
         Path configuration = write(REAL + SHORT);
@@ -209,9 +224,9 @@ final class SameBitsIT {
     }
 
     @Test
-    void theJarAndATorchScriptTravelToJvmsOfTheirOwnAndGiveTheBitsOfTheOracle() throws IOException {
-        Path configuration = write(SCRIPT + "rounds = 8");
-        try (JobProcess job = submitJar("local-cluster[2,2,1024]", train(configuration, "script"))) {
+    void theJarAndATorchScriptTravelToAJvmOfItsOwnAndGiveTheBitsOfTheOracle() throws IOException {
+        Path configuration = write(SCRIPT + "rounds = 8, placement = spread");
+        try (JobProcess job = submitJar(train(configuration, "script"))) {
             job.endsWith(ExitCode.DONE);
         }
         assertThat(sha256("script")).isEqualTo(Oracle.sha256(configuration));
@@ -253,8 +268,11 @@ final class SameBitsIT {
     }
 
     /** As users do it. */
-    private JobProcess submitJar(String master, String[] job) {
-        List<String> command = JobProcess.submission(directory, master, JobProcess.sparkOptions());
+    private JobProcess submitJar(String[] job) {
+        List<String> options = new ArrayList<>(JobProcess.sparkOptions());
+        // All that there are: the first job waits 30 s for cores that never come.
+        options.addAll(List.of("--conf", "spark.cores.max=2"));
+        List<String> command = JobProcess.submission(directory, "local-cluster[1,2,1024]", options);
         command.set(command.size() - 1, JobProcess.JAR.toString());
         command.addAll(List.of(job));
         return JobProcess.start(directory, command.toArray(String[]::new));

@@ -30,6 +30,7 @@ final class StateDictTest {
             rounds = 20
             batch-size = 32
             data.format = digits
+            theory.lanczos-steps = 0
             """;
 
     @TempDir

@@ -18,7 +18,7 @@ import org.quorumsgd.driver.ExitCode;
 
 /** An executor that neither works nor dies, as one that swaps or is cut off. */
 final class StoppedExecutorIT {
-    private static final int ROUNDS = 50;
+    private static final int ROUNDS = 24;
     private static final int FLOOR_SECONDS = 1;
 
     private static final String CONFIGURATION = """

@@ -16,6 +16,7 @@ import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.functions;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -100,13 +101,20 @@ final class TableRunTest {
     }
 
     /** From a table to a model in two commands, whatever the table is kept in. */
+    @Test
+    void theSameRowsGiveTheSameModelWhateverTheyAreIn() throws IOException {
+        assertOneModel("customers", ".csv .parquet .orc catalog", "churn", "dl4j", "auc", 0.8);
+    }
+
+    @Tag("long")
     @ParameterizedTest
-    @CsvSource({
-        "customers, .csv .parquet .orc catalog, churn, dl4j, auc, 0.8",
-        "people, .csv catalog, income, dl4j, auc, 0.8",
-        "customers, .csv .orc, revenue, torch, r2, 0.9"
-    })
-    void theSameRowsGiveTheSameModelWhateverTheyAreIn(
+    @CsvSource({"people, .csv catalog, income, dl4j, auc, 0.8", "customers, .csv .orc, revenue, torch, r2, 0.9"})
+    void soDoOtherRowsAndNumbersAsLabels(
+            String table, String forms, String label, String backend, String measure, double least) throws IOException {
+        assertOneModel(table, forms, label, backend, measure, least);
+    }
+
+    private static void assertOneModel(
             String table, String forms, String label, String backend, String measure, double least) throws IOException {
         List<String> hashes = new ArrayList<>();
         for (String form : forms.split(" ")) {

@@ -46,8 +46,14 @@ final class TarballIT {
 
     @Test
     void theQuickStartNeedsNoMoreThanAJreAndASparkHome() throws IOException {
-        try (JobProcess run =
-                quorum(SPARK_HOME, "train", "conf/digits.conf", "--run-id", "first", "--set", "epochs=2")) {
+        try (JobProcess run = quorum(
+                SPARK_HOME,
+                "train",
+                "conf/digits.conf",
+                "--run-id",
+                "first",
+                "--set=epochs=2",
+                "--set=theory.lanczos-steps=2")) {
             run.endsWith(ExitCode.DONE);
         }
         Path shortened = Files.writeString(directory.resolve("short.conf"), """

@@ -59,6 +59,7 @@ final class YarnIT {
         cluster.close();
     }
 
+    @Tag("long")
     @Test
     void clientModeTrainsShardedOnGpusOfYarnEncryptedWithDataAndRunOnHdfs() throws IOException {
         cluster.put(Digits.writtenTo(directory.resolve("digits")), "/data/digits");
@@ -90,12 +91,23 @@ final class YarnIT {
                 .isPositive();
     }
 
+    /** With the jar that YARN hands out. */
     @Test
-    void clusterModeReadsIncludedFilesAndAKilledContainerChangesNoBit() throws IOException {
+    void clusterModeReadsIncludedFilesAndGivesTheBitsOfTheOracle() throws IOException {
         write("nightly/common.inc", SHORT);
-        Path configuration = write("nightly/run.conf", "include \"common.inc\"\nrounds = " + ROUNDS);
+        Path configuration = write("nightly/run.conf", "include \"common.inc\"\nrounds = 8");
         try (JobProcess job =
-                quorum(JobProcess.sparkOptions(), ONE_EXECUTOR, train(configuration.toString(), "killed"))) {
+                quorum(JobProcess.sparkOptions(), ONE_EXECUTOR, train(configuration.toString(), "included"))) {
+            cluster.endsWith(job, ExitCode.DONE);
+        }
+        assertThat(sha256("included")).isEqualTo(Oracle.sha256(configuration));
+    }
+
+    @Tag("long")
+    @Test
+    void clusterModeLosesAContainerAndNoBit() throws IOException {
+        Path configuration = write("killed.conf", SHORT + "rounds = " + ROUNDS);
+        try (JobProcess job = quorum(ONE_EXECUTOR, train(configuration.toString(), "killed"))) {
             job.await("executors", () -> cluster.executors().size() == 1);
             List<ProcessHandle> executors = cluster.executors();
             job.await("round 9", () -> cluster.roundsSoFar("/runs/killed") >= 9);

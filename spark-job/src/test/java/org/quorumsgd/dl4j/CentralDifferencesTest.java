@@ -7,6 +7,7 @@ import java.util.stream.Stream;
 import org.apache.commons.rng.UniformRandomProvider;
 import org.deeplearning4j.nn.conf.MultiLayerConfiguration;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -54,6 +55,14 @@ class CentralDifferencesTest {
     void theProbesGradientIsTheDerivativeOfItsLoss(
             String name, MultiLayerConfiguration network, ImageShape shape, int coordinatesPerBlock) {
         check(network, shape, coordinatesPerBlock, Objective::probe);
+    }
+
+    @Tag("long")
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("networksOfLargerImages")
+    void soForLargerImages(String name, MultiLayerConfiguration network, ImageShape shape, int coordinatesPerBlock) {
+        theGradientIsTheDerivativeOfTheLoss(name, network, shape, coordinatesPerBlock);
+        theProbesGradientIsTheDerivativeOfItsLoss(name, network, shape, coordinatesPerBlock);
     }
 
     private interface LossAndGradient {
@@ -109,13 +118,17 @@ class CentralDifferencesTest {
 
     static Stream<Arguments> networks() {
         ImageShape digit = SmallProblems.DIGIT;
-        ImageShape clothing = SmallProblems.CLOTHING;
-        ImageShape photo = SmallProblems.PHOTO;
         return Stream.of(
                 Arguments.of("mlp", SmallProblems.mlp(settings(digit)), digit, 12),
                 Arguments.of("lenet 8x8", Networks.lenet(settings(digit)), digit, 4),
+                Arguments.of("boffi-cnn 8x8", SmallProblems.boffiCnn(settings(digit)), digit, 3));
+    }
+
+    static Stream<Arguments> networksOfLargerImages() {
+        ImageShape clothing = SmallProblems.CLOTHING;
+        ImageShape photo = SmallProblems.PHOTO;
+        return Stream.of(
                 Arguments.of("lenet 28x28", Networks.lenet(settings(clothing)), clothing, 2),
-                Arguments.of("boffi-cnn 8x8", SmallProblems.boffiCnn(settings(digit)), digit, 3),
                 Arguments.of("boffi-cnn 32x32", SmallProblems.boffiCnn(settings(photo)), photo, 2));
     }
 

@@ -13,6 +13,7 @@ import org.deeplearning4j.nn.conf.MultiLayerConfiguration;
 import org.deeplearning4j.nn.multilayer.MultiLayerNetwork;
 import org.deeplearning4j.nn.workspace.LayerWorkspaceMgr;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -42,7 +43,6 @@ class NetworkMemoryTest {
     static Stream<Arguments> networks() {
         return Stream.of(
                 Arguments.of("mlp", Networks.mlp(new NetworkSettings(CIFAR, 10, 0, 0), List.of(4096)), 1024),
-                Arguments.of("lenet", Networks.lenet(new NetworkSettings(CIFAR, 10, 0, 0)), 512),
                 Arguments.of(
                         "boffi-cnn",
                         Networks.boffiCnn(new NetworkSettings(CIFAR, 10, 0.5, 1e-4), BoffiCnn.LIKELY),
@@ -53,9 +53,20 @@ class NetworkMemoryTest {
      * What a process of its own grows by in three gradients: workspaces stay, so the size after them is near the largest. Another network's
      * memory is given back when the collector comes to it.
      */
+    @Test
+    void theEstimateIsWithinAFactorOfTwoOfWhatAProcessGrowsBy() throws IOException, InterruptedException {
+        assertWithinAFactorOfTwo("lenet", Networks.lenet(new NetworkSettings(CIFAR, 10, 0, 0)), 512);
+    }
+
+    @Tag("long")
     @ParameterizedTest(name = "{0}")
     @MethodSource("networks")
-    void theEstimateIsWithinAFactorOfTwoOfWhatAProcessGrowsBy(String name, MultiLayerConfiguration network, int batch)
+    void soForTheOtherPresets(String name, MultiLayerConfiguration network, int batch)
+            throws IOException, InterruptedException {
+        assertWithinAFactorOfTwo(name, network, batch);
+    }
+
+    private static void assertWithinAFactorOfTwo(String name, MultiLayerConfiguration network, int batch)
             throws IOException, InterruptedException {
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),

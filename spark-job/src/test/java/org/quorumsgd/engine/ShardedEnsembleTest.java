@@ -9,11 +9,13 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.storage.BlockId;
 import org.apache.spark.storage.BlockManager;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -29,6 +31,7 @@ import org.quorumsgd.coupling.EqualGains;
 import org.quorumsgd.ensemble.CurvatureEstimate;
 import org.quorumsgd.ensemble.Ensemble;
 import org.quorumsgd.ensemble.GradientMeasures;
+import org.quorumsgd.ensemble.Judging;
 import org.quorumsgd.ensemble.LocalEnsemble;
 import org.quorumsgd.ensemble.QuorumLoop;
 import org.quorumsgd.ensemble.QuorumRules;
@@ -74,9 +77,21 @@ final class ShardedEnsembleTest {
         context.close();
     }
 
+    /** Those under which the driver asks most of the slices. */
+    static Stream<QuorumRules> judged() {
+        return SparkEnsembleTest.algorithms().filter(rules -> !rules.judging().equals(Judging.NEVER));
+    }
+
+    @ParameterizedTest
+    @MethodSource("judged")
+    void everyNumberOfARoundHasTheBitsOfTheOracle(QuorumRules rules) {
+        assertSameBits(NESTEROV, rules);
+    }
+
+    @Tag("long")
     @ParameterizedTest
     @MethodSource("org.quorumsgd.engine.SparkEnsembleTest#algorithms")
-    void everyNumberOfARoundHasTheBitsOfTheOracle(QuorumRules rules) {
+    void soUnderEveryFilter(QuorumRules rules) {
         assertSameBits(NESTEROV, rules);
     }
 

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.apache.spark.api.java.JavaSparkContext;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -89,16 +89,31 @@ final class SparkAsynchronousEnsembleTest {
     @ParameterizedTest
     @MethodSource("algorithms")
     void clusterGivesTheBitsOfTheOracle(CommitRule rule) {
+        assertTheBitsOfTheOracle("local[4]", quadratic(7), rule);
+    }
+
+    @Test
+    void soDoesOneThreadWithVectorsThatAreBroadcast() {
+        assertTheBitsOfTheOracle(
+                "local[1]", quadratic(40_000), new AsynchronousEasgd(new ConstantSchedule(2), LEARNING_RATE));
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @MethodSource("algorithms")
+    void soDoSeveralThreadsWithThemForEveryAlgorithm(CommitRule rule) {
+        assertTheBitsOfTheOracle("local[4]", quadratic(40_000), rule);
+    }
+
+    private static void assertTheBitsOfTheOracle(String master, Problem problem, CommitRule rule) {
         boolean ownMomentum = rule instanceof MomentumDownpour || rule instanceof GradientEnergyMatching;
         Optimiser optimiser = ownMomentum ? new Sgd() : new Nesterov(0.9);
         AgentRules rules = new AgentRules(optimiser, LEARNING_RATE);
-        Map.of("local[1]", quadratic(7), "local[4]", quadratic(40_000)).forEach((master, problem) -> {
-            try (JavaSparkContext context = LocalSpark.context(master)) {
-                List<RoundRecord> expected = run(new LocalAsynchronousEnsemble(problem, AGENTS, rules), rules, rule);
-                assertSameBits(run(spark(context, problem, rules), rules, rule), expected);
-                assertSameBits(run(packed(context, problem, rules), rules, rule), expected);
-            }
-        });
+        try (JavaSparkContext context = LocalSpark.context(master)) {
+            List<RoundRecord> expected = run(new LocalAsynchronousEnsemble(problem, AGENTS, rules), rules, rule);
+            assertSameBits(run(spark(context, problem, rules), rules, rule), expected);
+            assertSameBits(run(packed(context, problem, rules), rules, rule), expected);
+        }
     }
 
     /** The agent that commits most often is the slowest: commits have to wait for it, and others end out of order. */

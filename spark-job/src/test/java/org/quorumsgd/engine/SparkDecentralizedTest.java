@@ -38,8 +38,8 @@ final class SparkDecentralizedTest {
 
     /** Vectors that travel in a closure, and such that are broadcast. */
     @ParameterizedTest
-    @CsvSource({"7, 0", "40000, 0.9"})
-    void clusterGivesTheBitsOfTheOracle(int dimension, double momentum) {
+    @CsvSource({"local[1], 7, 0", "local[4], 40000, 0.9"})
+    void clusterGivesTheBitsOfTheOracle(String master, int dimension, double momentum) {
         Optimiser optimiser = momentum == 0 ? new Sgd() : new Nesterov(momentum);
         AgentRules rules = new AgentRules(optimiser, new ConstantSchedule(0.02), new GradientClip(50));
         Problem problem = new NoisyQuadratic(new RandomStreams(3), dimension, 1, 2, 8, 1, 0);
@@ -49,20 +49,18 @@ final class SparkDecentralizedTest {
                 new DecentralizedLoop(new LocalAsynchronousEnsemble(problem, AGENTS, works), rules, exchange(), PERIOD);
         rounds(half, 5);
         DecentralizedState state = half.state();
-        for (String master : List.of("local[1]", "local[4]")) {
-            try (JavaSparkContext context = LocalSpark.context(master)) {
-                JobLabels labels = new JobLabels("dasgd-" + RUNS.incrementAndGet(), "test", ROUNDS);
-                List<Supplier<AsynchronousEnsemble>> placements = List.of(
-                        () -> new SparkAsynchronousEnsemble(context, labels, problem, AGENTS, works, DeadlineRule.WAIT),
-                        () -> new PackedAsynchronousEnsemble(
-                                context.sc().listenerBus()::post, labels, problem, AGENTS, works, DeadlineRule.WAIT));
-                for (Supplier<AsynchronousEnsemble> placed : placements) {
-                    assertSameBits(run(placed.get(), rules), expected);
-                    // Goes on from a state of the oracle, to that of the oracle.
-                    try (AsynchronousEnsemble resumed = placed.get()) {
-                        DecentralizedLoop loop = DecentralizedLoop.resume(resumed, rules, exchange(), PERIOD, state);
-                        assertSameBits(rounds(loop, ROUNDS - 5), expected.subList(5, ROUNDS));
-                    }
+        try (JavaSparkContext context = LocalSpark.context(master)) {
+            JobLabels labels = new JobLabels("dasgd-" + RUNS.incrementAndGet(), "test", ROUNDS);
+            List<Supplier<AsynchronousEnsemble>> placements = List.of(
+                    () -> new SparkAsynchronousEnsemble(context, labels, problem, AGENTS, works, DeadlineRule.WAIT),
+                    () -> new PackedAsynchronousEnsemble(
+                            context.sc().listenerBus()::post, labels, problem, AGENTS, works, DeadlineRule.WAIT));
+            for (Supplier<AsynchronousEnsemble> placed : placements) {
+                assertSameBits(run(placed.get(), rules), expected);
+                // Goes on from a state of the oracle, to that of the oracle.
+                try (AsynchronousEnsemble resumed = placed.get()) {
+                    DecentralizedLoop loop = DecentralizedLoop.resume(resumed, rules, exchange(), PERIOD, state);
+                    assertSameBits(rounds(loop, ROUNDS - 5), expected.subList(5, ROUNDS));
                 }
             }
         }

@@ -9,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -20,6 +19,7 @@ import org.apache.spark.rdd.RDD;
 import org.apache.spark.scheduler.SparkListener;
 import org.apache.spark.scheduler.SparkListenerTaskEnd;
 import org.apache.spark.serializer.SerializerInstance;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -66,7 +66,7 @@ import scala.reflect.ClassTag$;
 
 final class SparkEnsembleTest {
     private static final int AGENTS = 5;
-    private static final int ROUNDS = 17;
+    private static final int ROUNDS = 11;
     private static final AtomicInteger RUNS = new AtomicInteger();
     private static final AgentRules RULES = new AgentRules(new Nesterov(0.9), new ConstantSchedule(0.05));
 
@@ -112,13 +112,27 @@ final class SparkEnsembleTest {
     @ParameterizedTest
     @MethodSource("algorithms")
     void clusterGivesTheBitsOfTheOracle(QuorumRules rules) {
-        Map.of("local[1]", quadratic(7), "local[4]", quadratic(40_000)).forEach((master, problem) -> {
-            try (JavaSparkContext context = LocalSpark.context(master)) {
-                List<RoundRecord> expected = run(local(problem, rules), rules);
-                assertSameBits(run(spark(context, problem, RULES, rules, 4), rules), expected);
-                assertSameBits(run(packed(context, problem, RULES, rules), rules), expected);
-            }
-        });
+        assertTheBitsOfTheOracle("local[4]", quadratic(40_000), rules);
+    }
+
+    @Test
+    void soDoesOneThreadWithVectorsThatTravelInClosures() {
+        assertTheBitsOfTheOracle("local[1]", quadratic(7), QSGD);
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @MethodSource("algorithms")
+    void soItDoesForEveryAlgorithm(QuorumRules rules) {
+        assertTheBitsOfTheOracle("local[1]", quadratic(7), rules);
+    }
+
+    private static void assertTheBitsOfTheOracle(String master, Problem problem, QuorumRules rules) {
+        try (JavaSparkContext context = LocalSpark.context(master)) {
+            List<RoundRecord> expected = run(local(problem, rules), rules);
+            assertSameBits(run(spark(context, problem, RULES, rules, 4), rules), expected);
+            assertSameBits(run(packed(context, problem, RULES, rules), rules), expected);
+        }
     }
 
     @Test

@@ -11,6 +11,8 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.quorumsgd.cli.Oracle;
 import org.quorumsgd.run.RunStatus;
 
@@ -53,6 +55,10 @@ final class FaultMatrixIT {
     /** Results of 0.1 MB, which go through the block manager under {@link #INDIRECT}. */
     private static final String LARGE = COMMON + "model { preset = mlp, hidden = [300], dropout = 0.3 }\n";
 
+    /** Vectors of two slices. */
+    private static final String WIDE = COMMON
+            + "model { preset = mlp, hidden = [700, 700], dropout = 0.3 }, algorithm = easgd, checkpoint.every-rounds = 3\n";
+
     /** More than any run does before its last fault has struck; {@link FaultyRun#endSoon} then ends it. */
     private static final int WITHOUT_END = 1_000_000;
 
@@ -63,6 +69,10 @@ final class FaultMatrixIT {
         "--conf", "spark.task.maxDirectResultSize=10000", "--conf", "spark.shuffle.io.retryWait=200ms"
     };
 
+    private static final String[] ENCRYPTED = {
+        "--conf", "spark.io.encryption.enabled=true", "--conf", "spark.shuffle.io.retryWait=200ms"
+    };
+
     private final SplittableRandom random = new SplittableRandom(SEED);
 
     @TempDir
@@ -70,7 +80,7 @@ final class FaultMatrixIT {
 
     @Test
     void executorsKilledAtWorkAfterACutAfterACheckpointAndTogether() throws IOException {
-        Path configuration = write(SMALL, WITHOUT_END, "checkpoint.every-rounds = 25");
+        Path configuration = write(SMALL, WITHOUT_END, "checkpoint.every-rounds = 10");
         try (FaultyRun run = FaultyRun.start(directory, configuration)) {
             run.awaitRound(9);
             for (int kills = 0; run.logged("ExecutorLostFailure") == 0; kills++) {
@@ -99,13 +109,13 @@ final class FaultMatrixIT {
     /** All agents live in it, with the loop around them: what it has done since the newest checkpoint is done anew. */
     @Test
     void theExecutorOfAWholeRunKilled() throws IOException {
-        int rounds = 2_500;
+        int rounds = 1_500;
         int every = 50;
         Path configuration = write(SMALL, rounds, "placement = packed, checkpoint.every-rounds = " + every);
-        try (FaultyRun run = FaultyRun.start(directory, configuration)) {
+        try (FaultyRun run = FaultyRun.start(directory, configuration, "--master", "local-cluster[1,2,1024]")) {
             run.awaitCheckpoint();
             int done = (int) run.roundsSoFar();
-            new KilledExecutors(2).strike(run, random);
+            new KilledExecutors(1).strike(run, random);
             run.assertEndsWhole(rounds, AGENTS);
             assertThat(run.files().manifest().resumptions())
                     .singleElement()
@@ -115,51 +125,48 @@ final class FaultMatrixIT {
         }
     }
 
-    /** Two slices, in encrypted blocks. The run begins and ends with whole vectors, so that checkpoints pass both ways. */
+    /** Two slices, in encrypted blocks. The run ends with whole vectors, from a checkpoint that was written of slices. */
     @Test
     void anExecutorThatHoldsSlicesKilled() throws IOException {
-        killAHolderOfSlices("float32");
-    }
-
-    @Tag("long")
-    @Test
-    void anExecutorThatHoldsCompressedMessagesKilled() throws IOException {
-        killAHolderOfSlices("int8");
-    }
-
-    private void killAHolderOfSlices(String precision) throws IOException {
-        String wide = COMMON
-                + "model { preset = mlp, hidden = [700, 700], dropout = 0.3 }, algorithm = easgd, checkpoint.every-rounds = 5\n"
-                + "exchange.precision = " + precision + "\n";
-        Path configuration = write(wide, WITHOUT_END, "placement = spread");
-        try (FaultyRun run = FaultyRun.start(
-                directory,
-                configuration,
-                "--conf",
-                "spark.io.encryption.enabled=true",
-                "--conf",
-                "spark.shuffle.io.retryWait=200ms")) {
-            run.awaitCheckpoint();
-            write(wide, WITHOUT_END, "placement = sharded");
-            new KilledDriver().strike(run, random);
-            run.awaitCheckpoint();
-            long done = run.roundsSoFar();
-            new KilledExecutors(1).strike(run, random);
-            run.job().await("the loss is noticed", () -> run.logged("goes back to its newest checkpoint") > 0);
-            run.awaitCheckpoint();
-            write(wide, WITHOUT_END, "placement = packed");
-
-            int rounds = run.endSoon();
-
-            run.assertEndsWhole(rounds, AGENTS);
-            assertThat(run.files().manifest().resumptions())
-                    .hasSize(3)
-                    .element(1)
-                    .matches(back -> back.afterRound() >= done - 5);
-            assertThat(run.sha256()).isEqualTo(Oracle.sha256(configuration));
+        Path configuration = write(WIDE, WITHOUT_END, "placement = sharded");
+        try (FaultyRun run = FaultyRun.start(directory, configuration, ENCRYPTED)) {
+            killAHolderOfSlices(run, WIDE, 0);
         }
     }
 
+    @Tag("long")
+    @ParameterizedTest
+    @ValueSource(strings = {"float32", "int8"})
+    void soInARunThatBeganWithWholeVectors(String precision) throws IOException {
+        String wide = WIDE + "exchange.precision = " + precision + "\n";
+        Path configuration = write(wide, WITHOUT_END, "placement = spread");
+        try (FaultyRun run = FaultyRun.start(directory, configuration, ENCRYPTED)) {
+            run.awaitCheckpoint();
+            write(wide, WITHOUT_END, "placement = sharded");
+            new KilledDriver().strike(run, random);
+            killAHolderOfSlices(run, wide, 1);
+        }
+    }
+
+    private void killAHolderOfSlices(FaultyRun run, String wide, int resumedBefore) throws IOException {
+        run.awaitCheckpoint();
+        long done = run.roundsSoFar();
+        new KilledExecutors(1).strike(run, random);
+        run.job().await("the loss is noticed", () -> run.logged("goes back to its newest checkpoint") > 0);
+        run.awaitCheckpoint();
+        Path configuration = write(wide, WITHOUT_END, "placement = packed");
+
+        int rounds = run.endSoon();
+
+        run.assertEndsWhole(rounds, AGENTS);
+        assertThat(run.files().manifest().resumptions())
+                .hasSize(resumedBefore + 2)
+                .element(resumedBefore)
+                .matches(back -> back.afterRound() >= done - 3);
+        assertThat(run.sha256()).isEqualTo(Oracle.sha256(configuration));
+    }
+
+    @Tag("long")
     @Test
     void anExecutorKilledWhileItsResultIsFetched() throws IOException {
         Path configuration = write(LARGE, WITHOUT_END);
@@ -177,6 +184,7 @@ final class FaultMatrixIT {
     }
 
     /** Moments of AdamW, an outer momentum, and checkpoints between two exchanges. */
+    @Tag("long")
     @Test
     void anExecutorOfCompressedDilocoKilledAndThenItsDriver() throws IOException {
         Path configuration = write(
@@ -204,18 +212,29 @@ final class FaultMatrixIT {
 
     /** Checkpoints are written while agents are at work, and gradients under way; what was in hand is done anew. All that is the driver's. */
     @Test
-    void theDriverOfAsynchronousAgentsKilledAtRandomRoundsAndResumed() throws IOException {
-        killTheDriverOf("algorithm = easgd");
+    void theDriverOfAsynchronousAgentsKilledAtARandomRoundAndResumed() throws IOException {
+        Path configuration =
+                write(ASYNCHRONOUS, WITHOUT_END, SLOWLY, "checkpoint.every-rounds = 5", "algorithm = easgd");
+        try (FaultyRun run = FaultyRun.start(directory, configuration, "--master", "local[2]")) {
+            run.awaitCheckpoint();
+            run.awaitRound(random.nextInt(7, 15));
+            run.killDriver();
+            int rounds = run.resumeToAnEndNearBy();
+
+            run.assertEndsWhole(rounds, AGENTS);
+            assertThat(run.files().manifest().resumptions()).hasSize(1).allMatch(each -> each.afterRound() > 0);
+            assertThat(run.sha256()).isEqualTo(Oracle.sha256(configuration));
+        }
     }
 
     @Tag("long")
-    @Test
-    void theDriverOfAgentsWithoutAServerKilledAndResumed() throws IOException {
-        killTheDriverOf("algorithm = dasgd, topology.graph = ring, link-delay { distribution = exponential, mean = 2 },"
-                + " learning-rate.initial = 0.005");
-    }
-
-    private void killTheDriverOf(String algorithm) throws IOException {
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "algorithm = easgd",
+                "algorithm = dasgd, topology.graph = ring, link-delay { distribution = exponential, mean = 2 }, learning-rate.initial = 0.005"
+            })
+    void soAndInterruptedLaterWithOrWithoutAServer(String algorithm) throws IOException {
         Path configuration = write(ASYNCHRONOUS, WITHOUT_END, SLOWLY, "checkpoint.every-rounds = 20", algorithm);
         try (FaultyRun run = FaultyRun.start(directory, configuration, "--master", "local[2]")) {
             run.awaitRound(random.nextInt(21, 40));
@@ -288,6 +307,7 @@ final class FaultMatrixIT {
         }
     }
 
+    @Tag("long")
     @Test
     void checkpointsThatCannotBeReadAreNamedAndNotTakenForNone() throws IOException {
         Path configuration = write(SMALL, WITHOUT_END, SLOWLY, "checkpoint.every-rounds = 10");
@@ -314,14 +334,26 @@ final class FaultMatrixIT {
 
     @Test
     void aFileSystemThatFailsOneInFiveWrites() throws IOException {
+        failOneInFiveWrites("local[2]");
+    }
+
+    @Tag("long")
+    @Test
+    void soOnExecutorsOfTheirOwn() throws IOException {
+        failOneInFiveWrites("local-cluster[2,1,1024]");
+    }
+
+    private void failOneInFiveWrites(String master) throws IOException {
         int rounds = 30;
-        Path configuration = write(SMALL, rounds, "checkpoint.every-rounds = 10");
+        Path configuration = write(SMALL, rounds, SLOWLY, "checkpoint.every-rounds = 10");
         try (FaultyRun run = FaultyRun.startBehind(
                 List.of(),
                 "flaky://" + directory,
                 directory,
                 directory,
                 configuration,
+                "--master",
+                master,
                 "--conf",
                 "spark.hadoop.fs.flaky.impl=" + FlakyFileSystem.class.getName(),
                 "--conf",

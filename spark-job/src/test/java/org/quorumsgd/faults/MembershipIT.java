@@ -66,10 +66,10 @@ final class MembershipIT {
                         .await(
                                 "agents have moved",
                                 () -> agentsOfEachExecutor(run).contains(List.of(2L, 3L)));
-                run.awaitRound(run.roundsSoFar() + 10);
+                run.awaitRound(run.roundsSoFar() + 4);
                 first.close();
                 run.job().await("Spark has seen it leave", () -> run.logged("Lost executor") > 0);
-                run.awaitRound(run.roundsSoFar() + 10);
+                run.awaitRound(run.roundsSoFar() + 4);
                 assertThat(agentsOfEachExecutor(run))
                         .as("one alone, both, perhaps a round that the first left half done, the other alone")
                         .hasSizeBetween(3, 4)

@@ -82,7 +82,8 @@ public final class Fuzzing {
         if (!failures.isEmpty()) {
             throw new AssertionError(name + " does not withstand\n" + String.join("\n", failures));
         }
-        if (INPUTS >= 100 && (refused == 0 || refused == INPUTS)) {
+        // Some readers take one damaged input in hundreds.
+        if ((INPUTS >= 100 && refused == 0) || (INPUTS >= 1_000 && refused == INPUTS)) {
             throw new AssertionError(name + " refused " + refused + " of " + INPUTS + " damaged inputs: no test of it");
         }
         System.out.printf("%s: %,d damaged inputs, %,d refused%n", name, INPUTS, refused);

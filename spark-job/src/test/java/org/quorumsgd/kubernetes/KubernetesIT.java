@@ -68,14 +68,13 @@ final class KubernetesIT {
     }
 
     @Test
-    void clusterModeGivesTheBitsOfTheOracleThoughAnExecutorsPodIsDeleted() throws IOException {
-        configure(Map.of("run.conf", TRAINING));
-        RunFiles run = new RunFiles(kubelet.claim("quorum-runs").resolve("run"));
-        try (JobProcess submission = submit("run.conf", "run", gpu())) {
-            submission.await("two executors", () -> executors("Running").size() == 2);
-            submission.await("round 3", () -> run.roundsSoFar() >= 3);
+    void clusterModeGivesTheBitsOfTheOracleInPodsOfTheTemplates() throws IOException {
+        configure(Map.of("run.conf", TRAINING + "rounds = 4"));
+        List<String> options = new ArrayList<>(gpu());
+        options.addAll(List.of("--conf", "spark.executor.instances=1"));
+        try (JobProcess submission = submit("run.conf", "run", options)) {
+            submission.await("an executor", () -> executors("Running").size() == 1);
             Pod executor = executors("Running").get(0);
-            delete(executor, submission);
             assertIsOfTheTemplate(driver());
             assertIsOfTheTemplate(executor);
             assertThat(executor.getSpec().getTopologySpreadConstraints())
@@ -86,12 +85,28 @@ final class KubernetesIT {
 
             assertThat(submission.exitCode()).as(said(submission)).isZero();
             assertThat(submission.err()).as("what schedulers read").anyMatch(line -> line.endsWith(" exit code: 0"));
+        }
+        assertThat(run("run").summary().quorumSha256()).isEqualTo(Oracle.sha256(directory.resolve("run.conf")));
+        assertThat(server.done()).as("what the driver's role grants").contains("create pods", "watch pods");
+    }
+
+    @Tag("long")
+    @Test
+    void anExecutorsPodThatIsDeletedChangesNoBit() throws IOException {
+        configure(Map.of("run.conf", TRAINING));
+        RunFiles run = run("run");
+        try (JobProcess submission = submit("run.conf", "run", gpu())) {
+            submission.await("two executors", () -> executors("Running").size() == 2);
+            submission.await("round 3", () -> run.roundsSoFar() >= 3);
+            Pod executor = executors("Running").get(0);
+            delete(executor, submission);
+
+            assertThat(submission.exitCode()).as(said(submission)).isZero();
             assertThat(executor.getMetadata().getLabels().get("spark-exec-id"))
                     .isIn(hosts(run, 3))
                     .isNotIn(hosts(run, ROUNDS));
         }
         assertThat(run.summary().quorumSha256()).isEqualTo(Oracle.sha256(directory.resolve("run.conf")));
-        assertThat(server.done()).as("what the driver's role grants").contains("create pods", "watch pods");
     }
 
     @Test
@@ -110,10 +125,7 @@ final class KubernetesIT {
         try (JobProcess submission = submit("fast.conf", "fast", List.of())) {
             assertThat(submission.exitCode()).as(said(submission)).isEqualTo(3);
         }
-        assertThat(new RunFiles(kubelet.claim("quorum-runs").resolve("fast"))
-                        .summary()
-                        .status())
-                .isEqualTo(RunStatus.DIVERGED);
+        assertThat(run("fast").summary().status()).isEqualTo(RunStatus.DIVERGED);
     }
 
     /** The pod that the CronJob would make, on this machine's API server and with a shorter night. */
@@ -168,6 +180,10 @@ final class KubernetesIT {
             return now == null || now.getStatus().getPhase().equals("Failed");
         });
         client.resource(pod).delete();
+    }
+
+    private RunFiles run(String id) {
+        return new RunFiles(kubelet.claim("quorum-runs").resolve(id));
     }
 
     /** The executors of the agents in a round. */

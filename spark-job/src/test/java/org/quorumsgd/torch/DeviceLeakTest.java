@@ -38,6 +38,7 @@ final class DeviceLeakTest {
                         "-Xmn700m",
                         "-XX:+AlwaysPreTouch",
                         "-XX:+UseSerialGC",
+                        "-XX:TieredStopAtLevel=1",
                         "-cp",
                         System.getProperty("java.class.path"),
                         DeviceLeakTest.class.getName()))

@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.withinPercentage;
 
 import java.util.stream.Stream;
 import org.apache.commons.rng.UniformRandomProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.quorumsgd.agent.AgentRules;
 import org.quorumsgd.agent.AgentState;
 import org.quorumsgd.agent.EvaluationSums;
@@ -195,8 +197,19 @@ final class TorchAgreementTest {
      * rate there is one, in LeNet's 500 units, and the centres end 1.6e-3 apart.
      */
     @ParameterizedTest
+    @ValueSource(strings = {"mlp", "lenet", "boffi-cnn"})
+    void fiftyRoundsOfSgdStayTogether(String preset) {
+        assertFiftyRoundsStayTogether(preset, BothBackends.DIGIT);
+    }
+
+    @Tag("long")
+    @ParameterizedTest
     @MethodSource("presets")
-    void fiftyRoundsOfSgdStayTogether(String preset, ImageShape shape) {
+    void soOnImagesOfEverySize(String preset, ImageShape shape) {
+        assertFiftyRoundsStayTogether(preset, shape);
+    }
+
+    private static void assertFiftyRoundsStayTogether(String preset, ImageShape shape) {
         BothBackends both = BothBackends.of(preset, shape, "");
         Vector expected = centreAfterFiftyRounds(both.dl4j());
         Vector centre = centreAfterFiftyRounds(both.torch());

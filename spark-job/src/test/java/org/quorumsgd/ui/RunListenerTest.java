@@ -17,6 +17,7 @@ import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import org.apache.spark.util.kvstore.InMemoryStore;
 import org.apache.spark.util.kvstore.KVStoreSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.quorumsgd.event.RoundCompleted;
 import org.quorumsgd.event.RunEnded;
@@ -46,6 +47,7 @@ final class RunListenerTest {
         assertThat(reader.run("other")).isEmpty();
     }
 
+    @Tag("long")
     @Test
     void hundredThousandRoundsOf64AgentsStaySmallAndAreAnsweredWithinASecond() throws Exception {
         listener.onOtherEvent(Rounds.started("r", 64, 100_000));

@@ -74,7 +74,7 @@
     <palantir.format.version>2.103.0</palantir.format.version>
 
     <lint.excluded>.*/generated-sources/.*</lint.excluded>
-    <!-- They fail nothing, and take most of Error Prone's time. -->
+    <!-- They fail nothing, and would bury what does. -->
     <lint.warnings>-XepDisableAllWarnings</lint.warnings>
 
     <jvm.opens>"@${maven.multiModuleProjectDirectory}/conf/jvm.options"</jvm.opens>

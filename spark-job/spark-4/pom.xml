@@ -40,7 +40,7 @@
     <spark.home>${project.build.directory}/spark-home</spark.home>
     <!-- Which tests run here too; bin/test chooses fewer unit tests. -->
     <spark4.tests>*Test</spark4.tests>
-    <!-- Neither the tarball nor the archive of classes, which pays from the sixth process on. -->
+    <!-- Neither the tarball nor the archive of classes, which takes longer to make than it saves a few processes. -->
     <spark4.jar-only>false</spark4.jar-only>
     <spark4.its>JobJarIT,OtherSparkIT,QuorumTabOfARunIT#pageShows*,YarnIT#clusterMode*</spark4.its>
     <jvm.tests>${jvm.spark-tests}</jvm.tests>

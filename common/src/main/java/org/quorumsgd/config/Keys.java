@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Every configuration key, declared once; {@code conf/reference.conf} and {@code docs/configuration.md} are printed from here. */
@@ -618,6 +619,7 @@ public final class Keys {
             .text("Value of the third and further coordinates in landscape.csv.");
 
     private static final List<Key<?>> ALL = List.copyOf(DECLARED);
+    private static final Map<String, Key<?>> BY_NAME = ALL.stream().collect(Collectors.toMap(Key::name, key -> key));
 
     /** What the keys of a whole section have an effect with. */
     private static final Map<String, Belonging<?>> SECTIONS = Map.of(
@@ -644,7 +646,7 @@ public final class Keys {
 
     /** The key of this full name. */
     static Optional<Key<?>> find(String name) {
-        return ALL.stream().filter(key -> key.name().equals(name)).findFirst();
+        return Optional.ofNullable(BY_NAME.get(name));
     }
 
     private static <E extends Enum<E> & Choice> Key<E> choice(String name, E defaultValue) {

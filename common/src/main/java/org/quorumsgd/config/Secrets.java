@@ -67,6 +67,10 @@ public final class Secrets {
 
     /** The text without the credentials of URIs, of headers, and of what follows {@code some.secret.key =}. */
     public static String masked(String text) {
+        // Most texts are names and numbers, which have nothing that every one of the patterns needs.
+        if (text.chars().noneMatch(c -> c == ':' || c == '=' || c <= ' ')) {
+            return text;
+        }
         String masked = USER_INFO.matcher(text).replaceAll(MASK + "@");
         for (Pattern secret : SECRETS) {
             masked = secret.matcher(masked).replaceAll("$1" + MASK);

@@ -117,7 +117,8 @@ class SecretsTest {
     void maskingTakesTimeThatGrowsWithTheTextNotWithItsSquare() {
         for (String repeated : List.of(
                 "a.", "secret", "://", "secret=", "'", "token:", "://a:b", "bearer ", "authorization: ", " -u a:")) {
-            String text = repeated.repeat(300_000 / repeated.length());
+            // With a blank, or some would not be searched at all.
+            String text = repeated.repeat(300_000 / repeated.length()) + " ";
             assertTimeoutPreemptively(Duration.ofSeconds(15), () -> Secrets.masked(text));
         }
     }

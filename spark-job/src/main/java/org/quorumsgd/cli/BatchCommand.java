@@ -61,7 +61,8 @@ final class BatchCommand implements Callable<Integer> {
     /** What the batch's page says first. */
     private List<String> verdict = List.of();
 
-    private final org.apache.hadoop.conf.Configuration hadoop = RunLauncher.hadoop();
+    /** Not before it is needed: picocli makes this object whichever command is given. */
+    private org.apache.hadoop.conf.@Nullable Configuration hadoop;
 
     @Override
     public Integer call() throws IOException, InterruptedException {
@@ -96,11 +97,11 @@ final class BatchCommand implements Callable<Integer> {
         Map<Batch.Run, PlannedRun> plans = plan(batch, output, id);
         // All nights of a batch have one lock, other batches one each.
         String locked = options.night().isPresent() ? RunIds.safe(options.name(batch)) : id;
-        try (BatchLock lock = BatchLock.take(hadoop, output, locked, start)) {
+        try (BatchLock lock = BatchLock.take(hadoop(), output, locked, start)) {
             BatchReport report = new BatchReport(batch, console);
             ExitCode exitCode = doWhatIsMissing(batch, plans, output, id, report);
             List<String> changes = options.night()
-                    .map(night -> NightsWriter.tryWrite(hadoop, output, locked, night, console))
+                    .map(night -> NightsWriter.tryWrite(hadoop(), output, locked, night, console))
                     .orElse(List.of());
             return new BatchNotification.End(exitCode, report.counts(), verdict, changes, List.of());
         }
@@ -156,12 +157,12 @@ final class BatchCommand implements Callable<Integer> {
         batch.notes().forEach(console::println);
         RunLauncher.announce(toDo.values().stream().map(PlannedRun::experiment).toList(), console);
         try (Interruption interruption = new Interruption();
-                EventLogs logs = new EventLogs(hadoop, output);
+                EventLogs logs = new EventLogs(hadoop(), output);
                 JavaSparkContext context = RunLauncher.openContext(id, logs);
-                Scratch scratch = Scratch.of(hadoop, output, id)) {
+                Scratch scratch = Scratch.of(hadoop(), output, id)) {
             BatchDirectory directory = options.resume()
-                    ? BatchDirectory.open(hadoop, output, id)
-                    : BatchDirectory.create(hadoop, output, id);
+                    ? BatchDirectory.open(hadoop(), output, id)
+                    : BatchDirectory.create(hadoop(), output, id);
             console.println("Batch directory " + directory.path());
             RunLauncher.tab(context).ifPresent(console::println);
             if (!context.isLocal()) {
@@ -201,9 +202,9 @@ final class BatchCommand implements Callable<Integer> {
             problems.invalid("--parallel", parallel, "a whole number >= 1");
         }
         if (options.resume()) {
-            BatchDirectory.checkResumed(hadoop, output, id, problems);
+            BatchDirectory.checkResumed(hadoop(), output, id, problems);
         } else {
-            BatchDirectory.check(hadoop, output, id, problems);
+            BatchDirectory.check(hadoop(), output, id, problems);
         }
         boolean outputIsGood = problems.isEmpty();
         String runsOutput = new org.apache.hadoop.fs.Path(output, id).toString();
@@ -214,7 +215,7 @@ final class BatchCommand implements Callable<Integer> {
                 if (outputIsGood) {
                     plans.put(run, plan(run, runsOutput));
                 } else {
-                    Experiment.prepare(run.configuration(), hadoop);
+                    Experiment.prepare(run.configuration(), hadoop());
                 }
             } catch (InvalidInputException e) {
                 byRun.addAll(run.label(), e);
@@ -239,12 +240,19 @@ final class BatchCommand implements Callable<Integer> {
     private PlannedRun plan(Batch.Run run, String output) throws IOException {
         return PlannedRun.check(
                         run.configuration(),
-                        hadoop,
+                        hadoop(),
                         output,
                         run.label(),
                         options.resume(),
                         Optional.empty(),
                         new Problems())
                 .ofBatch();
+    }
+
+    private org.apache.hadoop.conf.Configuration hadoop() {
+        if (hadoop == null) {
+            hadoop = RunLauncher.hadoop();
+        }
+        return hadoop;
     }
 }

@@ -47,7 +47,8 @@ final class TrainCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         Instant start = Instant.now();
         Configuration configuration = configurationOptions.file().load();
-        PlannedRun run = plan(configuration, runOptions.id(configuration, start));
+        org.apache.hadoop.conf.Configuration hadoop = RunLauncher.hadoop();
+        PlannedRun run = plan(configuration, hadoop, runOptions.id(configuration, start));
         if (run.isDone()) {
             RunLauncher.finish(run);
             console.println("Run " + run.id() + " is done; nothing to resume");
@@ -55,19 +56,20 @@ final class TrainCommand implements Callable<Integer> {
         }
         RunLauncher.announce(List.of(run.experiment()), console);
         try (Interruption interruption = new Interruption();
-                EventLogs logs = new EventLogs(RunLauncher.hadoop(), runOptions.output(configuration));
+                EventLogs logs = new EventLogs(hadoop, runOptions.output(configuration));
                 JavaSparkContext context = RunLauncher.openContext(run.id(), logs);
                 Scratch scratch = run.scratch()) {
             return new RunLauncher(context, interruption, RunConsole.talking(console), scratch).launch(run, start).code;
         }
     }
 
-    private PlannedRun plan(Configuration configuration, String id) throws IOException {
+    private PlannedRun plan(Configuration configuration, org.apache.hadoop.conf.Configuration hadoop, String id)
+            throws IOException {
         Problems problems = new Problems();
         runOptions.check(problems);
         return PlannedRun.check(
                 configuration,
-                RunLauncher.hadoop(),
+                hadoop,
                 runOptions.output(configuration),
                 id,
                 runOptions.resume(),

@@ -53,11 +53,13 @@ final class DelimitedText {
                     + " (expected a name for each column; remove this line)");
         }
         options.putIfAbsent(SEPARATOR, FirstLine.separator(line));
-        if (!given.containsKey(HEADER) && FirstLine.isData(names(session, path, options))) {
-            options.put(HEADER, "false");
-        }
         if (Boolean.parseBoolean(options.get(HEADER))) {
-            check(path, names(session, path, options));
+            String[] names = names(session, path, options);
+            if (!given.containsKey(HEADER) && FirstLine.isData(names)) {
+                options.put(HEADER, "false");
+            } else {
+                check(path, names);
+            }
         }
         if (!Boolean.parseBoolean(options.get(INFERENCE))) {
             return any -> any.read().options(options).csv(path);

@@ -73,17 +73,19 @@
     <nullaway.version>0.14.3</nullaway.version>
     <palantir.format.version>2.103.0</palantir.format.version>
 
-    <lint.excluded>.*/generated-sources/.*</lint.excluded>
     <!-- They fail nothing, and would bury what does. -->
     <lint.warnings>-XepDisableAllWarnings</lint.warnings>
 
     <jvm.opens>"@${maven.multiModuleProjectDirectory}/conf/jvm.options"</jvm.opens>
-    <jvm.tests>-Xmx2g -XX:+UseSerialGC</jvm.tests>
-    <!-- Most of what tests with Spark load runs a few times only: the optimising compiler would cost more than it saves. -->
-    <jvm.spark-tests>-Xmx2g -Xms512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:MetaspaceSize=512m</jvm.spark-tests>
-    <!-- Long simulations need it, for the JDK's vectors. -->
-    <jvm.integration-tests>-Xmx2g -XX:+UseParallelGC -XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000
-      -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000</jvm.integration-tests>
+    <!-- Long simulations need the optimising compiler, for the JDK's vectors. -->
+    <jvm.tests>-Xmx2g -XX:+UseSerialGC -XX:+UseTransparentHugePages</jvm.tests>
+    <!-- Where most of what is loaded runs a few times only: the optimising compiler would cost more than it saves. -->
+    <jvm.light-tests>-Xmx2g -Xms1g -XX:+UseSerialGC -XX:+UseTransparentHugePages -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=0.25
+      -XX:ReservedCodeCacheSize=240m -XX:MetaspaceSize=512m</jvm.light-tests>
+    <!-- JVMs of unit tests side by side: tests wait as often as they compute. -->
+    <tests.forks>2</tests.forks>
+    <!-- bin/test has a second Maven run the tests of the modules without Spark. -->
+    <tests.beside>false</tests.beside>
   </properties>
 
   <dependencyManagement>
@@ -312,7 +314,7 @@
               <compilerArgs combine.children="append">
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
-                <arg>-Xplugin:ErrorProne ${lint.warnings} -XepExcludedPaths:${lint.excluded} -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</arg>
+                <arg>-Xplugin:ErrorProne ${lint.warnings} -XepExcludedPaths:.*/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</arg>
               </compilerArgs>
               <annotationProcessorPaths>
                 <path>
@@ -436,8 +438,7 @@
           <version>3.6.1</version>
           <configuration>
             <argLine>${jvm.opens} --add-modules=jdk.incubator.vector ${jvm.tests}</argLine>
-            <!-- Two JVMs side by side: tests wait as often as they compute. -->
-            <forkCount>2</forkCount>
+            <forkCount>${tests.forks}</forkCount>
             <properties>
               <!-- A test that hangs fails with all stacks rather than eat the time of all others. -->
               <configurationParameters>
@@ -457,7 +458,7 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>${jvm.opens} --add-modules=jdk.incubator.vector ${jvm.integration-tests}</argLine>
+            <argLine>${jvm.opens} --add-modules=jdk.incubator.vector ${jvm.light-tests}</argLine>
             <forkCount>2</forkCount>
             <!-- Short classes come last, or one JVM would wait for the other's long one. -->
             <runOrder>reversealphabetical</runOrder>

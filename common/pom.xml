@@ -12,6 +12,10 @@
   <name>Quorum common</name>
   <description>Algorithms, single-thread oracle, configuration and run files; pure Java</description>
 
+  <properties>
+    <maven.test.skip>${tests.beside}</maven.test.skip>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.apache.commons</groupId>

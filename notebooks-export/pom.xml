@@ -12,6 +12,11 @@
   <name>Quorum notebooks export</name>
   <description>Tables, figures and notebooks from run directories; knows neither Spark nor Deeplearning4j</description>
 
+  <properties>
+    <maven.test.skip>${tests.beside}</maven.test.skip>
+    <jvm.tests>${jvm.light-tests}</jvm.tests>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.quorumsgd</groupId>

@@ -17,7 +17,7 @@
     <quorum.spark.home>${project.basedir}/embedded-spark/target/spark-home</quorum.spark.home>
     <quorum.tarball>${project.build.directory}/quorum-${project.version}.tar.gz</quorum.tarball>
     <quorum.minicluster>${project.build.directory}/minicluster</quorum.minicluster>
-    <jvm.tests>${jvm.spark-tests}</jvm.tests>
+    <jvm.tests>${jvm.light-tests}</jvm.tests>
   </properties>
 
   <dependencies>

@@ -34,8 +34,6 @@
 
     <!-- Its rules are about the class path of Spark 3.5; JobJarIT holds this jar against that of Spark 4. -->
     <enforcer.skip>true</enforcer.skip>
-    <!-- spark-job checks the shared sources. -->
-    <lint.excluded>(?!.*/spark-4/src/).*</lint.excluded>
     <quorum.jar>${project.build.directory}/quorum-spark4_2.13.jar</quorum.jar>
     <spark.home>${project.build.directory}/spark-home</spark.home>
     <!-- Which tests run here too; bin/test chooses fewer unit tests. -->
@@ -43,7 +41,7 @@
     <!-- Neither the tarball nor the archive of classes, which takes longer to make than it saves a few processes. -->
     <spark4.jar-only>false</spark4.jar-only>
     <spark4.its>JobJarIT,OtherSparkIT,QuorumTabOfARunIT#pageShows*,YarnIT#clusterMode*</spark4.its>
-    <jvm.tests>${jvm.spark-tests}</jvm.tests>
+    <jvm.tests>${jvm.light-tests}</jvm.tests>
   </properties>
 
   <dependencies>
@@ -290,4 +288,27 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- spark-job checks the shared sources. -->
+    <profile>
+      <id>lint</id>
+      <properties>
+        <maven.test.skip>true</maven.test.skip>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <includes>
+                <include>**/compat/**</include>
+              </includes>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -2,7 +2,8 @@ package org.quorumsgd;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
-import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
+import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
@@ -12,8 +13,16 @@ import java.util.Random;
 import java.util.concurrent.ThreadLocalRandom;
 
 /** What the algorithms may not know. Their arrows are held with all others, in {@code spark-job}. */
-@AnalyzeClasses(packages = "org.quorumsgd", importOptions = DoNotIncludeTests.class)
+@AnalyzeClasses(packages = "org.quorumsgd", importOptions = ArchitectureTest.MainClasses.class)
 final class ArchitectureTest {
+    /** ArchUnit's own filter takes the tests for main classes in any folder but {@code target}; bin/test has them in another. */
+    static final class MainClasses implements ImportOption {
+        @Override
+        public boolean includes(Location location) {
+            return !location.contains("/test-classes/");
+        }
+    }
+
     @ArchTest
     static final ArchRule onlyRandomAndRunKnowChanceAndTheClock = noClasses()
             .that()

@@ -34,8 +34,10 @@ public final class JobProcess implements AutoCloseable {
 
     private static final long LONGEST_PAUSE_MILLIS = 250;
 
-    /** Short-lived JVMs spend most of their time compiling themselves. */
-    public static final String LIGHT_JVM = "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=256m";
+    /** Short-lived JVMs run much code a few times: it is compiled early and cheaply, into few pages. */
+    public static final String LIGHT_JVM =
+            "-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=0.25 -XX:C1MaxInlineSize=10"
+                    + " -XX:+UseSerialGC -XX:MetaspaceSize=256m -XX:+UseTransparentHugePages -Xlog:pagesize=off";
 
     private final Path directory;
     private final Process process;

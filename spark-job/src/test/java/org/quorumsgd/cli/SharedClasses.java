@@ -40,6 +40,6 @@ public final class SharedClasses {
             throw new IllegalStateException(e);
         }
         return "-XX:SharedArchiveFile=" + JobProcess.JAR.resolveSibling("classes.jsa")
-                + " -Xlog:disable -Xlog:all=warning:stderr";
+                + " -Xlog:disable -Xlog:all=warning,pagesize=off:stderr";
     }
 }

@@ -56,7 +56,8 @@ final class YarnCluster implements AutoCloseable {
     private static YarnCluster start(Path directory, List<String> arguments) throws IOException {
         List<String> command = new ArrayList<>(List.of("env", "-C", directory.toString()));
         command.add(Path.of(System.getProperty("java.home"), "bin/java").toString());
-        command.addAll(List.of("-Xmx600m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
+        command.add("-Xmx600m");
+        command.addAll(List.of(JobProcess.LIGHT_JVM.split(" ")));
         command.addAll(List.of("--add-opens=java.base/java.lang=ALL-UNNAMED", "-cp"));
         // With the Hadoop of Spark 3.5, whichever Spark submits. Nodes fetch files by the settings on their class path.
         command.add(Files.createDirectory(directory.resolve("conf")) + ":" + System.getProperty("quorum.minicluster")

@@ -1,4 +1,4 @@
-package org.quorumsgd.bench;
+package org.quorumsgd.simulate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
@@ -11,16 +11,9 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.quorumsgd.random.RandomStreams;
 import org.quorumsgd.schedule.ConstantSchedule;
-import org.quorumsgd.simulate.CommonVariable;
-import org.quorumsgd.simulate.DoubleWell;
-import org.quorumsgd.simulate.Simulation;
-import org.quorumsgd.simulate.SimulationBlock;
-import org.quorumsgd.simulate.SimulationRules;
-import org.quorumsgd.simulate.UniformNoise;
-import org.quorumsgd.simulate.WavyDoubleWell;
 
 /** What is measured side by side solves the same problem. */
-final class NumpyPeerIT {
+final class NumpyPeerTest {
     private static final int SIMULATIONS = 240;
     private static final int STEPS = 4000;
 

@@ -81,7 +81,9 @@
     <jvm.tests>-Xmx2g -XX:+UseSerialGC -XX:+UseTransparentHugePages</jvm.tests>
     <!-- Where most of what is loaded runs a few times only: the optimising compiler would cost more than it saves. -->
     <jvm.light-tests>-Xmx2g -Xms1g -XX:+UseSerialGC -XX:+UseTransparentHugePages -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=0.25
-      -XX:ReservedCodeCacheSize=240m -XX:MetaspaceSize=512m</jvm.light-tests>
+      -XX:ReservedCodeCacheSize=240m -XX:MetaspaceSize=512m ${spark.small-buffers}</jvm.light-tests>
+    <!-- Spark clears megabytes for every job and every sort. -->
+    <spark.small-buffers>-Dspark.broadcast.blockSize=256k -Dspark.buffer.pageSize=1m</spark.small-buffers>
     <!-- JVMs of unit tests side by side: tests wait as often as they compute. -->
     <tests.forks>2</tests.forks>
     <!-- bin/test has a second Maven run the tests of the modules without Spark. -->
@@ -301,7 +303,7 @@
   </dependencies>
 
   <profiles>
-    <!-- bin/lint. In a folder of its own, so that it can go on beside a build. -->
+    <!-- bin/lint, and the second Maven of bin/test. In a folder of its own, so that it can go on beside a build. -->
     <profile>
       <id>lint</id>
       <build>

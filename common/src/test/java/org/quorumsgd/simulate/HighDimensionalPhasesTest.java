@@ -34,7 +34,7 @@ final class HighDimensionalPhasesTest {
     /** Of the wells without waves. */
     private static final DoublePredicate IN_A_WELL = x -> Math.min(Math.abs(x + 1.4266), Math.abs(x - 1.4015)) < 0.4;
 
-    private final Map<Double, List<SimulationResult>> runs = new HashMap<>();
+    private static final Map<Double, List<SimulationResult>> RUNS = new HashMap<>();
 
     @Test
     void lossFallsWithTheGainToAnOptimumAndRisesBeyond() {
@@ -83,7 +83,7 @@ final class HighDimensionalPhasesTest {
     }
 
     private List<SimulationResult> run(double gain) {
-        return runs.computeIfAbsent(
+        return RUNS.computeIfAbsent(
                 gain, k -> SimulationBlock.run(RULES, PaperModels.DRAWS, PaperModels.simulations(k, SIMULATIONS)));
     }
 

@@ -3,7 +3,9 @@ package org.quorumsgd.simulate;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.DoublePredicate;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
@@ -29,6 +31,9 @@ final class PhasesTest {
     private static final SimulationRules FIGURE_1 = PaperModels.figure1();
     private static final DoublePredicate LEFT = x -> Math.abs(x + 1.4266) < IN_WELL;
     private static final DoublePredicate RIGHT = x -> Math.abs(x - 1.4015) < IN_WELL;
+
+    /** By rules and gain. */
+    private static final Map<List<?>, List<SimulationResult>> RUNS = new HashMap<>();
 
     @Test
     void uncoupledAgentsFillTheIntervalAndTheirMeanIsABellAroundZero() {
@@ -126,7 +131,9 @@ final class PhasesTest {
     }
 
     private static List<SimulationResult> run(SimulationRules rules, double k) {
-        return SimulationBlock.run(rules, PaperModels.DRAWS, PaperModels.simulations(k, SIMULATIONS));
+        return RUNS.computeIfAbsent(
+                List.of(rules, k),
+                same -> SimulationBlock.run(rules, PaperModels.DRAWS, PaperModels.simulations(k, SIMULATIONS)));
     }
 
     private static double inAWell(List<SimulationResult> results) {

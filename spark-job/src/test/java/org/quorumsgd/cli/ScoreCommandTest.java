@@ -40,6 +40,7 @@ final class ScoreCommandTest {
             batch-size = 32
             evaluation.batch-size = 50
             theory.lanczos-steps = 0
+            probe.every-epochs = 0
             data.format = digits
             """;
     private static final int TEST_IMAGES = 359;

@@ -31,6 +31,7 @@ final class StateDictTest {
             batch-size = 32
             data.format = digits
             theory.lanczos-steps = 0
+            probe.every-epochs = 0
             """;
 
     @TempDir

@@ -67,7 +67,7 @@ public final class Secrets {
 
     /** The text without the credentials of URIs, of headers, and of what follows {@code some.secret.key =}. */
     public static String masked(String text) {
-        // Most texts are names and numbers, which have nothing that every one of the patterns needs.
+        // Each pattern needs one of these characters; most texts are names and numbers, which have none.
         if (text.chars().noneMatch(c -> c == ':' || c == '=' || c <= ' ')) {
             return text;
         }

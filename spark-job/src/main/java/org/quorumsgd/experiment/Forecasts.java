@@ -140,9 +140,7 @@ public final class Forecasts {
                     "  coupling gain      %.3g, gradient agents synchronize above %.3g%s",
                     forecast.gain(),
                     forecast.gainThreshold(),
-                    forecast.spreadBound() == null
-                            ? ""
-                            : String.format(Locale.ROOT, ", spread then below %.3g (22)", forecast.spreadBound())));
+                    atThisGain(forecast)));
             Double limit = forecast.couplingLimit();
             String stable = limit == null
                     ? ""
@@ -152,6 +150,14 @@ public final class Forecasts {
                     + (limit == null || forecast.couplingStrength() < limit ? "" : ": TOO LARGE"));
         }
         return String.join(System.lineSeparator(), lines);
+    }
+
+    /** The threshold is sufficient, not necessary. */
+    private static String atThisGain(Forecast forecast) {
+        if (forecast.spreadBound() != null) {
+            return String.format(Locale.ROOT, ", spread then below %.3g (22)", forecast.spreadBound());
+        }
+        return forecast.gain() > forecast.gainThreshold() ? "" : "; with less they may, but theory does not promise it";
     }
 
     /** @param limit NaN where none is known */

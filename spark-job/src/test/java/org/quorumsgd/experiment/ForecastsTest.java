@@ -93,6 +93,14 @@ final class ForecastsTest {
         assertThat(text("algorithm = none")).doesNotContain("gain");
     }
 
+    @Test
+    void aGainBelowTheThresholdIsNotCalledTooSmall() {
+        assertThat(text("algorithm = qsgd, coupling.gain = 1"))
+                .contains(
+                        "1.00, gradient agents synchronize above 2.00; with less they may, but theory does not promise it");
+        assertThat(text("algorithm = qsgd, coupling.gain = 6")).contains("above 2.00, spread then below 0.0750 (22)");
+    }
+
     private static String text(String configuration) {
         return Forecasts.text(configuration(configuration), forecast(configuration));
     }

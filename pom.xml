@@ -464,6 +464,9 @@
             <forkCount>2</forkCount>
             <!-- Short classes come last, or one JVM would wait for the other's long one. -->
             <runOrder>reversealphabetical</runOrder>
+            <systemPropertyVariables>
+              <java.util.logging.config.file>${maven.multiModuleProjectDirectory}/spark-job/src/test/resources/logging.properties</java.util.logging.config.file>
+            </systemPropertyVariables>
             <properties>
               <!-- A test that hangs fails with all stacks rather than eat the time of all others. -->
               <configurationParameters>

@@ -15,6 +15,7 @@ import org.quorumsgd.run.RoundsTable;
 import org.quorumsgd.run.Row;
 import org.quorumsgd.run.RunStatus;
 import org.quorumsgd.run.StalenessTable;
+import org.quorumsgd.run.Summary;
 import org.quorumsgd.run.TableWriter;
 
 /** Writes the directory of a run that never was, with numbers that are easy to foretell. */
@@ -178,5 +179,32 @@ record MadeUpRun(
                         Map.of("gain", 1.0, "period", 1),
                         "output",
                         Map.of("dir", "somewhere/" + seed)));
+    }
+
+    static Summary summaryOf(String algorithm) {
+        return new Summary(
+                RunStatus.DONE,
+                algorithm,
+                2,
+                40,
+                40,
+                4.0,
+                0.1,
+                null,
+                null,
+                null,
+                0.1,
+                0.1,
+                1234.0,
+                null,
+                0.1,
+                0.5,
+                null,
+                0.5,
+                Math.sqrt(0.5),
+                1,
+                0.5,
+                0.03125,
+                Map.of());
     }
 }

@@ -3,24 +3,18 @@ package org.quorumsgd.report;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
+import static org.quorumsgd.report.Pages.data;
+import static org.quorumsgd.report.Pages.html;
+import static org.quorumsgd.report.Pages.report;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.SplittableRandom;
 import java.util.stream.Stream;
-import javax.imageio.ImageIO;
-import org.apache.commons.math3.stat.StatUtils;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,7 +23,6 @@ import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.run.Forecast;
 import org.quorumsgd.run.RunStatus;
 import org.quorumsgd.run.StalenessTable;
-import org.quorumsgd.run.Summary;
 
 class ReportTest {
     @TempDir
@@ -132,7 +125,7 @@ class ReportTest {
     @Test
     void aRunOnAClockHasTheStalenessOfItsCommitsAndTheEnergiesOfGem() throws IOException {
         Path run = MadeUpRun.of("gem", 1, 0.1).on(ClockName.VIRTUAL).write(directory.resolve("run"));
-        Files.write(run.resolve("summary.json"), summaryOf("gem").toJson());
+        Files.write(run.resolve("summary.json"), MadeUpRun.summaryOf("gem").toJson());
 
         JsonNode data = data(html(run));
 
@@ -202,22 +195,6 @@ class ReportTest {
     }
 
     @Test
-    void runsOnAClockAreComparedWithTheirStalenessAndTime() throws IOException {
-        Path clock = MadeUpRun.of("downpour", 1, 0.1).on(ClockName.VIRTUAL).write(directory.resolve("batch/downpour"));
-        Files.write(clock.resolve("summary.json"), summaryOf("downpour").toJson());
-        MadeUpRun.of("qsgd", 1, 0.2).write(directory.resolve("batch/qsgd"));
-
-        JsonNode groups = data(html(directory.resolve("batch"))).at("/groups");
-
-        assertThat(groups.at("/0/name").asText()).contains("downpour");
-        assertThat(groups.at("/0/results/mean_staleness/mean").asDouble()).isEqualTo(0.5);
-        assertThat(groups.at("/0/results/virtual_time/mean").asDouble()).isEqualTo(60);
-        assertThat(groups.at("/0/serviceTimes").asDouble()).as("of a round").isEqualTo(1.5);
-        assertThat(groups.at("/1/results").has("mean_staleness")).isFalse();
-        assertThat(groups.at("/1/serviceTimes").isNull()).isTrue();
-    }
-
-    @Test
     void ofManyStalenessesSeveralStandInOneBar() {
         StalenessDigest digest = new StalenessDigest();
         for (int staleness = 0; staleness < 2 * StalenessDigest.MOST_BARS; staleness++) {
@@ -233,156 +210,6 @@ class ReportTest {
                 .containsEntry(2L, 7L);
         assertThat(digest.bars().values().stream().mapToLong(count -> count).sum())
                 .isEqualTo(120L * 121 / 2);
-    }
-
-    @Test
-    void runsThatDifferInTheirSeedOnlyAreOneGroupAndTheBestGroupIsFirst() throws IOException {
-        Path batch = batch();
-
-        JsonNode data = data(html(batch));
-
-        assertThat(data.at("/groups").findValuesAsText("name")).containsExactly("easgd", "qsgd");
-        JsonNode best = data.at("/groups/0/results/test_error");
-        assertThat(best.at("/n").asInt()).isEqualTo(3);
-        assertThat(best.at("/mean").asDouble()).isCloseTo(0.2, within(1e-6));
-        assertThat(best.at("/deviation").asDouble()).isCloseTo(0.1, within(1e-6));
-        assertThat(best.at("/lowest").asDouble()).isCloseTo(0.1, within(1e-6));
-        assertThat(best.at("/highest").asDouble()).isCloseTo(0.3, within(1e-6));
-        JsonNode curve = data.at("/groups/0/curves/train_loss");
-        assertThat(curve.at("/mean/0").asDouble()).isCloseTo(1.02, within(1e-6));
-        assertThat(curve.at("/low/0").asDouble()).isCloseTo(1.01, within(1e-6));
-        assertThat(curve.at("/high/0").asDouble()).isCloseTo(1.03, within(1e-6));
-        assertThat(data.at("/runs/0/configuration").asText())
-                .isEqualTo("algorithm = easgd\noutput.dir = \"somewhere/1\"\nseed = 1");
-        assertThat(data.at("/common").asText()).contains("coupling.gain = 1.0").doesNotContain("seed");
-    }
-
-    /** Of one difference of three seeds the interval is Student's: 4.3027 x 0.05 / sqrt(3). */
-    @Test
-    void theVerdictIsOfDifferencesSeedBySeed() throws IOException {
-        JsonNode data = data(html(batch()));
-
-        assertThat(data.at("/verdict").toString())
-                .isEqualTo("[\"easgd is best: test error 0.200, the mean of 3 seeds.\","
-                        + "\"All other settings are worse beyond chance (wrong in 1 of 20 such nights).\"]");
-        assertThat(data.at("/differences/0/1/0").asDouble()).isCloseTo(0.3, within(1e-9));
-        assertThat(data.at("/differences/0/1/1").asDouble()).isCloseTo(0.124, within(1e-9));
-        assertThat(data.at("/ended").asText()).isEqualTo("6 done, 0 diverged, 0 failed");
-        assertThat(data.at("/times").asText()).isEqualTo("finished 04:05 UTC, took 4 s");
-    }
-
-    @Test
-    void exactTiesShareARankAndOneSeedSaysNothingOfChance() throws IOException {
-        Path batch = directory.resolve("tied");
-        for (String algorithm : List.of("a", "b", "c")) {
-            MadeUpRun.of(algorithm, 1, algorithm.equals("c") ? 0.3 : 0.1).write(batch.resolve(algorithm));
-        }
-        JsonNode data = data(html(batch));
-        assertThat(data.at("/groups").findValuesAsText("rank")).containsExactly("1", "1", "3");
-        assertThat(data.at("/verdict/0").asText()).isEqualTo("a and b are equally good: test error 0.100, one seed.");
-        assertThat(data.at("/verdict/1").asText()).isEqualTo("With one seed a setting nobody can say what is chance.");
-        assertThat(data.at("/next").asText()).isEqualTo("2 more seeds say what is chance");
-    }
-
-    /**
-     * A family of false alarms in 1 of 20 batches: of 1,000 batches of four settings and three seeds, whose scatter differs by factors,
-     * more than 90 with probability 1e-7. The seed is fixed.
-     */
-    @Test
-    void settingsThatAreNotDifferentAreCalledSoAsOftenAsSaid() {
-        SplittableRandom random = new SplittableRandom(5);
-        int alarms = 0;
-        for (int trial = 0; trial < 1_000; trial++) {
-            List<Variance> variances = new ArrayList<>();
-            List<Double> means = new ArrayList<>();
-            for (int setting = 0; setting < 4; setting++) {
-                double scatter = Math.exp(0.7 * random.nextGaussian());
-                double[] differences = {
-                    scatter * random.nextGaussian(), scatter * random.nextGaussian(), scatter * random.nextGaussian()
-                };
-                variances.add(new Variance(StatUtils.variance(differences), 2));
-                means.add(StatUtils.mean(differences));
-            }
-            List<Variance> moderated = Variance.moderated(variances);
-            boolean alarm = false;
-            for (int setting = 0; setting < 4; setting++) {
-                Variance variance = moderated.get(setting);
-                double error = Math.sqrt(variance.value() / 3);
-                alarm |= new MeanDifference(means.get(setting), error, variance.degrees()).pValue() < 0.05 / 4;
-            }
-            alarms += alarm ? 1 : 0;
-        }
-        assertThat(alarms).isBetween(10, 90);
-    }
-
-    @Test
-    void aDivergedRunIsNamedAndCountsInNoMean() throws IOException {
-        Path batch = batch();
-        MadeUpRun.of("easgd", 4, 0.9).with(RunStatus.DIVERGED).write(batch.resolve("easgd-4"));
-        MadeUpRun.of("none", 1, 0.01).with(RunStatus.DIVERGED).write(batch.resolve("none-1"));
-
-        JsonNode data = data(html(batch));
-
-        assertThat(data.at("/groups").findValuesAsText("name")).containsExactly("easgd", "qsgd", "none");
-        assertThat(data.at("/groups/0/states").toString()).isEqualTo("{\"done\":3,\"diverged\":1}");
-        assertThat(data.at("/groups/0/results/test_error/n").asInt()).isEqualTo(3);
-        assertThat(data.at("/groups/2/results").isEmpty()).isTrue();
-        assertThat(data.at("/groups/2/curves/train_loss/mean")).hasSize(40);
-    }
-
-    @Test
-    void runsThatEndedEarlyForOneReasonAreOneLine() throws IOException {
-        Path batch = batch();
-        for (int seed : List.of(4, 5, 6)) {
-            Path run = MadeUpRun.of("easgd", seed, 0.9).with(RunStatus.DIVERGED).write(batch.resolve("easgd-" + seed));
-            String manifest = Files.readString(run.resolve("manifest.json"));
-            Files.writeString(
-                    run.resolve("manifest.json"), manifest.replace("round 7, agent 1", "round 1" + seed + ", agent 1"));
-        }
-        Files.writeString(batch.resolve("easgd-5/report.html"), "");
-        MadeUpRun.of("qsgd", 4, 0.9).with(RunStatus.FAILED).write(batch.resolve("qsgd-4"));
-
-        assertThat(data(html(batch)).at("/early")).hasSize(2).last().satisfies(diverged -> {
-            assertThat(diverged.get("reason").asText()).isEqualTo("round 14 to 16, agent 1: loss NaN");
-            assertThat(diverged.get("runs").toString())
-                    .isEqualTo("[[\"easgd-4\",null],[\"easgd-5\",\"easgd-5/report.html\"],[\"easgd-6\",null]]");
-        });
-    }
-
-    /** Below the report of a run its own name would say nothing: all of a batch may have one. */
-    @Test
-    void aRunOfABatchIsCalledByItsLabel() throws IOException {
-        Path batch = batch();
-        assertThat(data(html(batch.resolve("qsgd-1"))).at("/name").asText()).isEqualTo("made-up");
-        Files.writeString(batch.resolve("batch.json"), "{\"resume\": \"bin/quorum batch\"}");
-        assertThat(data(html(batch.resolve("qsgd-1"))).at("/name").asText()).isEqualTo("qsgd-1");
-    }
-
-    @Test
-    void runsOfABatchLinkToTheirReportsWhereTheseAreThere() throws IOException {
-        Path batch = batch();
-        Files.writeString(batch.resolve("easgd-1/report.html"), "");
-
-        JsonNode runs = data(html(batch)).at("/runs");
-
-        assertThat(runs.findValuesAsText("page")).containsExactly("easgd-1/report.html");
-    }
-
-    @Test
-    void linksLeadToDirectoriesOfAnyName() throws IOException {
-        Path batch = directory.resolve("odd");
-        for (String name : List.of("run #3", "javascript:alert(1)", "50% ?", "é")) {
-            MadeUpRun.of("qsgd", 1, 0.1).write(batch.resolve(name));
-            Files.writeString(batch.resolve(name).resolve("report.html"), "");
-        }
-
-        List<String> pages = data(html(batch)).at("/runs").findValuesAsText("page");
-
-        URI place = batch.resolve("report.html").toUri();
-        assertThat(pages)
-                .hasSize(4)
-                .allSatisfy(page -> assertThat(Path.of(place.resolve(page))).exists())
-                .doesNotHaveDuplicates();
     }
 
     /** A run that diverges leaves the range of single precision long before that of double. */
@@ -420,141 +247,5 @@ class ReportTest {
                                     .containsExactly("Invalid " + run.resolve("agents.csv") + " line 3: agent " + agent
                                             + " (expected an agent from 0 to 1)"));
         }
-    }
-
-    @Test
-    void directoriesOfOneNameAreToldApartByTheirPaths() throws IOException {
-        Path one = MadeUpRun.of("qsgd", 1, 0.1).write(directory.resolve("a/run"));
-        Path other = MadeUpRun.of("qsgd", 2, 0.1).write(directory.resolve("b/run"));
-
-        JsonNode data = data(html(one, other, one));
-
-        assertThat(data.at("/runs").findValuesAsText("id")).containsExactly(one.toString(), other.toString());
-        assertThat(data.at("/title").asText()).isEqualTo("2 runs");
-    }
-
-    @Test
-    void problemsOfAllDirectoriesAreOneLineEach() throws IOException {
-        Path good = MadeUpRun.of("qsgd", 1, 0.1).write(directory.resolve("good"));
-        Path torn = MadeUpRun.of("qsgd", 1, 0.1).write(directory.resolve("torn"));
-        Files.writeString(torn.resolve("rounds.csv"), "round,spread\n1,x\n");
-        Files.writeString(torn.resolve("summary.json"), "[]");
-        Path half = MadeUpRun.of("qsgd", 1, 0.1).write(directory.resolve("half"));
-        Files.writeString(
-                half.resolve("manifest.json"),
-                Files.readString(half.resolve("manifest.json")).substring(0, 200));
-        Path without = MadeUpRun.of("qsgd", 1, 0.1).write(directory.resolve("without"));
-        Files.delete(without.resolve("rounds.csv"));
-        Path foreign = Files.createDirectories(directory.resolve("foreign"));
-        Files.writeString(foreign.resolve("notes.txt"), "no run");
-        Path file = Files.writeString(directory.resolve("file"), "no directory");
-        Path missing = directory.resolve("missing");
-
-        assertThatThrownBy(() -> html(good, torn, half, without, foreign, file, missing))
-                .isInstanceOfSatisfying(
-                        InvalidInputException.class,
-                        e -> assertThat(e.problems())
-                                .hasSize(7)
-                                .contains(
-                                        "Invalid run directory: " + foreign
-                                                + " (expected a directory that a run or a batch has written)",
-                                        "Invalid run directory: " + file
-                                                + " (expected a directory that a run or a batch has written)",
-                                        "Invalid run directory: " + missing
-                                                + " (expected a directory that a run or a batch has written)",
-                                        "Invalid " + torn.resolve("rounds.csv")
-                                                + " line 2: spread x (expected a number)",
-                                        "Invalid run directory: " + without + " (expected it to have rounds.csv)")
-                                .anyMatch(line -> line.startsWith("Invalid " + torn.resolve("summary.json")))
-                                .anyMatch(line -> line.startsWith("Invalid " + half.resolve("manifest.json"))));
-    }
-
-    @Test
-    void everyChartIsAFigureToo() throws IOException {
-        Path batch = batch();
-        List<Figure> ofRun = report(batch.resolve("qsgd-1")).figures();
-        List<Figure> ofBatch = report(batch).figures();
-
-        assertThat(ofRun.stream().map(Figure::name))
-                .containsExactly(
-                        "loss", "error", "spread", "learning-rate", "coupling-gain", "time", "throughput", "agents");
-        assertThat(ofBatch.stream().map(Figure::name)).containsExactly("train-loss", "spread", "images-per-second");
-        for (Figure figure : Stream.concat(ofRun.stream(), ofBatch.stream()).toList()) {
-            ByteArrayOutputStream png = new ByteArrayOutputStream();
-            figure.writePng(png);
-            assertThat(ImageIO.read(new ByteArrayInputStream(png.toByteArray())).getWidth())
-                    .isEqualTo(2 * figure.drawing().width());
-            ByteArrayOutputStream svg = new ByteArrayOutputStream();
-            figure.writeSvg(svg);
-            assertThat(svg.toString(StandardCharsets.UTF_8)).contains("<svg ", "</svg>");
-        }
-    }
-
-    private static Summary summaryOf(String algorithm) {
-        return new Summary(
-                RunStatus.DONE,
-                algorithm,
-                2,
-                40,
-                40,
-                4.0,
-                0.1,
-                null,
-                null,
-                null,
-                0.1,
-                0.1,
-                1234.0,
-                null,
-                0.1,
-                0.5,
-                null,
-                0.5,
-                Math.sqrt(0.5),
-                1,
-                0.5,
-                0.03125,
-                Map.of());
-    }
-
-    /** Means 0.2 and 0.5 of the test errors. */
-    private Path batch() throws IOException {
-        Path batch = directory.resolve("batch");
-        for (int seed = 1; seed <= 3; seed++) {
-            MadeUpRun.of("easgd", seed, seed / 10.0).write(batch.resolve("easgd-" + seed));
-            MadeUpRun.of("qsgd", seed, 0.4 + seed / 20.0).write(batch.resolve("qsgd-" + seed));
-        }
-        Files.createDirectories(batch.resolve(".lineage"));
-        Files.createDirectories(batch.resolve("no-run"));
-        return batch;
-    }
-
-    private static Report report(Path... directories) throws IOException {
-        return Report.of(
-                Stream.of(directories).<Directory>map(LocalDirectory::new).toList());
-    }
-
-    private String html(Path... directories) throws IOException {
-        return report(directories).html(new LocalDirectory(directories[0]));
-    }
-
-    /** All that a page knows once its reader has asked for everything. */
-    private static JsonNode data(String html) throws IOException {
-        ObjectNode data = json(html, "data");
-        JsonNode details = json(html, "details");
-        for (int group = 0; group < details.path("groups").size(); group++) {
-            ((ObjectNode) data.get("groups").get(group))
-                    .setAll((ObjectNode) details.get("groups").get(group));
-        }
-        details.properties().stream()
-                .filter(part -> !data.has(part.getKey()))
-                .forEach(part -> data.set(part.getKey(), part.getValue()));
-        return data;
-    }
-
-    private static ObjectNode json(String html, String id) throws IOException {
-        String begin = "<script type=\"application/json\" id=\"" + id + "\">";
-        int from = html.indexOf(begin) + begin.length();
-        return (ObjectNode) new ObjectMapper().readTree(html.substring(from, html.indexOf("</script>", from)));
     }
 }

@@ -1,6 +1,8 @@
 package org.quorumsgd.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.quorumsgd.report.Pages.html;
+import static org.quorumsgd.report.Pages.report;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -105,14 +107,6 @@ final class SimulationReportTest {
 
     private static String shown(double value) {
         return String.format(Locale.ROOT, "%.4g", value);
-    }
-
-    private static Report report(Path run) throws IOException {
-        return Report.of(List.of(new LocalDirectory(run)));
-    }
-
-    private static String html(Path run) throws IOException {
-        return report(run).html(new LocalDirectory(run));
     }
 
     /** As {@code simulate} leaves it: of the first figure's size, or of the fourth's. */

@@ -2,17 +2,9 @@ package org.quorumsgd.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
-import java.time.Duration;
-import java.time.Instant;
-import java.time.LocalDate;
-import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,10 +17,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.quorumsgd.batch.BatchNotification;
-import org.quorumsgd.config.Problems;
 import org.quorumsgd.driver.ExitCode;
-import org.quorumsgd.files.BatchLock;
 import org.quorumsgd.run.BatchTable;
 import org.quorumsgd.run.Row;
 import org.quorumsgd.run.RunStatus;
@@ -200,137 +189,6 @@ final class BatchCommandTest {
     }
 
     @Test
-    void aNightIsDoneOnceAndStandsInTheTableOfAllNights() throws IOException {
-        List<String> tonight = List.of(
-                "batch",
-                configuration.toString(),
-                "--out",
-                directory.toString(),
-                "--name",
-                "grid",
-                "--date",
-                "2026-11-21");
-        InProcess first = InProcess.run(tonight.toArray(String[]::new));
-        assertThat(first.exitCode()).as("%s", first).isZero();
-        assertThat(names(directory.resolve("grid-2026-11-21"))).containsAll(LABELS);
-        assertThat(directory.resolve("cells/batch=grid/night=2026-11-21/batch.parquet"))
-                .hasSameBinaryContentAs(directory.resolve("grid-2026-11-21/batch.parquet"));
-        assertThat(directory.resolve(".grid.lock")).doesNotExist();
-
-        InProcess again = InProcess.run(tonight.toArray(String[]::new));
-        assertThat(again.exitCode()).isZero();
-        assertThat(again.out())
-                .contains(
-                        "Batch grid-2026-11-21 is done; nothing to resume",
-                        "The first night of grid; the next one will be compared with it");
-
-        // As the page says it.
-        List<String> more = new ArrayList<>(tonight);
-        more.addAll(List.of("--set", "batch.grid.seed=[1, 2, 3]"));
-        assertThat(new ObjectMapper()
-                        .readTree(
-                                directory.resolve("grid-2026-11-21/batch.json").toFile())
-                        .get("reseed")
-                        .asText())
-                .isEqualTo(
-                        "bin/quorum batch " + configuration + " --out " + directory + " --name grid --date 2026-11-21");
-        assertThat(InProcess.run(more.toArray(String[]::new)).out()).contains("2 runs to do, 4 done before");
-    }
-
-    @Test
-    void theNextNightIsComparedAndSomebodyIsTold() throws IOException {
-        Path message = directory.resolve("message.json");
-        for (String night : List.of("2026-11-20", "2026-11-21")) {
-            InProcess batch = InProcess.run(
-                    "batch",
-                    configuration.toString(),
-                    "--out",
-                    directory.toString(),
-                    "--name",
-                    "grid",
-                    "--date",
-                    night,
-                    "--notify",
-                    "cat > " + message,
-                    "--set",
-                    "learning-rate.initial=" + (night.endsWith("20") ? "0.05" : "0.04"));
-            assertThat(batch.exitCode()).as("%s", batch).isZero();
-            JsonNode told = new ObjectMapper().readTree(message.toFile());
-            assertThat(told.get("batch").asText()).isEqualTo("grid-" + night);
-            assertThat(told.get("exit_code").asInt()).isZero();
-            assertThat(told.get("runs").get("done").asInt()).isEqualTo(4);
-            assertThat(told.get("changes").toString())
-                    .contains(night.endsWith("20") ? "first night" : "learning-rate.initial: 0.05 -> 0.04");
-        }
-        assertThat(Files.readString(directory.resolve("grid.html")))
-                .contains(
-                        "learning-rate.initial: 0.05 -> 0.04",
-                        "grid-2026-11-21/coupling.gain%3D2%2Cseed%3D1/report.html",
-                        "night of 21 Nov 2026");
-    }
-
-    @Test
-    void somebodyIsToldThatANightWasRefused() throws IOException {
-        Path message = directory.resolve("message.json");
-        InProcess refused = InProcess.run(
-                "batch",
-                configuration.toString(),
-                "--out",
-                directory.toString(),
-                "--notify",
-                "cat > " + message,
-                "--set",
-                "data.format=idx",
-                "--set",
-                "data.path=/nowhere");
-        assertTold(message, refused);
-        InProcess unread = InProcess.run(
-                "batch", directory.resolve("none.conf").toString(), "--date=2026-11-21", "--notify=cat > " + message);
-        assertTold(message, unread);
-        assertThat(new ObjectMapper().readTree(message.toFile()).get("batch").asText())
-                .isEqualTo("none-2026-11-21");
-    }
-
-    private static void assertTold(Path message, InProcess refused) throws IOException {
-        assertThat(refused.exitCode()).isEqualTo(ExitCode.INVALID_INPUT.code);
-        JsonNode told = new ObjectMapper().readTree(message.toFile());
-        assertThat(told.get("exit_code").asInt()).isEqualTo(ExitCode.INVALID_INPUT.code);
-        assertThat(told.get("problems"))
-                .isNotEmpty()
-                .extracting(JsonNode::asText)
-                .isEqualTo(refused.err());
-    }
-
-    @Test
-    void theSecretPartsOfAWebHookAreNotLogged() {
-        assertThat(new BatchNotification("https://hooks.example.com:8443/services/T0/B0/secret?key=x").addressee())
-                .isEqualTo("https://hooks.example.com:8443/...");
-        assertThat(new BatchNotification("https://user:secret@hooks.example.com").addressee())
-                .isEqualTo("https://hooks.example.com/...");
-        assertThat(new BatchNotification("mail -s token=secret ops").addressee())
-                .doesNotContain("secret");
-    }
-
-    @Test
-    void whomToTellComesFromTheCommandLineAFileOrTheEnvironment() throws IOException {
-        Path file = Files.writeString(directory.resolve("notify"), "https://hooks.example.com/services/secret\n");
-        Problems none = new Problems();
-        assertThat(BatchNotification.target("a", null, "b", none)).contains("a");
-        assertThat(BatchNotification.target(null, null, "b", none)).contains("b");
-        assertThat(BatchNotification.target(null, null, "", none)).isEmpty();
-        assertThat(BatchNotification.target(null, null, null, none)).isEmpty();
-        assertThat(BatchNotification.target(null, file.toString(), "b", none))
-                .contains("https://hooks.example.com/services/secret");
-        assertThat(none.lines()).isEmpty();
-        Problems problems = new Problems();
-        BatchNotification.target("a", file.toString(), null, problems);
-        BatchNotification.target(null, directory.resolve("none").toString(), null, problems);
-        assertThat(problems.lines())
-                .hasSize(2)
-                .contains("Invalid --notify-file: " + file + " (expected none beside --notify)");
-    }
-
-    @Test
     void aReportReplacesAReportAndNothingElse() throws IOException {
         Path thesis = Files.writeString(directory.resolve("thesis.html"), "<!DOCTYPE html><title>My thesis</title>");
         String batch = shared.resolve("b").toString();
@@ -362,53 +220,6 @@ final class BatchCommandTest {
     }
 
     @Test
-    void twoNightsAreNotDoneAtOnce() throws IOException {
-        try (BatchLock lastNight = BatchLock.take(
-                new org.apache.hadoop.conf.Configuration(), directory.toString(), "grid", Instant.now())) {
-            InProcess refused = InProcess.run(
-                    "batch",
-                    configuration.toString(),
-                    "--out",
-                    directory.toString(),
-                    "--name",
-                    "grid",
-                    "--date",
-                    "2026-11-21");
-            assertThat(refused.exitCode()).as("%s", refused).isEqualTo(ExitCode.INVALID_INPUT.code);
-            assertThat(refused.err())
-                    .singleElement()
-                    .asString()
-                    .startsWith("Invalid batch: grid is being done by process "
-                            + ProcessHandle.current().pid() + " on ");
-            assertThat(directory.resolve("grid-2026-11-21")).doesNotExist();
-        }
-        assertThat(directory.resolve(".grid.lock")).doesNotExist();
-    }
-
-    @Test
-    void theLockOfAProcessThatIsGoneIsTakenOver() throws IOException, InterruptedException {
-        Process gone = new ProcessBuilder("true").start();
-        gone.waitFor();
-        String host = InetAddress.getLocalHost().getHostName();
-        Files.writeString(directory.resolve(".grid.lock"), "process " + gone.pid() + " on " + host + " since long ago");
-        BatchLock.take(new org.apache.hadoop.conf.Configuration(), directory.toString(), "grid", Instant.now())
-                .close();
-        assertThat(directory.resolve(".grid.lock")).doesNotExist();
-    }
-
-    @Test
-    void theLockOfAnEarlierProcessOfTheSameNumberIsTakenOver() throws IOException {
-        String host = InetAddress.getLocalHost().getHostName();
-        Path lock = Files.writeString(
-                directory.resolve(".grid.lock"),
-                "process " + ProcessHandle.current().pid() + " on " + host + " since long ago");
-        Files.setLastModifiedTime(lock, FileTime.from(Instant.parse("2020-01-01T00:00:00Z")));
-        BatchLock.take(new org.apache.hadoop.conf.Configuration(), directory.toString(), "grid", Instant.now())
-                .close();
-        assertThat(lock).doesNotExist();
-    }
-
-    @Test
     void anOutputThatIsAFileIsRefused() throws IOException {
         Path file = Files.writeString(directory.resolve("out"), "a file");
         InProcess refused = InProcess.run("batch", configuration.toString(), "--out", file.toString());
@@ -427,16 +238,6 @@ final class BatchCommandTest {
         assertThat(names(directory.resolve("nightly-2026-11-21")))
                 .contains("single")
                 .containsAll(LABELS.stream().map(label -> "grid," + label).toList());
-    }
-
-    @Test
-    void todayIsTheDateInUtcAtTheStart() {
-        LocalDate before = LocalDate.now(ZoneOffset.UTC);
-        InProcess batch = InProcess.run(
-                "batch", configuration.toString(), "--out", directory.toString(), "--name", "night", "--date", "today");
-        assertThat(batch.exitCode()).as("%s", batch).isZero();
-        assertThat(List.of(before, LocalDate.now(ZoneOffset.UTC)))
-                .anySatisfy(day -> assertThat(directory.resolve("night-" + day)).isDirectory());
     }
 
     @Test
@@ -476,22 +277,6 @@ final class BatchCommandTest {
                 .hasSize(2)
                 .contains("Invalid run of b: seed=2 (expected another than in a)")
                 .anyMatch(line -> line.matches("Invalid run of c: cell [0-9a-f]{12} \\(expected another than in b\\)"));
-    }
-
-    @Test
-    void aHookThatFailsOrHangsIsOnlyAWarning() throws IOException {
-        Path message = directory.resolve("message.json");
-        BatchNotification.End end =
-                new BatchNotification.End(ExitCode.DONE, Map.of(), List.of(), List.of("x".repeat(200_000)), List.of());
-        new BatchNotification("cat > " + message + "; exit 3").send("b", "d", end);
-        assertThat(message).isNotEmptyFile();
-        long begin = System.nanoTime();
-        new BatchNotification("sleep 60; true", Duration.ofMillis(300)).send("b", "d", end);
-        assertThat(Duration.ofNanos(System.nanoTime() - begin)).isLessThan(Duration.ofSeconds(30));
-        assertThat(ProcessHandle.current()
-                        .descendants()
-                        .filter(child -> child.info().commandLine().orElse("").contains("sleep 60")))
-                .allSatisfy(killed -> assertThat(killed.onExit()).succeedsWithin(Duration.ofSeconds(20)));
     }
 
     @Test

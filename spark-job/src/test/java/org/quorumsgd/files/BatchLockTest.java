@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -35,8 +37,7 @@ class BatchLockTest {
     void onlyOneOfManyTakesOverWhatWasLeftBehind() throws IOException {
         for (int time = 0; time < 20; time++) {
             Files.writeString(directory.resolve(".grid.lock"), "process 99999999999 on " + "nowhere since long ago");
-            Files.setLastModifiedTime(
-                    directory.resolve(".grid.lock"), java.nio.file.attribute.FileTime.from(NOW.minusSeconds(3600)));
+            Files.setLastModifiedTime(directory.resolve(".grid.lock"), FileTime.from(NOW.minusSeconds(3600)));
             AtomicInteger refused = new AtomicInteger();
             List<BatchLock> taken = IntStream.range(0, 4)
                     .parallel()
@@ -65,6 +66,29 @@ class BatchLockTest {
                     .hasMessageStartingWith("Invalid batch: grid is being done by process ");
         }
         assertThat(directory.resolve(".grid.lock")).doesNotExist();
+    }
+
+    @Test
+    void theLockOfAProcessThatIsGoneIsTakenOver() throws IOException, InterruptedException {
+        Process gone = new ProcessBuilder("true").start();
+        gone.waitFor();
+        String host = InetAddress.getLocalHost().getHostName();
+        Files.writeString(directory.resolve(".grid.lock"), "process " + gone.pid() + " on " + host + " since long ago");
+        BatchLock.take(new Configuration(), directory.toString(), "grid", Instant.now())
+                .close();
+        assertThat(directory.resolve(".grid.lock")).doesNotExist();
+    }
+
+    @Test
+    void theLockOfAnEarlierProcessOfTheSameNumberIsTakenOver() throws IOException {
+        String host = InetAddress.getLocalHost().getHostName();
+        Path lock = Files.writeString(
+                directory.resolve(".grid.lock"),
+                "process " + ProcessHandle.current().pid() + " on " + host + " since long ago");
+        Files.setLastModifiedTime(lock, FileTime.from(Instant.parse("2020-01-01T00:00:00Z")));
+        BatchLock.take(new Configuration(), directory.toString(), "grid", Instant.now())
+                .close();
+        assertThat(lock).doesNotExist();
     }
 
     private BatchLock take() throws IOException {

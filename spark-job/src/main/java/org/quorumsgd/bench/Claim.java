@@ -2,6 +2,8 @@ package org.quorumsgd.bench;
 
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.ToDoubleBiFunction;
+import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -24,16 +26,21 @@ public record Claim(
 
     /** What one measured over what the other measured next to it, in the same repetition. */
     public static Claim ratio(String what, Entrant above, Entrant below, @Nullable Target target) {
-        return new Claim(
-                what,
-                "ratio",
-                measured -> {
-                    List<Double> numerators = measured.apply(above.name());
-                    List<Double> denominators = measured.apply(below.name());
-                    return IntStream.range(0, numerators.size())
-                            .mapToObj(i -> numerators.get(i) / denominators.get(i))
-                            .toList();
-                },
-                target);
+        return ratio(what, above.name(), (value, measured) -> value / measured.applyAsDouble(below.name()), target);
+    }
+
+    /** @param ofRepetition from what the entrant of that name measured in it, and what any other did */
+    public static Claim ratio(
+            String what,
+            String entrant,
+            ToDoubleBiFunction<Double, ToDoubleFunction<String>> ofRepetition,
+            @Nullable Target target) {
+        Function<Function<String, List<Double>>, List<Double>> values =
+                measured -> IntStream.range(0, measured.apply(entrant).size())
+                        .mapToObj(i -> ofRepetition.applyAsDouble(
+                                measured.apply(entrant).get(i),
+                                name -> measured.apply(name).get(i)))
+                        .toList();
+        return new Claim(what, "ratio", values, target);
     }
 }

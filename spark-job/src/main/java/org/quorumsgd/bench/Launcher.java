@@ -67,26 +67,19 @@ public record Launcher(Path jar, Path sparkHome, Path root, Path logs, Path scra
 
     /** Deeplearning4j's own training on Spark, with the helper fix. */
     public Contender parameterAveraging(String name, String master, List<String> arguments) {
-        List<String> words = submit(
-                sparkHome,
-                master,
-                "org.quorumsgd.peers.ParameterAveraging",
-                "--driver-class-path",
-                jar.toString(),
-                parameterAveragingJar().toString());
-        return start(name, words, arguments, ONE_THREAD_AN_AGENT);
+        return start(name, submitPeer(master, jar.toString()), arguments, ONE_THREAD_AN_AGENT);
     }
 
     /** The same without anything of ours on the class path but the measurement. */
     public Contender parameterAveragingAsItComes(String name, String master, List<String> arguments) {
-        List<String> words = submit(
-                sparkHome,
-                master,
-                "org.quorumsgd.peers.ParameterAveraging",
-                "--driver-class-path",
-                root.resolve("benchmarks/deeplearning4j/target/as-it-comes") + "/*",
-                parameterAveragingJar().toString());
-        return start(name, words, arguments, THREADS_AS_IT_COMES);
+        String libraries = root.resolve("benchmarks/deeplearning4j/target/as-it-comes") + "/*";
+        return start(name, submitPeer(master, libraries), arguments, THREADS_AS_IT_COMES);
+    }
+
+    private List<String> submitPeer(String master, String classPath) {
+        String peer = parameterAveragingJar().toString();
+        return submit(
+                sparkHome, master, "org.quorumsgd.peers.ParameterAveraging", "--driver-class-path", classPath, peer);
     }
 
     public Contender torch(String name, List<String> arguments) {

@@ -4,18 +4,18 @@ import static org.quorumsgd.bench.Target.atMost;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.quorumsgd.bench.Claim;
 import org.quorumsgd.bench.Comparison;
 import org.quorumsgd.bench.Entrant;
 import org.quorumsgd.bench.EvaluationShare;
 import org.quorumsgd.bench.Launcher;
 import org.quorumsgd.bench.StartToFirstRound;
 import org.quorumsgd.config.AgentPlacement;
+import org.quorumsgd.contender.Contender;
 
 /**
  * Everything that {@code bench} compares, and what each is to reach.
@@ -92,88 +92,51 @@ public record Comparisons(
     }
 
     private Comparison round() {
-        List<String> settings = quadratic(4, PARAMETERS);
-        Entrant local = new Entrant(
-                "round beyond compute, local[4]",
-                "ms",
-                quick ? 40 : 6 * ROUNDS,
-                quick ? 10 : ROUNDS,
-                () -> launcher.job("round, local", "local[4]", ContenderKind.OVERHEAD.arguments(settings)));
-        Entrant executors = new Entrant(
-                "round beyond compute, two executor JVMs",
-                "ms",
-                quick ? 30 : 8 * ROUNDS,
-                quick ? 10 : ROUNDS,
-                () -> launcher.jobOnExecutors("round, executors", CLUSTER, ContenderKind.OVERHEAD.arguments(settings)));
-        return new Comparison(
-                "round",
-                String.format(
-                        Locale.ROOT,
-                        "a round beyond the slowest agent's compute, 4 agents, %,d parameters, simple objective",
-                        PARAMETERS),
-                repetitions(3, 7),
-                List.of(local, executors),
-                List.of(Claim.of(local, atMost(25)), Claim.of(executors, atMost(60))));
+        List<String> arguments = ContenderKind.OVERHEAD.arguments(quadratic(4, PARAMETERS));
+        Supplier<Contender> local = () -> launcher.job("round, local", "local[4]", arguments);
+        Supplier<Contender> executors = () -> launcher.jobOnExecutors("round, executors", CLUSTER, arguments);
+        int rounds = quick ? 10 : ROUNDS;
+        Lineup lineup = new Lineup();
+        lineup.enter(
+                new Entrant("round beyond compute, local[4]", "ms", quick ? 40 : 6 * ROUNDS, rounds, local),
+                atMost(25));
+        lineup.enter(
+                new Entrant(
+                        "round beyond compute, two executor JVMs", "ms", quick ? 30 : 8 * ROUNDS, rounds, executors),
+                atMost(60));
+        String title = "a round beyond the slowest agent's compute, 4 agents, %,d parameters, simple objective";
+        return lineup.as("round", String.format(Locale.ROOT, title, PARAMETERS), repetitions(3, 7));
     }
 
     private Comparison smallRound() {
-        List<String> settings = quadratic(4, SMALL_PARAMETERS);
-        Entrant round = new Entrant(
-                "round beyond compute",
-                "ms",
-                quick ? ROUNDS : 8 * ROUNDS,
-                quick ? ROUNDS / 2 : ROUNDS,
-                () -> launcher.job("small round", "local[4]", ContenderKind.OVERHEAD.arguments(settings)));
-        Entrant empty = new Entrant(
-                "empty Spark job",
-                "ms",
-                quick ? ROUNDS : 8 * ROUNDS,
-                quick ? ROUNDS / 2 : ROUNDS,
-                () -> launcher.job("empty job", "local[4]", ContenderKind.EMPTY_JOB.arguments(settings)));
-        return new Comparison(
-                "small-round",
-                String.format(
-                        Locale.ROOT,
-                        "a round of 4 agents, %,d parameters, and a job of 4 empty tasks",
-                        SMALL_PARAMETERS),
-                repetitions(3, 11),
-                List.of(round, empty),
-                List.of(
-                        Claim.of(round, null),
-                        Claim.of(empty, null),
-                        Claim.ratio("round / empty job", round, empty, atMost(1.5))));
+        Lineup lineup = new Lineup();
+        Entrant round = lineup.enter(small("round beyond compute", "small round", ContenderKind.OVERHEAD), null);
+        Entrant empty = lineup.enter(small("empty Spark job", "empty job", ContenderKind.EMPTY_JOB), null);
+        lineup.ratio("round / empty job", round, empty, atMost(1.5));
+        String title = "a round of 4 agents, %,d parameters, and a job of 4 empty tasks";
+        return lineup.as("small-round", String.format(Locale.ROOT, title, SMALL_PARAMETERS), repetitions(3, 11));
+    }
+
+    private Entrant small(String name, String log, ContenderKind kind) {
+        Supplier<Contender> job = () -> launcher.job(log, "local[4]", kind.arguments(quadratic(4, SMALL_PARAMETERS)));
+        return new Entrant(name, "ms", quick ? ROUNDS : 8 * ROUNDS, quick ? ROUNDS / 2 : ROUNDS, job);
     }
 
     private Comparison driver() {
-        List<Entrant> entrants = new ArrayList<>();
-        List<Claim> claims = new ArrayList<>();
+        Lineup lineup = new Lineup();
         for (int agents : quick ? List.of(4, 64) : List.of(4, 8, 16, 32, 64)) {
-            Entrant logged = driver("driver's work in a logged round", ContenderKind.LOGGED_DRIVER, agents);
-            entrants.add(logged);
-            claims.add(Claim.of(logged, agents == 64 ? atMost(400) : null));
+            Entrant entrant = driver("driver's work in a logged round", ContenderKind.LOGGED_DRIVER, agents);
+            lineup.enter(entrant, agents == 64 ? atMost(400) : null);
         }
         // Sixteen times the agents may cost sixteen times the time.
-        claims.add(
-                Claim.ratio("that of p = 64 / p = 4", entrants.get(entrants.size() - 1), entrants.get(0), atMost(16)));
-        for (int agents : quick ? List.<Integer>of() : List.of(4, 64)) {
-            Entrant bare = driver("driver's work in another round", ContenderKind.DRIVER, agents);
-            entrants.add(bare);
-            claims.add(Claim.of(bare, null));
-        }
-        for (int agents : quick ? List.<Integer>of() : List.of(4, 64)) {
-            Entrant whole = driver("whole round through Spark", ContenderKind.ROUND, agents);
-            entrants.add(whole);
-            claims.add(Claim.of(whole, null));
-        }
-        return new Comparison(
-                "driver",
-                String.format(
-                        Locale.ROOT,
-                        "the driver's work in a round, %,d parameters; every round is logged unless log.every-rounds says so",
-                        PARAMETERS),
-                repetitions(3, 7),
-                entrants,
-                claims);
+        List<Entrant> logged = lineup.entrants();
+        lineup.ratio("that of p = 64 / p = 4", logged.get(logged.size() - 1), logged.get(0), atMost(16));
+        List<Integer> further = quick ? List.of() : List.of(4, 64);
+        further.forEach(p -> lineup.enter(driver("driver's work in another round", ContenderKind.DRIVER, p), null));
+        further.forEach(p -> lineup.enter(driver("whole round through Spark", ContenderKind.ROUND, p), null));
+        String title =
+                "the driver's work in a round, %,d parameters; every round is logged unless log.every-rounds says so";
+        return lineup.as("driver", String.format(Locale.ROOT, title, PARAMETERS), repetitions(3, 7));
     }
 
     private Entrant driver(String what, ContenderKind kind, int agents) {
@@ -184,105 +147,58 @@ public record Comparisons(
     }
 
     private Comparison memory() {
-        List<Entrant> entrants = new ArrayList<>();
-        List<Claim> claims = new ArrayList<>();
+        Lineup lineup = new Lineup();
         for (int agents : quick ? List.of(16) : List.of(16, 64)) {
-            String name = "driver heap beyond Spark's, p = " + agents;
-            List<String> arguments = ContenderKind.HEAP.arguments(quadratic(agents, PARAMETERS));
-            Entrant entrant = new Entrant(
-                    name,
-                    "vectors",
-                    0,
-                    quick ? 5 : ROUNDS / 2,
-                    () -> launcher.jobOnExecutors(name, CLUSTER, arguments));
-            entrants.add(entrant);
-            claims.add(Claim.of(entrant, atMost(6 + 1.2 * agents)));
+            lineup.enter(memory("driver heap beyond Spark's", ContenderKind.HEAP, agents), atMost(6 + 1.2 * agents));
             if (!quick) {
-                Entrant storage = storage(agents);
-                entrants.add(storage);
-                claims.add(Claim.of(storage, null));
+                lineup.enter(memory("blocks in Spark's storage", ContenderKind.STORAGE, agents), null);
             }
         }
-        return new Comparison(
-                "memory",
-                String.format(
-                        Locale.ROOT,
-                        "the driver's live heap between rounds, in vectors of %,d floats, two executor JVMs",
-                        PARAMETERS),
-                repetitions(1, 3),
-                entrants,
-                claims);
+        String title = "the driver's live heap between rounds, in vectors of %,d floats, two executor JVMs";
+        return lineup.as("memory", String.format(Locale.ROOT, title, PARAMETERS), repetitions(1, 3));
     }
 
-    private Entrant storage(int agents) {
-        List<String> arguments = ContenderKind.STORAGE.arguments(quadratic(agents, PARAMETERS));
+    private Entrant memory(String what, ContenderKind kind, int agents) {
+        String name = what + ", p = " + agents;
+        String log = kind == ContenderKind.STORAGE ? "storage, p = " + agents : name;
+        List<String> arguments = kind.arguments(quadratic(agents, PARAMETERS));
         return new Entrant(
-                "blocks in Spark's storage, p = " + agents,
-                "vectors",
-                0,
-                ROUNDS / 2,
-                () -> launcher.jobOnExecutors("storage, p = " + agents, CLUSTER, arguments));
+                name, "vectors", 0, quick ? 5 : ROUNDS / 2, () -> launcher.jobOnExecutors(log, CLUSTER, arguments));
     }
 
     private Comparison start() {
-        Path digits = launcher.configuration("digits.conf");
-        Entrant start =
-                new Entrant("start to first round, digits", "s", 0, 3, () -> new StartToFirstRound(launcher, digits));
-        return new Comparison(
-                "start",
-                "from the command to the end of the first round, embedded Spark",
-                repetitions(1, 5),
-                List.of(start),
-                List.of(Claim.of(start, atMost(5))));
+        Supplier<Contender> digits = () -> new StartToFirstRound(launcher, launcher.configuration("digits.conf"));
+        Lineup lineup = new Lineup();
+        lineup.enter(new Entrant("start to first round, digits", "s", 0, 3, digits), atMost(5));
+        return lineup.as("start", "from the command to the end of the first round, embedded Spark", repetitions(1, 5));
     }
 
     private Comparison evaluation() {
-        List<Entrant> entrants = new ArrayList<>();
-        List<Claim> claims = new ArrayList<>();
-        addEvaluation("digits", "digits.conf", quick ? 3 : 30, entrants, claims);
+        Lineup lineup = new Lineup();
+        lineup.enter(evaluation("digits", "digits.conf", quick ? 3 : 30), atMost(0.1));
         if (!quick && Files.isDirectory(FASHION_MNIST)) {
-            addEvaluation("Fashion-MNIST", "fashion-mnist.conf", 2, entrants, claims);
+            lineup.enter(evaluation("Fashion-MNIST", "fashion-mnist.conf", 2), atMost(0.1));
         }
-        return new Comparison(
-                "evaluation",
-                "share of a run's wall time in which models are judged and gradients probed",
-                repetitions(1, 3),
-                entrants,
-                claims);
+        String title = "share of a run's wall time in which models are judged and gradients probed";
+        return lineup.as("evaluation", title, repetitions(1, 3));
     }
 
-    private void addEvaluation(String data, String file, int epochs, List<Entrant> entrants, List<Claim> claims) {
-        Path configuration = launcher.configuration(file);
-        Entrant entrant = new Entrant(
-                "share of evaluation, " + data,
-                "of wall time",
-                0,
-                epochs,
-                () -> new EvaluationShare(launcher, configuration));
-        entrants.add(entrant);
-        claims.add(Claim.of(entrant, atMost(0.1)));
+    private Entrant evaluation(String data, String file, int epochs) {
+        Supplier<Contender> run = () -> new EvaluationShare(launcher, launcher.configuration(file));
+        return new Entrant("share of evaluation, " + data, "of wall time", 0, epochs, run);
     }
 
     private Comparison machine() {
-        List<Entrant> entrants = new ArrayList<>();
-        for (int threads : quick ? List.of(2) : List.of(1, 2)) {
-            entrants.add(peak("matrix product", "GFLOP/s", ContenderKind.MATRIX_PRODUCT, threads, 4));
-        }
-        for (int threads : quick ? List.of(2) : List.of(1, 2)) {
-            entrants.add(peak("stream copy", "GB/s", ContenderKind.STREAM_COPY, threads, 16));
-        }
-        return new Comparison(
-                "machine",
-                "what this machine can do at most",
-                repetitions(3, 7),
-                entrants,
-                entrants.stream().map(entrant -> Claim.of(entrant, null)).toList());
+        Lineup lineup = new Lineup();
+        List<Integer> threads = quick ? List.of(2) : List.of(1, 2);
+        threads.forEach(n -> lineup.enter(peak("matrix product", "GFLOP/s", ContenderKind.MATRIX_PRODUCT, n, 4), null));
+        threads.forEach(n -> lineup.enter(peak("stream copy", "GB/s", ContenderKind.STREAM_COPY, n, 16), null));
+        return lineup.as("machine", "what this machine can do at most", repetitions(3, 7));
     }
 
     private Entrant peak(String what, String unit, ContenderKind kind, int threads, int amount) {
         String name = what + ", " + threads + (threads == 1 ? " thread" : " threads");
-        List<String> arguments = new ArrayList<>(kind.arguments(List.of()));
-        arguments.addAll(List.of("--threads", Integer.toString(threads)));
+        List<String> arguments = kind.arguments(List.of(), "--threads", Integer.toString(threads));
         return new Entrant(name, unit, 2, amount, () -> launcher.job(name, "local[1]", arguments));
     }
 

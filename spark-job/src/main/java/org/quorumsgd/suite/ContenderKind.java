@@ -49,9 +49,10 @@ public enum ContenderKind {
     BOOSTED_TREES;
 
     /** What {@code bench} writes behind {@code quorum} to start a contender. */
-    List<String> arguments(List<String> settings) {
+    List<String> arguments(List<String> settings, String... options) {
         List<String> arguments = new ArrayList<>(List.of("contender", name()));
         settings.forEach(setting -> arguments.addAll(List.of("--set", setting)));
+        arguments.addAll(List.of(options));
         return arguments;
     }
 }

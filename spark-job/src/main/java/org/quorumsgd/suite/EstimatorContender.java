@@ -190,11 +190,6 @@ public final class EstimatorContender implements Contender {
     }
 
     @Override
-    public long parameters() {
-        return 0;
-    }
-
-    @Override
     public double run(int amount) {
         if (amount == JUDGE && model != null) {
             return percentWrong(model.transform(test));

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
-import java.util.stream.IntStream;
 import org.apache.commons.math3.stat.regression.SimpleRegression;
 import org.quorumsgd.bench.Claim;
 import org.quorumsgd.bench.Comparison;
@@ -54,82 +53,51 @@ record ExchangeComparison(Launcher launcher) {
         String cluster = "local-cluster[" + EXECUTORS + ",1," + EXECUTOR_MIB + "]";
         Supplier<Contender> job = Entrant.shared(
                 () -> launcher.jobOnExecutors("exchange", cluster, ContenderKind.EXCHANGE.arguments(List.of())));
-        List<Entrant> entrants = new ArrayList<>();
-        List<Claim> claims = new ArrayList<>();
+        Lineup lineup = new Lineup();
+        List<Entrant> entrants = lineup.entrants();
         for (Case each : CASES) {
-            Entrant entrant = new Entrant(each.name(), "ms", 0, entrants.size(), job);
-            claims.add(Claim.of(entrant, null));
+            Entrant entrant = lineup.enter(new Entrant(each.name(), "ms", 0, entrants.size(), job), null);
             if (each.placement == AgentPlacement.SPREAD) {
-                claims.add(Claim.ratio(
-                        "sharded / spread, " + each.size(), entrants.get(entrants.size() - 1), entrant, null));
+                lineup.ratio("sharded / spread, " + each.size(), entrants.get(entrants.size() - 2), entrant, null);
             }
-            entrants.add(entrant);
         }
         for (RoundCost.Part part : RoundCost.Part.values()) {
-            Entrant entrant = new Entrant(part.text, part.unit, 0, entrants.size(), job);
-            entrants.add(entrant);
-            claims.add(Claim.of(entrant, null));
+            lineup.enter(new Entrant(part.text, part.unit, 0, entrants.size(), job), null);
         }
+        List<Claim> claims = lineup.claims();
         for (Case each : CASES) {
             if (each.placement == AgentPlacement.SHARDED) {
-                claims.add(over(
-                        "predicted", each, parts -> RoundCost.millis(parts, each.parameters, each.agents, EXECUTORS)));
+                int n = each.parameters;
+                int p = each.agents;
+                claims.add(over("predicted", each, parts -> RoundCost.millis(parts, n, p, EXECUTORS)));
                 claims.add(over(
                         "bare copies",
                         each,
-                        parts -> 1e-6
-                                * parts.applyAsDouble(RoundCost.Part.BARE)
-                                * each.parameters
-                                * (each.agents + 1)
-                                / EXECUTORS));
+                        parts -> 1e-6 * parts.applyAsDouble(RoundCost.Part.BARE) * n * (p + 1) / EXECUTORS));
             }
         }
-        claims.add(slope());
-        return new Comparison(
-                "exchange",
-                "a round beyond the agents' steps, two executor JVMs of one core",
-                repetitions,
-                entrants,
-                claims);
+        String slope = "slope in n p / that of the bare copies";
+        claims.add(Claim.ratio(slope, RoundCost.Part.BARE.text, ExchangeComparison::slope, Target.atMost(2)));
+        return lineup.as("exchange", "a round beyond the agents' steps, two executor JVMs of one core", repetitions);
     }
 
     /** A case's time over what follows from the parts of the same repetition. */
     private static Claim over(String what, Case each, ToDoubleFunction<ToDoubleFunction<RoundCost.Part>> millis) {
-        return new Claim(
+        return Claim.ratio(
                 "sharded / " + what + ", " + each.size(),
-                "ratio",
-                measured -> {
-                    List<Double> times = measured.apply(each.name());
-                    return IntStream.range(0, times.size())
-                            .mapToObj(i -> times.get(i)
-                                    / millis.applyAsDouble(
-                                            part -> measured.apply(part.text).get(i)))
-                            .toList();
-                },
+                each.name(),
+                (time, measured) -> time / millis.applyAsDouble(part -> measured.applyAsDouble(part.text)),
                 null);
     }
 
     /** Of the time in n p, by least squares over the sharded cases, over that of the bare copies. */
-    private static Claim slope() {
-        return new Claim(
-                "slope in n p / that of the bare copies",
-                "ratio",
-                measured -> {
-                    List<Double> bare = measured.apply(RoundCost.Part.BARE.text);
-                    return IntStream.range(0, bare.size())
-                            .mapToObj(i -> {
-                                SimpleRegression line = new SimpleRegression();
-                                CASES.stream()
-                                        .filter(each -> each.placement == AgentPlacement.SHARDED)
-                                        .forEach(each -> line.addData(
-                                                (double) each.parameters * each.agents,
-                                                1e6
-                                                        * measured.apply(each.name())
-                                                                .get(i)));
-                                return line.getSlope() * EXECUTORS / bare.get(i);
-                            })
-                            .toList();
-                },
-                Target.atMost(2));
+    private static double slope(double bare, ToDoubleFunction<String> measured) {
+        SimpleRegression line = new SimpleRegression();
+        for (Case each : CASES) {
+            if (each.placement == AgentPlacement.SHARDED) {
+                line.addData((double) each.parameters * each.agents, 1e6 * measured.applyAsDouble(each.name()));
+            }
+        }
+        return line.getSlope() * EXECUTORS / bare;
     }
 }

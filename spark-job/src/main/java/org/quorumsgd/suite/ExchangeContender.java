@@ -58,11 +58,6 @@ public final class ExchangeContender implements Contender {
     }
 
     @Override
-    public long parameters() {
-        return 0;
-    }
-
-    @Override
     public double run(int amount) {
         if (amount >= ExchangeComparison.CASES.size()) {
             return measure(RoundCost.Part.values()[amount - ExchangeComparison.CASES.size()]);

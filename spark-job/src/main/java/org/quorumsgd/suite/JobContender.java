@@ -72,11 +72,15 @@ public final class JobContender implements Contender {
         SparkConf conf = SparkDefaults.apply(given.setAppName("quorum bench " + name));
         JavaSparkContext context = new JavaSparkContext(conf);
         if (!context.isLocal()) {
-            // One that Spark deletes when this JVM ends.
-            context.setCheckpointDir(Utils.createTempDir(System.getProperty("java.io.tmpdir"), "quorum-bench")
-                    .toString());
+            context.setCheckpointDir(scratch());
         }
         return context;
+    }
+
+    /** A directory that Spark deletes when this JVM ends. */
+    static String scratch() {
+        return Utils.createTempDir(System.getProperty("java.io.tmpdir"), "quorum-bench")
+                .toString();
     }
 
     @Override

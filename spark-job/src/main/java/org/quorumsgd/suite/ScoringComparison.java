@@ -2,12 +2,12 @@ package org.quorumsgd.suite;
 
 import static org.quorumsgd.bench.Target.atLeast;
 
-import java.util.ArrayList;
 import java.util.List;
-import org.quorumsgd.bench.Claim;
+import java.util.function.Supplier;
 import org.quorumsgd.bench.Comparison;
 import org.quorumsgd.bench.Entrant;
 import org.quorumsgd.bench.Launcher;
+import org.quorumsgd.contender.Contender;
 
 /** The job that applies a model to rows beside the bare forward pass. */
 record ScoringComparison(Launcher launcher, boolean quick) {
@@ -17,28 +17,15 @@ record ScoringComparison(Launcher launcher, boolean quick) {
 
     Comparison of(int repetitions) {
         String master = "local[" + THREADS + "]";
-        Entrant job = new Entrant(
-                "score, " + master,
-                UNIT,
-                quick ? 4 : 20,
-                quick ? 4 : 20,
-                () -> launcher.job("score", master, ContenderKind.SCORE.arguments(SETTINGS)));
-        List<String> forward = new ArrayList<>(ContenderKind.FORWARD_PASS.arguments(SETTINGS));
-        forward.addAll(List.of("--threads", Integer.toString(THREADS)));
-        Entrant bare = new Entrant(
-                "forward pass, " + THREADS + " threads",
-                UNIT,
-                quick ? 8 : 40,
-                quick ? 8 : 40,
-                () -> launcher.job("forward pass", master, forward));
-        return new Comparison(
-                "score",
-                "images to which a model is applied, 3 x 32 x 32, boffi-cnn",
-                repetitions,
-                List.of(job, bare),
-                List.of(
-                        Claim.of(job, null),
-                        Claim.of(bare, null),
-                        Claim.ratio("score / forward pass", job, bare, atLeast(0.9))));
+        Supplier<Contender> score = () -> launcher.job("score", master, ContenderKind.SCORE.arguments(SETTINGS));
+        List<String> arguments = ContenderKind.FORWARD_PASS.arguments(SETTINGS, "--threads", Integer.toString(THREADS));
+        Supplier<Contender> forward = () -> launcher.job("forward pass", master, arguments);
+        int amount = quick ? 4 : 20;
+        Lineup lineup = new Lineup();
+        Entrant job = lineup.enter(new Entrant("score, " + master, UNIT, amount, amount, score), null);
+        Entrant bare = lineup.enter(
+                new Entrant("forward pass, " + THREADS + " threads", UNIT, 2 * amount, 2 * amount, forward), null);
+        lineup.ratio("score / forward pass", job, bare, atLeast(0.9));
+        return lineup.as("score", "images to which a model is applied, 3 x 32 x 32, boffi-cnn", repetitions);
     }
 }

@@ -12,7 +12,6 @@ import org.apache.spark.sql.SaveMode;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructType;
-import org.apache.spark.util.Utils;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.contender.Contender;
 import org.quorumsgd.experiment.NoiseWorkload;
@@ -34,8 +33,7 @@ public final class ScoringContender implements Contender {
         this.model = NoiseWorkload.model(configuration);
         this.context = JobContender.openContext("score");
         this.session = SparkSession.builder().sparkContext(context.sc()).getOrCreate();
-        this.directory = Utils.createTempDir(System.getProperty("java.io.tmpdir"), "quorum-bench")
-                .toString();
+        this.directory = JobContender.scratch();
     }
 
     @Override

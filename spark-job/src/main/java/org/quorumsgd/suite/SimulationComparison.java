@@ -6,7 +6,7 @@ import static org.quorumsgd.bench.Target.atMost;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.quorumsgd.bench.Claim;
+import java.util.function.Supplier;
 import org.quorumsgd.bench.Comparison;
 import org.quorumsgd.bench.Entrant;
 import org.quorumsgd.bench.Launcher;
@@ -27,43 +27,26 @@ record SimulationComparison(Launcher launcher, boolean quick) {
     private static final int FOR_A_BILLION = 834;
 
     Comparison of(int repetitions) {
-        Entrant one = ours("simulation, 1 thread", 1);
-        Entrant two = ours("simulation, 2 threads", 2);
-        Entrant numpy = new Entrant(
-                "simulation, NumPy, 1 thread", UNIT, 1, quick ? 1 : 4, () -> launcher.numpy("simulation, NumPy"));
-        Entrant job = new Entrant("1e9 updates in a Spark job, local[2]", "s", 4, 1, this::job);
-        Path figure = launcher.root().resolve("conf/paper/fig-1.conf");
-        Entrant whole = new Entrant(
-                "bin/quorum simulate fig-1.conf from the command on",
-                "s",
-                0,
-                1,
-                () -> new WholeSimulation(launcher, figure, WholeSimulation.Since.COMMAND));
-        Entrant run = new Entrant(
-                "the same from Spark's start on",
-                "s",
-                0,
-                1,
-                () -> new WholeSimulation(launcher, figure, WholeSimulation.Since.RUN));
-        return new Comparison(
-                "simulation",
-                "updates of agents in the paper's first figure, single precision",
-                repetitions,
-                List.of(one, numpy, two, job, whole, run),
-                List.of(
-                        Claim.of(one, null),
-                        Claim.of(numpy, null),
-                        Claim.of(two, null),
-                        Claim.ratio("simulation / NumPy, 1 thread each", one, numpy, atLeast(5)),
-                        Claim.ratio("simulation, 2 threads / 1 thread", two, one, atLeast(1.8)),
-                        Claim.of(job, atMost(1.5)),
-                        Claim.of(whole, null),
-                        Claim.of(run, atMost(10))));
+        Lineup lineup = new Lineup();
+        Entrant one = lineup.enter(ours("simulation, 1 thread", 1), null);
+        Supplier<Contender> python = () -> launcher.numpy("simulation, NumPy");
+        Entrant numpy = lineup.enter(new Entrant("simulation, NumPy, 1 thread", UNIT, 1, quick ? 1 : 4, python), null);
+        Entrant two = lineup.enter(ours("simulation, 2 threads", 2), null);
+        lineup.ratio("simulation / NumPy, 1 thread each", one, numpy, atLeast(5));
+        lineup.ratio("simulation, 2 threads / 1 thread", two, one, atLeast(1.8));
+        lineup.enter(new Entrant("1e9 updates in a Spark job, local[2]", "s", 4, 1, this::job), atMost(1.5));
+        lineup.enter(whole("bin/quorum simulate fig-1.conf from the command on", WholeSimulation.Since.COMMAND), null);
+        lineup.enter(whole("the same from Spark's start on", WholeSimulation.Since.RUN), atMost(10));
+        return lineup.as("simulation", "updates of agents in the paper's first figure, single precision", repetitions);
+    }
+
+    private Entrant whole(String name, WholeSimulation.Since since) {
+        Path figure = launcher.configuration("paper/fig-1.conf");
+        return new Entrant(name, "s", 0, 1, () -> new WholeSimulation(launcher, figure, since));
     }
 
     private Entrant ours(String name, int threads) {
-        List<String> arguments = new ArrayList<>(ContenderKind.SIMULATIONS.arguments(FIGURE_1));
-        arguments.addAll(List.of("--threads", Integer.toString(threads)));
+        List<String> arguments = ContenderKind.SIMULATIONS.arguments(FIGURE_1, "--threads", Integer.toString(threads));
         return new Entrant(name, UNIT, 60, quick ? 10 : 30, () -> launcher.simulation(name, "local[1]", arguments));
     }
 

@@ -8,9 +8,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.quorumsgd.bench.Alternation;
-import org.quorumsgd.bench.Claim;
 import org.quorumsgd.bench.Comparison;
 import org.quorumsgd.bench.ContenderProcess;
 import org.quorumsgd.bench.Entrant;
@@ -23,6 +23,7 @@ import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.Problems;
+import org.quorumsgd.contender.Contender;
 import org.quorumsgd.engine.SparkDefaults;
 import org.quorumsgd.experiment.NoiseWorkload;
 
@@ -92,45 +93,33 @@ public final class TrainingComparison {
     static Comparison ofLongRounds(Launcher launcher, int repetitions) {
         TrainingComparison training =
                 new TrainingComparison(launcher, false, List.of("algorithm=diloco", "coupling.period=" + LONG_ROUND));
-        Entrant ratio = new Entrant(
-                "job in two executor JVMs / bare gradient loop",
-                "ratio",
-                WARM_UP_ROUNDS,
-                1,
-                () -> new Alternation(
-                        training.jobProcess("local-cluster[2,1,2048]"), training.bareProcess(), LONG_ROUND));
-        return new Comparison(
-                "long-rounds",
-                "DiLoCo in rounds of " + LONG_ROUND + " steps, minibatch " + training.batchSize + ", " + training.agents
-                        + " agents",
-                repetitions,
-                List.of(ratio),
-                List.of(Claim.of(ratio, atLeast(0.98))));
+        Supplier<Contender> both = () ->
+                new Alternation(training.jobProcess("local-cluster[2,1,2048]"), training.bareProcess(), LONG_ROUND);
+        Lineup lineup = new Lineup();
+        lineup.enter(
+                new Entrant("job in two executor JVMs / bare gradient loop", "ratio", WARM_UP_ROUNDS, 1, both),
+                atLeast(0.98));
+        String title = "DiLoCo in rounds of " + LONG_ROUND + " steps, minibatch " + training.batchSize + ", "
+                + training.agents + " agents";
+        return lineup.as("long-rounds", title, repetitions);
     }
 
     Comparison of(int repetitions) {
-        Entrant job = job();
+        Lineup lineup = new Lineup();
+        Entrant job = lineup.enter(job(), null);
         Entrant bare = new Entrant("bare gradient loop", "images/s", 4, steps, this::bareProcess);
-        List<Entrant> entrants = new ArrayList<>(List.of(job, bare));
-        List<Claim> claims = new ArrayList<>(List.of(
-                Claim.of(job, null),
-                Claim.of(bare, null),
-                Claim.ratio("Spark job / bare gradient loop", job, bare, atLeast(bareShare()))));
+        add(bare, job, bareShare(), lineup);
         if (launcher.hasTorch()) {
-            add(torch(), job, byTorch ? 1.7 : 0.9, entrants, claims);
+            add(torch(), job, byTorch ? 1.7 : 0.9, lineup);
         }
         if (launcher.hasParameterAveraging() && SparkLine.SCALA.equals("2.12")) {
             List<String> sizes =
                     List.of(networkFile().toString(), Integer.toString(agents), Integer.toString(batchSize));
-            add(accelerated(sizes), job, 2, entrants, claims);
-            add(asItComes(sizes), job, byTorch ? 25 : 15, entrants, claims);
+            add(accelerated(sizes), job, 2, lineup);
+            add(asItComes(sizes), job, byTorch ? 25 : 15, lineup);
         }
-        return new Comparison(
-                "training",
-                "training of one network, minibatch " + batchSize + ", " + agents + " agents or threads",
-                repetitions,
-                entrants,
-                claims);
+        String title = "training of one network, minibatch " + batchSize + ", " + agents + " agents or threads";
+        return lineup.as("training", title, repetitions);
     }
 
     /** Gradients by libtorch leave a round half the time to hide in. */
@@ -188,10 +177,8 @@ public final class TrainingComparison {
                 () -> launcher.parameterAveragingAsItComes(name, master, prepend("as-it-comes", sizes)));
     }
 
-    private static void add(Entrant peer, Entrant job, double target, List<Entrant> entrants, List<Claim> claims) {
-        entrants.add(peer);
-        claims.add(Claim.of(peer, null));
-        claims.add(Claim.ratio("Spark job / " + peer.name(), job, peer, atLeast(target)));
+    private static void add(Entrant peer, Entrant job, double target, Lineup lineup) {
+        lineup.ratio("Spark job / " + peer.name(), job, lineup.enter(peer, null), atLeast(target));
     }
 
     private static List<String> prepend(String first, List<String> rest) {

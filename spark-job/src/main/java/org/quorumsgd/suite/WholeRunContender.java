@@ -6,7 +6,6 @@ import java.time.Instant;
 import java.util.Optional;
 import org.apache.spark.SparkConf;
 import org.apache.spark.api.java.JavaSparkContext;
-import org.apache.spark.util.Utils;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.Problems;
@@ -25,8 +24,7 @@ import org.quorumsgd.session.RunLauncher;
  */
 public final class WholeRunContender implements Contender {
     private final Configuration configuration;
-    private final String output = Utils.createTempDir(System.getProperty("java.io.tmpdir"), "quorum-bench")
-            .toString();
+    private final String output = JobContender.scratch();
     private final org.apache.hadoop.conf.Configuration hadoop = RunLauncher.hadoop();
     private final EventLogs logs;
     private final JavaSparkContext context;

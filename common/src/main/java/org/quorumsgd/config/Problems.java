@@ -2,6 +2,8 @@ package org.quorumsgd.config;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Collects every problem of an input before any work starts, so that the user sees all of them at once. */
 public final class Problems {
@@ -24,6 +26,16 @@ public final class Problems {
 
     public void addAll(InvalidInputException exception) {
         lines.addAll(exception.problems());
+    }
+
+    /** What a step gives; null where it refuses its input, whose problems are added. */
+    public <T> @Nullable T attempt(Supplier<@Nullable T> step) {
+        try {
+            return step.get();
+        } catch (InvalidInputException e) {
+            addAll(e);
+            return null;
+        }
     }
 
     public boolean isEmpty() {

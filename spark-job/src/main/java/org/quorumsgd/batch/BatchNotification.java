@@ -3,13 +3,11 @@ package org.quorumsgd.batch;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,8 +19,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.config.Secrets;
-import org.quorumsgd.config.WholeFile;
 import org.quorumsgd.driver.ExitCode;
+import org.quorumsgd.files.SmallText;
 import org.quorumsgd.session.RecordedCommand;
 import org.quorumsgd.session.RunLauncher;
 import org.slf4j.Logger;
@@ -73,16 +71,8 @@ public record BatchNotification(String target, Duration patience) {
         if (given != null || file == null) {
             return Optional.ofNullable(given != null || "".equals(environment) ? given : environment);
         }
-        try {
-            org.apache.hadoop.fs.Path path = new org.apache.hadoop.fs.Path(file);
-            try (InputStream in = path.getFileSystem(RunLauncher.hadoop()).open(path)) {
-                byte[] text = WholeFile.read(in, "--notify-file", file);
-                return Optional.of(new String(text, StandardCharsets.UTF_8).strip());
-            }
-        } catch (IOException | IllegalArgumentException e) {
-            problems.invalid("--notify-file", file, "a readable file: " + e.getMessage());
-            return Optional.empty();
-        }
+        String text = problems.attempt(() -> SmallText.read(RunLauncher.hadoop(), "--notify-file", file));
+        return Optional.ofNullable(text).map(String::strip);
     }
 
     /** Adds a problem where nobody can be told: better before a night than after it. */

@@ -1,17 +1,13 @@
 package org.quorumsgd.cli;
 
-import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
-import org.apache.hadoop.fs.Path;
 import org.quorumsgd.config.Batch;
 import org.quorumsgd.config.BatchLoader;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.ConfigurationLoader;
-import org.quorumsgd.config.InvalidInputException;
-import org.quorumsgd.config.SavedText;
-import org.quorumsgd.config.WholeFile;
+import org.quorumsgd.files.SmallText;
 import org.quorumsgd.session.RunLauncher;
 
 /**
@@ -57,21 +53,11 @@ record ConfigurationFile(String file, List<String> overrides) {
         return !file.contains(":/") || Files.exists(local());
     }
 
-    private java.nio.file.Path local() {
-        return java.nio.file.Path.of(file);
+    private Path local() {
+        return Path.of(file);
     }
 
     private String remoteText() {
-        try {
-            Path remote = new Path(file);
-            try (InputStream in = remote.getFileSystem(RunLauncher.hadoop()).open(remote)) {
-                return SavedText.of(WholeFile.read(in, "configuration file", file));
-            }
-        } catch (InvalidInputException e) {
-            throw e;
-        } catch (IOException | RuntimeException e) { // a client that is not on the class path is no IOException
-            throw InvalidInputException.of(
-                    "Invalid configuration file: " + file + " (expected a readable file: " + e.getMessage() + ")");
-        }
+        return SmallText.read(RunLauncher.hadoop(), "configuration file", file);
     }
 }

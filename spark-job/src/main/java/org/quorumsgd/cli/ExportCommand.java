@@ -2,7 +2,6 @@ package org.quorumsgd.cli;
 
 import java.io.IOException;
 import java.io.PrintStream;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.apache.hadoop.conf.Configuration;
@@ -41,14 +40,9 @@ final class ExportCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         System.setProperty("java.awt.headless", "true");
         Problems problems = new Problems();
-        List<Directory> directories = new ArrayList<>();
-        for (String run : runs) {
-            HadoopDirectory directory = directory(problems, "run directory", run);
-            if (directory != null) {
-                directories.add(directory);
-            }
-        }
-        HadoopDirectory target = target(problems);
+        NamedDirectories given = new NamedDirectories(hadoop, problems);
+        List<Directory> directories = given.ofRuns(runs);
+        HadoopDirectory target = target(given, problems);
         Export export = null;
         try {
             export = Export.of(directories);
@@ -77,8 +71,8 @@ final class ExportCommand implements Callable<Integer> {
         return "file".equals(path.toUri().getScheme()) ? path.toUri().getPath() : path.toString();
     }
 
-    private @Nullable HadoopDirectory target(Problems problems) throws IOException {
-        HadoopDirectory target = directory(problems, "--to", to);
+    private @Nullable HadoopDirectory target(NamedDirectories given, Problems problems) throws IOException {
+        HadoopDirectory target = given.named("--to", to).orElse(null);
         if (target != null) {
             Path path = new Path(target.path());
             Path parent = path.getParent();
@@ -88,14 +82,5 @@ final class ExportCommand implements Callable<Integer> {
             }
         }
         return target;
-    }
-
-    private @Nullable HadoopDirectory directory(Problems problems, String what, String path) {
-        try {
-            return HadoopDirectory.of(hadoop, path);
-        } catch (IOException e) {
-            problems.invalid(what, path, "a path of a Hadoop file system: " + e.getMessage());
-            return null;
-        }
     }
 }

@@ -2,9 +2,7 @@ package org.quorumsgd.cli;
 
 import java.io.IOException;
 import java.io.PrintStream;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.Path;
@@ -52,14 +50,11 @@ final class ReportCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         Problems problems = new Problems();
-        List<Directory> directories = new ArrayList<>();
-        for (String run : runs) {
-            directory(problems, "run directory", run).ifPresent(directories::add);
-        }
-        Target target = target(problems);
-        HadoopDirectory pictures = figures == null
-                ? null
-                : directory(problems, "--figures", figures).orElse(null);
+        NamedDirectories given = new NamedDirectories(hadoop, problems);
+        List<Directory> directories = given.ofRuns(runs);
+        Target target = target(given, problems);
+        HadoopDirectory pictures =
+                figures == null ? null : given.named("--figures", figures).orElse(null);
         if (target != null && !OwnFiles.mayWritePage(target.directory(), target.file())) {
             problems.invalid(
                     "--to",
@@ -102,17 +97,17 @@ final class ReportCommand implements Callable<Integer> {
 
     private record Target(HadoopDirectory directory, String file) {}
 
-    private @Nullable Target target(Problems problems) throws IOException {
+    private @Nullable Target target(NamedDirectories given, Problems problems) throws IOException {
         if (to == null && runs.size() > 1) {
             problems.invalid("--to", "none", "a file for the report of several runs");
             return null;
         }
         if (to == null) {
-            return directory(problems, "run directory", runs.get(0))
+            return given.named("run directory", runs.get(0))
                     .map(directory -> new Target(directory, Report.FILE))
                     .orElse(null);
         }
-        HadoopDirectory file = directory(problems, "--to", to).orElse(null);
+        HadoopDirectory file = given.named("--to", to).orElse(null);
         if (file == null) {
             return null;
         }
@@ -122,14 +117,5 @@ final class ReportCommand implements Callable<Integer> {
         }
         Path path = new Path(file.path());
         return new Target(HadoopDirectory.of(hadoop, String.valueOf(path.getParent())), path.getName());
-    }
-
-    private Optional<HadoopDirectory> directory(Problems problems, String what, String path) {
-        try {
-            return Optional.of(HadoopDirectory.of(hadoop, path));
-        } catch (IOException e) {
-            problems.invalid(what, path, "a path of a Hadoop file system: " + e.getMessage());
-            return Optional.empty();
-        }
     }
 }

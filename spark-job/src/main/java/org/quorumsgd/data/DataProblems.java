@@ -43,12 +43,7 @@ final class DataProblems {
 
     /** The result of one of several steps; null when it failed, so that the others still run. */
     <T> @Nullable T attempt(Supplier<T> step) {
-        try {
-            return step.get();
-        } catch (InvalidInputException e) {
-            shown.addAll(e);
-            return null;
-        }
+        return shown.attempt(step::get);
     }
 
     void throwIfAny() {

@@ -93,12 +93,8 @@ public record ChosenNetwork(
         } catch (InvalidInputException e) {
             problems.addAll(e);
         }
-        try {
-            if (torch && !isScript) {
-                TorchLibrary.enable();
-            }
-        } catch (InvalidInputException e) {
-            problems.addAll(e);
+        if (torch && !isScript) {
+            problems.attempt(TorchLibrary::enable);
         }
         int batchSize = Collections.max(batchSizes);
         if ((long) batchSize * input.pixels() > Integer.MAX_VALUE) {

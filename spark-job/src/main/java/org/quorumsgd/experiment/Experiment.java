@@ -3,7 +3,6 @@ package org.quorumsgd.experiment;
 import java.io.Serializable;
 import java.util.Locale;
 import java.util.Objects;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.AgentRules;
 import org.quorumsgd.asynchronous.AsynchronousRules;
@@ -37,19 +36,10 @@ public record Experiment(
     /** @throws InvalidInputException with every problem of data, model and topology */
     public static Experiment prepare(Configuration configuration, org.apache.hadoop.conf.Configuration hadoop) {
         Problems problems = new Problems();
-        Topology topology = orNull(() -> Topologies.of(configuration, hadoop), problems);
-        Workload workload = orNull(() -> Workload.prepare(configuration, hadoop), problems);
+        Topology topology = problems.attempt(() -> Topologies.of(configuration, hadoop));
+        Workload workload = problems.attempt(() -> Workload.prepare(configuration, hadoop));
         problems.throwIfAny();
         return new Experiment(configuration, Objects.requireNonNull(workload, "workload"), topology);
-    }
-
-    private static <T> @Nullable T orNull(Supplier<@Nullable T> prepared, Problems problems) {
-        try {
-            return prepared.get();
-        } catch (InvalidInputException e) {
-            problems.addAll(e);
-            return null;
-        }
     }
 
     public int agents() {

@@ -42,30 +42,18 @@ public record ImageWorkload(Configuration configuration, AgentImages images, Dat
     static ImageWorkload of(
             Configuration configuration, AgentImages images, org.apache.hadoop.conf.Configuration hadoop) {
         Problems problems = new Problems();
-        DataPlan plan = null;
-        ChosenNetwork network = null;
-        try {
-            plan = images.plan();
-            if (plan.validationSize() == 0 && Rules.judgesAgents(configuration)) {
-                problems.invalid(
-                        Keys.DATA_VALIDATION_FRACTION.name(),
-                        configuration.value(Keys.DATA_VALIDATION_FRACTION),
-                        "more, so that at least one of " + plan.trainingSize() + " images is left to judge agents by");
-            }
-        } catch (InvalidInputException e) {
-            problems.addAll(e);
+        DataPlan plan = problems.attempt(images::plan);
+        if (plan != null && plan.validationSize() == 0 && Rules.judgesAgents(configuration)) {
+            problems.invalid(
+                    Keys.DATA_VALIDATION_FRACTION.name(),
+                    configuration.value(Keys.DATA_VALIDATION_FRACTION),
+                    "more, so that at least one of " + plan.trainingSize() + " images is left to judge agents by");
         }
-        try {
-            network = ChosenNetwork.of(configuration, images.dataSet().shape(), loss(images), hadoop)
-                    .started(images.dataSet().train().labels().all(), hadoop);
-        } catch (InvalidInputException e) {
-            problems.addAll(e);
-        }
-        try {
-            Augmentation.of(configuration, images.dataSet().shape());
-        } catch (InvalidInputException e) {
-            problems.addAll(e);
-        }
+        ImageShape shape = images.dataSet().shape();
+        List<String> classes = images.dataSet().train().labels().all();
+        ChosenNetwork network = problems.attempt(() ->
+                ChosenNetwork.of(configuration, shape, loss(images), hadoop).started(classes, hadoop));
+        problems.attempt(() -> Augmentation.of(configuration, shape));
         problems.throwIfAny();
         return new ImageWorkload(
                 configuration,

@@ -90,11 +90,6 @@ record TableWorkload(
     }
 
     @Override
-    public Map<String, String> preflight() {
-        return Map.of();
-    }
-
-    @Override
     public List<String> warnings() {
         return table.warnings();
     }

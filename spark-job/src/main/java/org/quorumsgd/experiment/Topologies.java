@@ -1,21 +1,17 @@
 package org.quorumsgd.experiment;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.Set;
-import org.apache.hadoop.fs.Path;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.Problems;
-import org.quorumsgd.config.WholeFile;
 import org.quorumsgd.decentralized.Topology;
 import org.quorumsgd.decentralized.Topology.Link;
+import org.quorumsgd.files.SmallText;
 import org.quorumsgd.random.RandomStreams;
 
 /** The graph of agents that a configuration names. */
@@ -46,23 +42,9 @@ public final class Topologies {
                         new RandomStreams(configuration.value(Keys.SEED)));
             case FILE -> {
                 String file = configuration.value(Keys.TOPOLOGY_FILE).orElseThrow();
-                yield parse(read(file, hadoop), file, agents);
+                yield parse(SmallText.read(hadoop, Keys.TOPOLOGY_FILE.name(), file), file, agents);
             }
         };
-    }
-
-    private static String read(String file, org.apache.hadoop.conf.Configuration hadoop) {
-        try {
-            Path path = new Path(file);
-            try (InputStream in = path.getFileSystem(hadoop).open(path)) {
-                return new String(WholeFile.read(in, "topology.file", file), StandardCharsets.UTF_8);
-            }
-        } catch (InvalidInputException e) {
-            throw e;
-        } catch (IOException | RuntimeException e) { // a client that is not on the class path is no IOException
-            throw InvalidInputException.of(
-                    "Invalid topology.file: " + file + " (expected a readable file: " + e.getMessage() + ")");
-        }
     }
 
     /** Two numbers a line, apart by blanks or a comma; what follows # is not read. */

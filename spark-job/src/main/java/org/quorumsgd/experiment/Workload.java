@@ -35,7 +35,9 @@ public interface Workload {
     String description();
 
     /** What {@code check} tells of this kind of workload alone, name to value. */
-    Map<String, String> preflight();
+    default Map<String, String> preflight() {
+        return Map.of();
+    }
 
     /** What is allowed but was hardly meant, one line each. */
     default List<String> warnings() {

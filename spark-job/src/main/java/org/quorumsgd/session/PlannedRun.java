@@ -60,7 +60,7 @@ public record PlannedRun(
         Optional<Replay> replayed =
                 replay.isEmpty() ? Optional.empty() : Replay.read(hadoop, replay.get(), configuration, problems);
         boolean resumed = checkDirectory(configuration, hadoop, output, id, resume, problems);
-        Experiment experiment = checkExperiment(configuration, hadoop, problems);
+        Experiment experiment = problems.attempt(() -> checkExperiment(configuration, hadoop, problems));
         if (experiment != null && !resumed) {
             experiment.workload().doubts().forEach(problems::add);
         }
@@ -123,18 +123,13 @@ public record PlannedRun(
         return resumed;
     }
 
-    private static @Nullable Experiment checkExperiment(
+    private static Experiment checkExperiment(
             Configuration configuration, org.apache.hadoop.conf.Configuration hadoop, Problems problems) {
-        try {
-            Experiment experiment = Experiment.prepare(configuration, hadoop);
-            MemoryPreflight.of(experiment).check(problems);
-            GrantedCompute.of(new SparkConf()).check(problems);
-            ChosenPlacement.of(configuration, new SparkConf()).check(problems);
-            return experiment;
-        } catch (InvalidInputException e) {
-            problems.addAll(e);
-            return null;
-        }
+        Experiment experiment = Experiment.prepare(configuration, hadoop);
+        MemoryPreflight.of(experiment).check(problems);
+        GrantedCompute.of(new SparkConf()).check(problems);
+        ChosenPlacement.of(configuration, new SparkConf()).check(problems);
+        return experiment;
     }
 
     public PlannedRun upTo(long round) {

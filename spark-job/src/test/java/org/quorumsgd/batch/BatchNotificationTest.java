@@ -3,6 +3,7 @@ package org.quorumsgd.batch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -10,6 +11,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.driver.ExitCode;
 
@@ -44,6 +47,16 @@ final class BatchNotificationTest {
         assertThat(problems.lines())
                 .hasSize(2)
                 .contains("Invalid --notify-file: " + file + " (expected none beside --notify)");
+    }
+
+    /** With a byte-order mark before it, an address would be taken for a command. */
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE"})
+    void thatFileIsReadAsWindowsSavesIt(String charset) throws IOException {
+        Path file = Files.writeString(
+                directory.resolve("notify"), "\uFEFFhttps://hooks.example.com/x\r\n", Charset.forName(charset));
+        assertThat(BatchNotification.target(null, file.toString(), null, new Problems()))
+                .contains("https://hooks.example.com/x");
     }
 
     @Test

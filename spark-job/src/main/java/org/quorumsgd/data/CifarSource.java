@@ -8,7 +8,7 @@ import java.util.List;
  * CIFAR-10 or CIFAR-100 in its binary version: records of one or two label bytes and 3 x 32 x 32 unsigned bytes, channel first,
  * in one or more files whose rows follow each other (<a href="https://www.cs.toronto.edu/~kriz/cifar.html">format</a>).
  */
-final class CifarSource implements ImageSource {
+record CifarSource(List<HadoopFile> parts, Labels kind, RowBlocks blocks) implements ImageSource {
     /** What the records are labelled with. */
     enum Labels {
         TEN(10, 1, 0),
@@ -32,18 +32,7 @@ final class CifarSource implements ImageSource {
         }
     }
 
-    private static final long serialVersionUID = 1L;
     private static final ImageShape SHAPE = new ImageShape(3, 32, 32);
-
-    private final List<HadoopFile> files;
-    private final Labels labels;
-    private final RowBlocks blocks;
-
-    private CifarSource(List<HadoopFile> files, Labels labels, RowBlocks blocks) {
-        this.files = files;
-        this.labels = labels;
-        this.blocks = blocks;
-    }
 
     /** Checks that the files exist and have whole records; the labels are checked where rows are read. */
     static CifarSource open(List<HadoopFile> files, Labels labels) {
@@ -81,7 +70,7 @@ final class CifarSource implements ImageSource {
 
     @Override
     public int classes() {
-        return labels.classes;
+        return kind.classes;
     }
 
     @Override
@@ -91,34 +80,34 @@ final class CifarSource implements ImageSource {
 
     @Override
     public List<DataFile> files() {
-        return List.copyOf(files);
+        return List.copyOf(parts);
     }
 
     @Override
     public void read(int[] rows, RowConsumer consumer) {
         RowOrder.check(rows, size());
         DataProblems problems = new DataProblems();
-        byte[] record = new byte[labels.recordBytes()];
+        byte[] record = new byte[kind.recordBytes()];
         byte[] pixels = new byte[SHAPE.pixels()];
-        for (int i = 0; i < files.size(); i++) {
+        for (int i = 0; i < parts.size(); i++) {
             int first = blocks.first(i);
             int[] wanted = blocks.within(i, rows);
             if (wanted.length == 0) {
                 continue;
             }
-            HadoopFile file = files.get(i);
+            HadoopFile file = parts.get(i);
             try (RecordStream stream = new RecordStream(file, 0, record.length)) {
                 for (int row : wanted) {
                     stream.readRecord(row - first, record);
-                    int label = record[labels.place] & 0xff;
-                    if (label >= labels.classes) {
+                    int label = record[kind.place] & 0xff;
+                    if (label >= kind.classes) {
                         problems.invalid(
                                 "labels",
                                 "label " + (row - first) + " in " + file.name(),
                                 label,
-                                "0 to " + (labels.classes - 1));
+                                "0 to " + (kind.classes - 1));
                     }
-                    System.arraycopy(record, labels.bytes, pixels, 0, pixels.length);
+                    System.arraycopy(record, kind.bytes, pixels, 0, pixels.length);
                     consumer.bytes(row, label, pixels);
                 }
             }

@@ -18,25 +18,12 @@ import org.quorumsgd.config.InvalidInputException;
  * Image files in a folder for each class, which gives the class its name. The first image of each class comes first, then the
  * second of each, and so on: any number of first rows has images of all classes.
  */
-final class FolderSource implements ImageSource {
-    private static final long serialVersionUID = 1L;
+record FolderSource(Folder folder, int[] classOfRow, StoredImages stored, Classes labels) implements ImageSource {
     private static final Pattern IMAGE = Pattern.compile("(?i).*\\.(png|jpe?g|gif|bmp)");
     private static final Pattern OTHER_IMAGE = Pattern.compile("(?i).*\\.(webp|tiff?|heic|avif|jp2)");
 
     /** An image file, the how-manieth of its class it is, and that class's folder. */
     private record Member(String path, int index, String folder) {}
-
-    private final Folder folder;
-    private final int[] labels;
-    private final StoredImages stored;
-    private final Classes classes;
-
-    private FolderSource(Folder folder, int[] labels, StoredImages stored, Classes classes) {
-        this.folder = folder;
-        this.labels = labels;
-        this.stored = stored;
-        this.classes = classes;
-    }
 
     /**
      * Lists the folders and reads the first image; the others are checked where they are read.
@@ -53,7 +40,7 @@ final class FolderSource implements ImageSource {
             throw InvalidInputException.of("Invalid data directory: " + root
                     + " (expected a folder for each class with PNG, JPEG, GIF or BMP files)");
         }
-        Classes classes = training == null ? census.classesOfFolders(settings.classes(), problems) : training.classes;
+        Classes classes = training == null ? census.classesOfFolders(settings.classes(), problems) : training.labels;
         census.check(classes, problems);
         problems.throwIfAny();
         Folder folder = new Folder(
@@ -117,17 +104,12 @@ final class FolderSource implements ImageSource {
 
     @Override
     public int classes() {
-        return classes.count();
-    }
-
-    @Override
-    public Classes labels() {
-        return classes;
+        return labels.count();
     }
 
     @Override
     public int size() {
-        return labels.length;
+        return classOfRow.length;
     }
 
     @Override
@@ -143,7 +125,7 @@ final class FolderSource implements ImageSource {
         for (int row : rows) {
             String problem = stored.fit(folder.content(row), pixels);
             if (problem == null) {
-                consumer.bytes(row, labels[row], pixels);
+                consumer.bytes(row, classOfRow[row], pixels);
             } else {
                 problems.add("images", "Invalid image " + folder.path(row) + ": " + problem);
             }
@@ -152,7 +134,7 @@ final class FolderSource implements ImageSource {
     }
 
     /** All image files as one: their content in the order of the rows. */
-    private record Folder(HadoopFiles files, String name, List<String> members) implements DataFile {
+    record Folder(HadoopFiles files, String name, List<String> members) implements DataFile {
         String path(int row) {
             return name + "/" + members.get(row);
         }

@@ -14,34 +14,16 @@ import org.quorumsgd.config.PixelOrder;
  * Images and labels in two IDX files, the format of MNIST and Fashion-MNIST. A fourth dimension is that of the channels, first
  * or last.
  */
-final class IdxSource implements ImageSource {
-    private static final long serialVersionUID = 1L;
+record IdxSource(
+        DataFile images,
+        DataFile labelFile,
+        IdxFile image,
+        IdxFile label,
+        StoredImages stored,
+        Classes labels,
+        SortedLabels sortedLabels)
+        implements ImageSource {
     private static final Set<Integer> CHANNELS = Set.of(1, 3, 4);
-
-    private final DataFile images;
-    private final DataFile labels;
-    private final IdxFile image;
-    private final IdxFile label;
-    private final StoredImages stored;
-    private final Classes classes;
-    private final SortedLabels sortedLabels;
-
-    private IdxSource(
-            DataFile images,
-            DataFile labels,
-            IdxFile image,
-            IdxFile label,
-            StoredImages stored,
-            Classes classes,
-            SortedLabels sortedLabels) {
-        this.images = images;
-        this.labels = labels;
-        this.image = image;
-        this.label = label;
-        this.stored = stored;
-        this.classes = classes;
-        this.sortedLabels = sortedLabels;
-    }
 
     /**
      * Reads both files once, to their ends: lengths, packing and all labels are checked here, and grey images of bytes stay in
@@ -112,7 +94,7 @@ final class IdxSource implements ImageSource {
 
     /** The class of the label at which a record begins. */
     private int labelAt(ByteBuffer values, int index) {
-        return classes.of((long) label.type().value(values, index * label.type().bytes()));
+        return labels.of((long) label.type().value(values, index * label.type().bytes()));
     }
 
     @Override
@@ -127,17 +109,7 @@ final class IdxSource implements ImageSource {
 
     @Override
     public int classes() {
-        return classes.count();
-    }
-
-    @Override
-    public Classes labels() {
-        return classes;
-    }
-
-    @Override
-    public SortedLabels sortedLabels() {
-        return sortedLabels;
+        return labels.count();
     }
 
     @Override
@@ -147,7 +119,7 @@ final class IdxSource implements ImageSource {
 
     @Override
     public List<DataFile> files() {
-        return List.of(images, labels);
+        return List.of(images, labelFile);
     }
 
     @Override
@@ -164,7 +136,7 @@ final class IdxSource implements ImageSource {
         byte[] bytes = new byte[record.length];
         float[] floats = new float[pixelType() == PixelType.FLOAT ? shape().pixels() : 0];
         try (RecordStream imageStream = new RecordStream(images, image.headerBytes(), record.length);
-                RecordStream labelStream = new RecordStream(labels, label.headerBytes(), labelRecord.length)) {
+                RecordStream labelStream = new RecordStream(labelFile, label.headerBytes(), labelRecord.length)) {
             for (int row : rows) {
                 imageStream.readRecord(row, record);
                 labelStream.readRecord(row, labelRecord);

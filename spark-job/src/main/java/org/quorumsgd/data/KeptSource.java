@@ -12,23 +12,15 @@ import org.quorumsgd.config.InvalidInputException;
 /**
  * A source that each JVM reads once, for all its agents, checks and runs: the images stay there as long as memory allows. One
  * that would take more than a quarter of the heap is read anew, and only as far as it is asked for.
+ *
+ * @param id the same in all copies that travel
  */
-final class KeptSource implements ImageSource {
-    private static final long serialVersionUID = 1L;
+record KeptSource(ImageSource source, long id) implements ImageSource {
     private static final int PART_OF_HEAP = 4;
     private static final AtomicLong SOURCES = new AtomicLong();
     private static final ConcurrentMap<Long, SoftReference<ImageSamples>> KEPT = new ConcurrentHashMap<>();
     /** Those with a bad image: who does not ask for it is not told of it. */
     private static final Set<Long> DAMAGED = ConcurrentHashMap.newKeySet();
-
-    private final ImageSource source;
-    /** The same in all copies that travel. */
-    private final long id;
-
-    private KeptSource(ImageSource source, long id) {
-        this.source = source;
-        this.id = id;
-    }
 
     /** @param read all images of the source, where they have been read already */
     static KeptSource of(ImageSource source, @Nullable ImageSamples read) {
@@ -42,11 +34,6 @@ final class KeptSource implements ImageSource {
 
     static boolean fits(long bytes) {
         return bytes <= Runtime.getRuntime().maxMemory() / PART_OF_HEAP;
-    }
-
-    /** What is kept here. */
-    ImageSource source() {
-        return source;
     }
 
     /** All images; null where they are too many, or one cannot be read. */

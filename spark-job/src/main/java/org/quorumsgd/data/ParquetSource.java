@@ -24,37 +24,18 @@ import org.quorumsgd.config.PixelOrder;
  * Parquet files of an image and a label column; the rows of the files follow each other. Row counts come from the footers;
  * of the files only the row groups and columns that are wanted are read, one row group at a time.
  */
-final class ParquetSource implements ImageSource {
-    private static final long serialVersionUID = 1L;
+record ParquetSource(
+        List<HadoopFile> parts,
+        RowBlocks blocks,
+        StoredImages stored,
+        PixelType pixelType,
+        Classes labels,
+        SortedLabels sortedLabels,
+        String imageColumn,
+        String labelColumn)
+        implements ImageSource {
     /** Far above what equal images, which Parquet keeps once, come to. */
     private static final int MOST_ROWS_A_BYTE = 1_000;
-
-    private final List<HadoopFile> files;
-    private final RowBlocks blocks;
-    private final StoredImages stored;
-    private final PixelType pixelType;
-    private final Classes classes;
-    private final SortedLabels sortedLabels;
-    private final String imageColumn;
-    private final String labelColumn;
-
-    private ParquetSource(
-            List<HadoopFile> files,
-            RowBlocks blocks,
-            StoredImages stored,
-            PixelType pixelType,
-            Classes classes,
-            SortedLabels sortedLabels,
-            DataSettings settings) {
-        this.files = files;
-        this.blocks = blocks;
-        this.stored = stored;
-        this.pixelType = pixelType;
-        this.classes = classes;
-        this.sortedLabels = sortedLabels;
-        this.imageColumn = settings.imageColumn();
-        this.labelColumn = settings.labelColumn();
-    }
 
     /**
      * Reads the footers, all labels and the first image; the other images are checked where they are read.
@@ -95,10 +76,18 @@ final class ParquetSource implements ImageSource {
             throw InvalidInputException.of(
                     "Invalid number of images in " + files.get(0).name() + ": 0 (expected at least 1)");
         }
-        Classes classes = training == null ? labels.classes(settings.classes(), problems) : training.classes;
+        Classes classes = training == null ? labels.classes(settings.classes(), problems) : training.labels;
         labels.check(classes, problems);
         problems.throwIfAny();
-        return new ParquetSource(List.copyOf(files), blocks, stored, types.get(0), classes, labels.sorted(), settings);
+        return new ParquetSource(
+                List.copyOf(files),
+                blocks,
+                stored,
+                types.get(0),
+                classes,
+                labels.sorted(),
+                settings.imageColumn(),
+                settings.labelColumn());
     }
 
     private static ParquetColumns columns(
@@ -211,28 +200,13 @@ final class ParquetSource implements ImageSource {
     }
 
     @Override
-    public PixelType pixelType() {
-        return pixelType;
-    }
-
-    @Override
     public int classes() {
-        return classes.count();
-    }
-
-    @Override
-    public Classes labels() {
-        return classes;
+        return labels.count();
     }
 
     /** Whether the files hold nothing but pixels, in an order that nothing says. */
     boolean isOfPixels() {
         return !stored.isFile();
-    }
-
-    @Override
-    public SortedLabels sortedLabels() {
-        return sortedLabels;
     }
 
     @Override
@@ -242,17 +216,17 @@ final class ParquetSource implements ImageSource {
 
     @Override
     public List<DataFile> files() {
-        return List.copyOf(files);
+        return List.copyOf(parts);
     }
 
     @Override
     public void read(int[] rows, RowConsumer consumer) {
         RowOrder.check(rows, size());
         DataProblems problems = new DataProblems();
-        for (int i = 0; i < files.size(); i++) {
+        for (int i = 0; i < parts.size(); i++) {
             int[] wanted = blocks.within(i, rows);
             if (wanted.length > 0) {
-                readFile(files.get(i), blocks.first(i), wanted, consumer, problems);
+                readFile(parts.get(i), blocks.first(i), wanted, consumer, problems);
             }
         }
         problems.throwIfAny();
@@ -271,10 +245,9 @@ final class ParquetSource implements ImageSource {
             for (int i = 0; i < rows.length; i++) {
                 inFile[i] = rows[i] - first;
             }
-            int classOfFile = TableFiles.partitionValue(file, labelColumn)
-                    .map(classes::of)
-                    .orElse(-1);
-            ParquetRows decoder = new ParquetRows(file.name(), columns, stored, classes, classOfFile, problems);
+            int classOfFile =
+                    TableFiles.partitionValue(file, labelColumn).map(labels::of).orElse(-1);
+            ParquetRows decoder = new ParquetRows(file.name(), columns, stored, labels, classOfFile, problems);
             for (int group = 0; group < counts.size(); group++) {
                 int[] wanted = groups.within(group, inFile);
                 if (wanted.length > 0) {

@@ -162,8 +162,4 @@ record Picture(int height, int width, int channels, byte[] pixels) {
             }
         }
     }
-
-    ImageShape shape() {
-        return new ImageShape(channels, height, width);
-    }
 }

@@ -17,20 +17,8 @@ import java.util.List;
  * Records of one length, floats in little-endian order, in a file that is mapped into memory: the operating system holds what is read often,
  * the heap nothing.
  */
-final class RecordFile {
+record RecordFile(int length, int recordsAMapping, List<FloatBuffer> mappings, int size) {
     private static final long LARGEST_MAPPING = 1L << 30;
-
-    private final int length;
-    private final int recordsAMapping;
-    private final List<FloatBuffer> mappings;
-    private final int size;
-
-    private RecordFile(int length, int recordsAMapping, List<FloatBuffer> mappings, int size) {
-        this.length = length;
-        this.recordsAMapping = recordsAMapping;
-        this.mappings = mappings;
-        this.size = size;
-    }
 
     /** Copies the file to this machine's disk, where its name is gone at once: the space is freed with the last use. */
     static RecordFile copyOf(DataFile file, int length) {
@@ -68,10 +56,6 @@ final class RecordFile {
             }
             return new RecordFile(length, recordsAMapping, mappings, Math.toIntExact(bytes / recordBytes));
         }
-    }
-
-    int size() {
-        return size;
     }
 
     /** Reads a whole record. */

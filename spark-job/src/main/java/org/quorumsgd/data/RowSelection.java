@@ -4,20 +4,10 @@ import java.util.Arrays;
 import java.util.List;
 
 /** Some rows of another source, counted anew from 0. */
-final class RowSelection implements ImageSource {
-    private static final long serialVersionUID = 1L;
-
-    private final ImageSource base;
-    private final int[] selected;
-
-    RowSelection(ImageSource base, int[] selected) {
+record RowSelection(ImageSource base, int[] selected) implements ImageSource {
+    RowSelection {
         RowOrder.check(selected, base.size());
-        this.base = base;
-        this.selected = selected.clone();
-    }
-
-    ImageSource base() {
-        return base;
+        selected = selected.clone();
     }
 
     @Override

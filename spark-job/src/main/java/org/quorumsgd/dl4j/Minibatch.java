@@ -27,10 +27,6 @@ record Minibatch(INDArray features, INDArray labels) implements AutoCloseable {
         HostTransfer.write(oneHot, labels);
     }
 
-    int size() {
-        return (int) labels.size(0);
-    }
-
     @Override
     public void close() {
         features.close();

@@ -4,7 +4,6 @@ import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
@@ -86,10 +85,7 @@ final class AgentJob<R> implements AgentAnswers<R> {
         } catch (TimeoutException late) {
             return false;
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            CancellationException cancelled = new CancellationException("The job was interrupted");
-            cancelled.initCause(e);
-            throw cancelled;
+            throw Interrupted.cancelled("The job was interrupted", e);
         }
         action.value().get().get();
         return true;

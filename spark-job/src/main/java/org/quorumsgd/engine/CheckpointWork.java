@@ -3,7 +3,6 @@ package org.quorumsgd.engine;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -58,10 +57,7 @@ final class CheckpointWork implements AgentWork {
         } catch (TimeoutException late) {
             return false;
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            CancellationException cancelled = new CancellationException("The checkpoint was interrupted");
-            cancelled.initCause(e);
-            throw cancelled;
+            throw Interrupted.cancelled("The checkpoint was interrupted", e);
         } catch (ExecutionException e) {
             // Lineage sees that the checkpoint is not there, and does without.
             LOG.warn(

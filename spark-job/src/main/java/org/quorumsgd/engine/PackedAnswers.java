@@ -2,7 +2,6 @@ package org.quorumsgd.engine;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -40,10 +39,7 @@ final class PackedAnswers<R> implements AgentAnswers<R> {
         } catch (TimeoutException late) {
             return false;
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            CancellationException cancelled = new CancellationException("The wait for the agents was interrupted");
-            cancelled.initCause(e);
-            throw cancelled;
+            throw Interrupted.cancelled("The wait for the agents was interrupted", e);
         } catch (ExecutionException e) {
             throw PrefetchingObjective.unchecked(e.getCause());
         }

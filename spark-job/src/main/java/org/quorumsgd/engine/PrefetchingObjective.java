@@ -164,10 +164,7 @@ final class PrefetchingObjective implements Objective {
             computedNanos += computed.nanos;
             return computed.value;
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            CancellationException cancelled = new CancellationException("The task was cancelled");
-            cancelled.initCause(e);
-            throw cancelled;
+            throw Interrupted.cancelled("The task was cancelled", e);
         } catch (ExecutionException e) {
             throw unchecked(e.getCause());
         }

@@ -3,7 +3,6 @@ package org.quorumsgd.engine;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -66,10 +65,7 @@ final class WorksUnderWay {
             try {
                 first = arrived.poll(LOOK_MILLIS, TimeUnit.MILLISECONDS);
             } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                CancellationException cancelled = new CancellationException("The wait for a commit was interrupted");
-                cancelled.initCause(e);
-                throw cancelled;
+                throw Interrupted.cancelled("The wait for a commit was interrupted", e);
             }
             underWay.forEach(this::look);
         }

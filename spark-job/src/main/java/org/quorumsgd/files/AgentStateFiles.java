@@ -63,7 +63,7 @@ public final class AgentStateFiles {
         return fileSystem.exists(file) ? vector(fileSystem, file) : HeapVector.zeros(0);
     }
 
-    private static String name(int agent, String what) {
+    static String name(int agent, String what) {
         return String.format(Locale.ROOT, "agent-%05d-%s.npy", agent, what);
     }
 

@@ -1,8 +1,9 @@
 package org.quorumsgd.files;
 
+import static org.quorumsgd.files.AgentStateFiles.name;
+
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -185,9 +186,5 @@ final class AsynchronousStateFormat {
         if (!Double.isNaN(time)) {
             StateChecks.time(what, time);
         }
-    }
-
-    private static String name(int agent, String what) {
-        return String.format(Locale.ROOT, "agent-%05d-%s.npy", agent, what);
     }
 }

@@ -18,7 +18,6 @@ import org.quorumsgd.run.BatchCommands;
 import org.quorumsgd.run.Row;
 import org.quorumsgd.run.RunIds;
 import org.quorumsgd.run.TableSchema;
-import org.quorumsgd.run.TableWriter;
 
 /** The directory {@code <out>/<batch-id>} that holds the directories of a batch's runs and the table of all. */
 public final class BatchDirectory {
@@ -141,12 +140,6 @@ public final class BatchDirectory {
 
     /** Writes or replaces a whole table as CSV; a reader never finds a part of it. */
     public void write(TableSchema schema, List<Row> rows) throws IOException {
-        directory.write(schema.name() + ".csv", out -> {
-            TableWriter table = new TableWriter(out, schema);
-            for (Row row : rows) {
-                table.append(row);
-            }
-            table.flush();
-        });
+        directory.write(schema, rows);
     }
 }

@@ -120,10 +120,7 @@ public final class Checkpoints {
     Map<String, String> saveRows(TableSchema schema, int firstRound, int lastRound, List<Row> rows) throws IOException {
         String name = String.format(Locale.ROOT, "%s-%09d-%09d.csv", schema.name(), firstRound, lastRound);
         ByteArrayOutputStream csv = new ByteArrayOutputStream();
-        TableWriter table = new TableWriter(csv, schema);
-        for (Row row : rows) {
-            table.append(row);
-        }
+        RunDirectory.append(new TableWriter(csv, schema), rows);
         AtomicFile.write(fileSystem, new Path(rowsDirectory(), name), csv::writeTo);
         return Map.of(name, QuorumHash.sha256(csv.toByteArray()));
     }

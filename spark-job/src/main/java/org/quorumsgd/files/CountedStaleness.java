@@ -7,7 +7,6 @@ import java.util.TreeMap;
 import org.quorumsgd.run.Row;
 import org.quorumsgd.run.StalenessHistogram;
 import org.quorumsgd.run.StalenessTable;
-import org.quorumsgd.run.TableWriter;
 
 /**
  * The staleness of a run's commits, counted: {@code staleness.csv} is written whole with each checkpoint and at the end. A
@@ -59,14 +58,14 @@ public final class CountedStaleness {
             unsaved.clear();
             savedRounds = rounds;
         }
-        writeCsv();
+        directory.write(StalenessTable.SCHEMA, all.rows());
         return saved;
     }
 
     /** Writes the finished table, also as Parquet. */
     public void write() throws IOException {
         if (complete) {
-            writeCsv();
+            directory.write(StalenessTable.SCHEMA, all.rows());
             directory.writeParquet(StalenessTable.SCHEMA);
         }
     }
@@ -74,15 +73,5 @@ public final class CountedStaleness {
     /** Of all commits; nothing where those before a resumption are not known. */
     public Optional<StalenessHistogram> histogram() {
         return complete ? Optional.of(all) : Optional.empty();
-    }
-
-    private void writeCsv() throws IOException {
-        directory.write(StalenessTable.SCHEMA.name() + ".csv", out -> {
-            TableWriter table = new TableWriter(out, StalenessTable.SCHEMA);
-            for (Row row : all.rows()) {
-                table.append(row);
-            }
-            table.flush();
-        });
     }
 }

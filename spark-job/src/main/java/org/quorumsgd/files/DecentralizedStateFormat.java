@@ -1,5 +1,7 @@
 package org.quorumsgd.files;
 
+import static org.quorumsgd.files.AgentStateFiles.name;
+
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -48,7 +50,7 @@ final class DecentralizedStateFormat {
         }
         List<Parcel> parcels = parcels(state.network());
         for (int i = 0; i < parcels.size(); i++) {
-            vectors.put(name(i), parcels.get(i).sum());
+            vectors.put(parcelName(i), parcels.get(i).sum());
         }
         return vectors;
     }
@@ -132,7 +134,7 @@ final class DecentralizedStateFormat {
         }
         List<Parcel> parcels = new ArrayList<>();
         for (DecentralizedNumbers.Parcel each : numbers.parcels()) {
-            Vector sum = vectors.apply(name(parcels.size()));
+            Vector sum = vectors.apply(parcelName(parcels.size()));
             parcels.add(new Parcel(each.origin(), each.number(), each.gradients(), sum));
         }
         NetworkState network = new NetworkState(
@@ -232,11 +234,7 @@ final class DecentralizedStateFormat {
         }
     }
 
-    private static String name(int agent, String what) {
-        return String.format(Locale.ROOT, "agent-%05d-%s.npy", agent, what);
-    }
-
-    private static String name(int parcel) {
+    private static String parcelName(int parcel) {
         return String.format(Locale.ROOT, "parcel-%05d.npy", parcel);
     }
 }

@@ -37,12 +37,7 @@ final class GrowingTable implements Closeable {
      * @throws UnwrittenException when that cannot be done; the file may then have none of the rows before, for which there is the checkpoint
      */
     void append(List<Row> rows) throws IOException {
-        attempt(() -> {
-            for (Row row : rows) {
-                writer.append(row);
-            }
-            writer.flush();
-        });
+        attempt(() -> RunDirectory.append(writer, rows));
         rowsOnDisk += rows.size();
     }
 

@@ -10,6 +10,7 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FSError;
@@ -202,33 +203,34 @@ public final class RunDirectory {
         AtomicFile.write(fileSystem, file(name), content);
     }
 
+    /** Writes or replaces a whole table as CSV. */
+    void write(TableSchema schema, List<Row> rows) throws IOException {
+        write(schema.name() + ".csv", out -> append(new TableWriter(out, schema), rows));
+    }
+
     /** What the run's end left; nothing before. */
     public Optional<Summary> summary() throws IOException {
-        if (!fileSystem.exists(file(SUMMARY))) {
-            return Optional.empty();
-        }
-        try (InputStream in = fileSystem.open(file(SUMMARY))) {
-            return Optional.of(Summary.fromJson(file(SUMMARY).toString(), whole(in, SUMMARY)));
-        }
+        return ifThere(SUMMARY, Summary::fromJson);
     }
 
     /** What theory said before the first round; nothing where nobody asked it. */
     public Optional<Forecast> forecast() throws IOException {
-        if (!fileSystem.exists(file(FORECAST))) {
-            return Optional.empty();
-        }
-        try (InputStream in = fileSystem.open(file(FORECAST))) {
-            return Optional.of(Forecast.fromJson(file(FORECAST).toString(), whole(in, FORECAST)));
-        }
-    }
-
-    private byte[] whole(InputStream in, String name) throws IOException {
-        return WholeFile.read(in, "file of a run", file(name).toString());
+        return ifThere(FORECAST, Forecast::fromJson);
     }
 
     public Manifest manifest() throws IOException {
-        try (InputStream in = fileSystem.open(file(MANIFEST))) {
-            return Manifest.fromJson(file(MANIFEST).toString(), whole(in, MANIFEST));
+        return read(MANIFEST, Manifest::fromJson);
+    }
+
+    private <T> Optional<T> ifThere(String name, BiFunction<String, byte[], T> fromJson) throws IOException {
+        return fileSystem.exists(file(name)) ? Optional.of(read(name, fromJson)) : Optional.empty();
+    }
+
+    private <T> T read(String name, BiFunction<String, byte[], T> fromJson) throws IOException {
+        try (InputStream in = fileSystem.open(file(name))) {
+            return fromJson.apply(
+                    file(name).toString(),
+                    WholeFile.read(in, "file of a run", file(name).toString()));
         }
     }
 
@@ -265,7 +267,7 @@ public final class RunDirectory {
         });
     }
 
-    private static void append(TableWriter table, List<Row> rows) throws IOException {
+    static void append(TableWriter table, List<Row> rows) throws IOException {
         for (Row row : rows) {
             table.append(row);
         }

@@ -8,6 +8,8 @@ import java.util.TreeMap;
 import org.quorumsgd.agent.AgentRules;
 import org.quorumsgd.agent.ParameterBlock;
 import org.quorumsgd.agent.Problem;
+import org.quorumsgd.agent.StartedProblem;
+import org.quorumsgd.engine.TaskHadoop;
 import org.quorumsgd.ensemble.CurvatureEstimate;
 import org.quorumsgd.ensemble.Ensemble;
 import org.quorumsgd.ensemble.GradientMeasures;
@@ -16,6 +18,7 @@ import org.quorumsgd.ensemble.QuorumLoop;
 import org.quorumsgd.ensemble.QuorumRules;
 import org.quorumsgd.ensemble.RoundRecord;
 import org.quorumsgd.experiment.Experiment;
+import org.quorumsgd.files.AgentStateFiles;
 import org.quorumsgd.files.Checkpoint;
 import org.quorumsgd.files.UnwrittenException;
 import org.quorumsgd.random.RandomStreams;
@@ -31,8 +34,7 @@ final class RoundExchange implements Exchange {
         AgentRules agents = experiment.agentRules();
         QuorumRules rules = experiment.quorumRules();
         Period period = experiment.length().period();
-        Problem starting = from.<Problem>map(
-                        checkpoint -> new ResumedProblem(problem, checkpoint.directory(), checkpoint.steps()))
+        Problem starting = from.map(checkpoint -> resumed(problem, checkpoint.directory(), checkpoint.steps()))
                 .orElse(problem);
         this.ensemble = ensembles.together(starting, agents, rules.coupled());
         this.loop = Ensembles.driving(
@@ -40,6 +42,11 @@ final class RoundExchange implements Exchange {
                 () -> from.map(checkpoint ->
                                 QuorumLoop.resume(ensemble, agents, rules, period, (LoopState) checkpoint.state()))
                         .orElseGet(() -> new QuorumLoop(ensemble, agents, rules, period)));
+    }
+
+    private static Problem resumed(Problem problem, String checkpoint, long step) {
+        return new StartedProblem(
+                problem, agent -> AgentStateFiles.read(TaskHadoop.configuration(), checkpoint, agent, step));
     }
 
     @Override

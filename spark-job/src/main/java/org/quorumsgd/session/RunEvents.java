@@ -3,7 +3,6 @@ package org.quorumsgd.session;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.IntStream;
-import org.apache.spark.scheduler.SparkListenerEvent;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.AgentReport;
 import org.quorumsgd.ensemble.Asynchrony;
@@ -17,18 +16,11 @@ import org.quorumsgd.run.Manifest;
 import org.quorumsgd.run.Row;
 
 /** Tells Spark's listener bus about a run. */
-final class RunEvents {
-    private final Home home;
-    private final String runId;
-
-    RunEvents(Home home, String runId) {
-        this.home = home;
-        this.runId = runId;
-    }
+record RunEvents(Home home, String runId) {
 
     /** @param name what readers call the run */
     void started(String name, Manifest manifest, String algorithm, long rounds, String configuration) {
-        post(new RunStarted(
+        home.post(new RunStarted(
                 runId,
                 name,
                 algorithm,
@@ -40,7 +32,7 @@ final class RunEvents {
     }
 
     void forecast(Forecast forecast) {
-        post(new RunForecast(
+        home.post(new RunForecast(
                 runId,
                 forecast.largestEigenvalue(),
                 forecast.agentNoise(),
@@ -61,12 +53,12 @@ final class RunEvents {
     void completed(Row row, RoundRecord record, RoundDetail detail) {
         List<RoundCompleted.Agent> agents =
                 record.reports().stream().map(report -> agent(record, report)).toList();
-        post(RoundCompleted.of(runId, row, agents, layers(detail)));
+        home.post(RoundCompleted.of(runId, row, agents, layers(detail)));
     }
 
     void ended(Manifest manifest, long endMillis) {
         String failure = manifest.failure();
-        post(new RunEnded(
+        home.post(new RunEnded(
                 runId, manifest.status().name().toLowerCase(Locale.ROOT), failure == null ? "" : failure, endMillis));
     }
 
@@ -93,9 +85,5 @@ final class RunEvents {
                         ? Double.NaN
                         : record.agentValidation().get(report.agent()).meanLoss(),
                 asynchrony == null ? Double.NaN : asynchrony.lastStaleness().get(report.agent()));
-    }
-
-    private void post(SparkListenerEvent event) {
-        home.post(event);
     }
 }

@@ -15,6 +15,7 @@ import org.quorumsgd.ensemble.Asynchrony;
 import org.quorumsgd.ensemble.GemMeasures;
 import org.quorumsgd.ensemble.GradientMeasures;
 import org.quorumsgd.ensemble.RoundRecord;
+import org.quorumsgd.experiment.Experiment;
 import org.quorumsgd.files.Checkpoint;
 import org.quorumsgd.files.CheckpointedTable;
 import org.quorumsgd.files.Checkpoints;
@@ -42,16 +43,14 @@ final class RunTables implements Closeable {
     private final @Nullable CheckpointedTable order;
     private final List<CheckpointedTable> tables;
 
-    private RunTables(
-            RunDirectory directory,
-            Checkpoints checkpoints,
-            Optional<Checkpoint> from,
-            @Nullable CountedStaleness staleness,
-            @Nullable CheckpointedTable order)
+    /** Begins with the rows of the rounds that a run which is resumed has done before. */
+    RunTables(Experiment experiment, RunDirectory directory, Checkpoints checkpoints, Optional<Checkpoint> from)
             throws IOException {
         this.directory = directory;
-        this.staleness = staleness;
-        this.order = order;
+        this.order = experiment.recordsOrder()
+                ? new CheckpointedTable(directory, checkpoints, OrderTable.SCHEMA, from)
+                : null;
+        this.staleness = experiment.isAsynchronous() ? new CountedStaleness(directory, checkpoints, from) : null;
         this.rounds = new CheckpointedTable(directory, checkpoints, RoundsTable.SCHEMA, from);
         this.agents = new CheckpointedTable(directory, checkpoints, AgentsTable.SCHEMA, from);
         this.layers = new CheckpointedTable(directory, checkpoints, LayersTable.SCHEMA, from);
@@ -63,24 +62,6 @@ final class RunTables implements Closeable {
         this.wallSecondsBefore = rounds.lastKept()
                 .map(row -> row.number(RoundsTable.WALL_SECONDS))
                 .orElse(0.0);
-    }
-
-    /** Begins with the rows of the rounds that a run which is resumed has done before. */
-    static RunTables of(RunDirectory directory, Checkpoints checkpoints, Optional<Checkpoint> from) throws IOException {
-        return new RunTables(directory, checkpoints, from, null, null);
-    }
-
-    /** The same of agents that go in their own time. */
-    static RunTables onClock(RunDirectory directory, Checkpoints checkpoints, Optional<Checkpoint> from)
-            throws IOException {
-        return new RunTables(directory, checkpoints, from, new CountedStaleness(directory, checkpoints, from), null);
-    }
-
-    /** The same with the order of the commits. */
-    static RunTables withOrder(RunDirectory directory, Checkpoints checkpoints, Optional<Checkpoint> from)
-            throws IOException {
-        CheckpointedTable order = new CheckpointedTable(directory, checkpoints, OrderTable.SCHEMA, from);
-        return new RunTables(directory, checkpoints, from, new CountedStaleness(directory, checkpoints, from), order);
     }
 
     /** Wall time that the rounds before took. */

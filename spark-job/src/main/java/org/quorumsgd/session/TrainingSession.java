@@ -156,7 +156,7 @@ final class TrainingSession {
         TrainingLoop loop = exchange.loop();
         CheckpointWriter checkpoint = new CheckpointWriter(checkpoints, exchange);
         int everyRounds = configuration.value(Keys.CHECKPOINT_EVERY_ROUNDS);
-        try (RunTables tables = tables();
+        try (RunTables tables = new RunTables(experiment, directory, checkpoints, from.checkpoint());
                 Progress progress = console.progress(configuration.value(Keys.NAME), experiment.plannedRounds())) {
             TrainingRun training = new TrainingRun(
                     exchange,
@@ -189,15 +189,6 @@ final class TrainingSession {
                     loop.reported(), exchange.store()); // before the tables end, for nothing there may cost the model
             return outcome;
         }
-    }
-
-    private RunTables tables() throws IOException {
-        if (experiment.recordsOrder()) {
-            return RunTables.withOrder(directory, checkpoints, from.checkpoint());
-        }
-        return experiment.isAsynchronous()
-                ? RunTables.onClock(directory, checkpoints, from.checkpoint())
-                : RunTables.of(directory, checkpoints, from.checkpoint());
     }
 
     private static ExitCode exitCode(TrainingRun.Outcome outcome) {

@@ -11,6 +11,7 @@ import org.quorumsgd.agent.AgentRules;
 import org.quorumsgd.agent.AgentState;
 import org.quorumsgd.agent.Model;
 import org.quorumsgd.agent.Problem;
+import org.quorumsgd.agent.StartedProblem;
 import org.quorumsgd.dl4j.MinibatchProblem;
 import org.quorumsgd.dl4j.StepCounts;
 import org.quorumsgd.dl4j.TrainableNetwork;
@@ -101,7 +102,9 @@ final class Fit {
                 rules.updated());
         if (from != null) {
             from.states().forEach(state -> sent.add(context.broadcast(state)));
-            problem = new ContinuedProblem(problem, new ArrayList<>(sent));
+            // One broadcast an agent, so that an executor fetches those of its own agents only.
+            List<Broadcast<AgentState>> states = new ArrayList<>(sent);
+            problem = new StartedProblem(problem, agent -> states.get(agent).value());
         }
         try (SparkEnsemble ensemble = new SparkEnsemble(
                 context,

@@ -1,22 +1,18 @@
-package org.quorumsgd.session;
+package org.quorumsgd.agent;
 
 import java.io.IOException;
+import java.io.Serializable;
 import java.io.UncheckedIOException;
 import java.util.List;
-import org.quorumsgd.agent.AgentState;
-import org.quorumsgd.agent.Objective;
-import org.quorumsgd.agent.ParameterBlock;
-import org.quorumsgd.agent.Problem;
-import org.quorumsgd.engine.TaskHadoop;
-import org.quorumsgd.files.AgentStateFiles;
 
-/**
- * A problem whose agents start where a checkpoint left them.
- *
- * @param directory of the checkpoint
- * @param step local steps that each agent has done
- */
-record ResumedProblem(Problem problem, String directory, long step) implements Problem {
+/** A problem whose agents start where a checkpoint or an earlier fit left them. */
+public record StartedProblem(Problem problem, Starts starts) implements Problem {
+    /** Is asked where the agent lives. */
+    @FunctionalInterface
+    public interface Starts extends Serializable {
+        AgentState of(int agent) throws IOException;
+    }
+
     @Override
     public int dimension() {
         return problem.dimension();
@@ -30,7 +26,7 @@ record ResumedProblem(Problem problem, String directory, long step) implements P
     @Override
     public AgentState start(int agent) {
         try {
-            return AgentStateFiles.read(TaskHadoop.configuration(), directory, agent, step);
+            return starts.of(agent);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

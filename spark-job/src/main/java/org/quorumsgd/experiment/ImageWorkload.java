@@ -50,9 +50,8 @@ public record ImageWorkload(Configuration configuration, AgentImages images, Dat
                     "more, so that at least one of " + plan.trainingSize() + " images is left to judge agents by");
         }
         ImageShape shape = images.dataSet().shape();
-        List<String> classes = images.dataSet().train().labels().all();
-        ChosenNetwork network = problems.attempt(() ->
-                ChosenNetwork.of(configuration, shape, loss(images), hadoop).started(classes, hadoop));
+        ChosenNetwork network = problems.attempt(() -> ChosenNetwork.of(configuration, shape, loss(images), hadoop)
+                .started(images.dataSet().train().labels().all(), hadoop));
         problems.attempt(() -> Augmentation.of(configuration, shape));
         problems.throwIfAny();
         return new ImageWorkload(

@@ -275,6 +275,10 @@ final class BadInputTest {
                 configuration("model.hidden = [100000000]"),
                 "Invalid network: 7500000010 parameters (expected at most 2147483639)");
         refuses(
+                configuration(
+                        "model.hidden = [1], data { format = idx, classes = 2000000000, path = \"" + data + "\" }"),
+                "Invalid network: 4000000017 parameters (expected at most 2147483639)");
+        refuses(
                 configuration("batch-size = 40000000"),
                 "Invalid batch-size: 40000000 (expected at most 33554431 for images of 64 pixels)");
     }

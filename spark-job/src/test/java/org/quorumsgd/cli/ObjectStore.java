@@ -29,6 +29,7 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileSystem;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A bucket of a server that speaks S3, on this machine's loopback and in its own memory; {@code bin/install-tools store} fetches the
@@ -40,6 +41,9 @@ public final class ObjectStore implements AutoCloseable {
     private static final Path JARS = JobProcess.REPOSITORY.resolve("spark-job/object-store/target");
     private static final String USER = "quorum";
     private static final String SECRET = "quorum-secret";
+
+    /** One for all stores of a JVM: Hadoop keeps classes of the first client that it meets. */
+    private static @Nullable ClassLoader withClient;
 
     private final Path directory;
     private final int port;
@@ -147,12 +151,15 @@ public final class ObjectStore implements AutoCloseable {
     }
 
     /** With the client on its class path. */
-    private static ClassLoader withClient(ClassLoader parent) throws IOException {
-        URL[] jars = new URL[client().size()];
-        for (int jar = 0; jar < jars.length; jar++) {
-            jars[jar] = client().get(jar).toUri().toURL();
+    private static synchronized ClassLoader withClient(ClassLoader parent) throws IOException {
+        if (withClient == null) {
+            URL[] jars = new URL[client().size()];
+            for (int jar = 0; jar < jars.length; jar++) {
+                jars[jar] = client().get(jar).toUri().toURL();
+            }
+            withClient = new URLClassLoader(jars, parent);
         }
-        return new URLClassLoader(jars, parent);
+        return withClient;
     }
 
     Configuration hadoop() {

@@ -59,34 +59,15 @@ final class AsynchronousStateFormat {
         return vectors;
     }
 
-    static CheckpointState write(
-            AsynchronousState state,
-            long steps,
-            String experimentSha256,
-            Map<String, String> vectors,
-            Map<String, String> rows) {
+    static AsynchronousNumbers numbers(AsynchronousState state) {
         RoundPlan plan = state.agents().get(0).work().plan();
-        return new CheckpointState(
-                state.rounds(),
-                steps,
-                state.agents().size(),
-                state.average().count(),
-                List.of(),
-                0,
-                List.of(),
-                experimentSha256,
-                vectors,
-                rows,
-                new AsynchronousNumbers(
-                        state.server().commits(),
-                        state.server().largestStaleness(),
-                        state.time(),
-                        plan.localSteps(),
-                        plan.learningRateFactors(),
-                        state.agents().stream()
-                                .map(AsynchronousStateFormat::numbers)
-                                .toList()),
-                null);
+        return new AsynchronousNumbers(
+                state.server().commits(),
+                state.server().largestStaleness(),
+                state.time(),
+                plan.localSteps(),
+                plan.learningRateFactors(),
+                state.agents().stream().map(AsynchronousStateFormat::numbers).toList());
     }
 
     private static AsynchronousNumbers.Agent numbers(AgentAtWork each) {

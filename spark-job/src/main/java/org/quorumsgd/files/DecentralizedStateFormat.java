@@ -63,28 +63,7 @@ final class DecentralizedStateFormat {
                 .collect(Collectors.toCollection(() -> new TreeSet<>(BY_ORIGIN))));
     }
 
-    static CheckpointState write(
-            DecentralizedState state,
-            long steps,
-            String experimentSha256,
-            Map<String, String> vectors,
-            Map<String, String> rows) {
-        return new CheckpointState(
-                state.rounds(),
-                steps,
-                state.agents().size(),
-                state.average().count(),
-                List.of(),
-                0,
-                List.of(),
-                experimentSha256,
-                vectors,
-                rows,
-                null,
-                numbers(state));
-    }
-
-    private static DecentralizedNumbers numbers(DecentralizedState state) {
+    static DecentralizedNumbers numbers(DecentralizedState state) {
         NetworkState network = state.network();
         List<Parcel> parcels = parcels(network);
         return new DecentralizedNumbers(

@@ -1,10 +1,12 @@
 package org.quorumsgd.files;
 
+import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import org.quorumsgd.asynchronous.AsynchronousState;
 import org.quorumsgd.decentralized.DecentralizedState;
 import org.quorumsgd.ensemble.LoopState;
+import org.quorumsgd.ensemble.Reporting;
 import org.quorumsgd.ensemble.TrainingState;
 import org.quorumsgd.run.AsynchronousNumbers;
 import org.quorumsgd.run.CheckpointState;
@@ -32,12 +34,36 @@ final class StateFormat {
             String experimentSha256,
             Map<String, String> vectors,
             Map<String, String> rows) {
-        if (state instanceof AsynchronousState asynchronous) {
-            return AsynchronousStateFormat.write(asynchronous, steps, experimentSha256, vectors, rows);
+        if (state instanceof LoopState loop) {
+            return LoopStateFormat.write(loop, steps, experimentSha256, vectors, rows);
         }
-        return state instanceof DecentralizedState decentralized
-                ? DecentralizedStateFormat.write(decentralized, steps, experimentSha256, vectors, rows)
-                : LoopStateFormat.write((LoopState) state, steps, experimentSha256, vectors, rows);
+        AsynchronousNumbers withServer = null;
+        DecentralizedNumbers without = null;
+        Reporting.Average average;
+        int agents;
+        if (state instanceof AsynchronousState asynchronous) {
+            withServer = AsynchronousStateFormat.numbers(asynchronous);
+            average = asynchronous.average();
+            agents = asynchronous.agents().size();
+        } else {
+            DecentralizedState decentralized = (DecentralizedState) state;
+            without = DecentralizedStateFormat.numbers(decentralized);
+            average = decentralized.average();
+            agents = decentralized.agents().size();
+        }
+        return new CheckpointState(
+                state.rounds(),
+                steps,
+                agents,
+                average.count(),
+                List.of(),
+                0,
+                List.of(),
+                experimentSha256,
+                vectors,
+                rows,
+                withServer,
+                without);
     }
 
     /** Whether the driver needs a vector to go on; the others agents read themselves. */

@@ -22,6 +22,7 @@ import org.quorumsgd.preflight.ChosenPlacement;
 import org.quorumsgd.preflight.GpuMemory;
 import org.quorumsgd.preflight.GrantedCompute;
 import org.quorumsgd.preflight.MemoryPreflight;
+import org.quorumsgd.session.PlannedRun;
 import org.quorumsgd.session.RunLauncher;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -57,14 +58,11 @@ final class CheckCommand implements Callable<Integer> {
         console.println();
         experiment.workload().enable().forEach(console::println);
         configuration.warnings().forEach(warning -> console.println("Warning: " + warning));
-        MemoryPreflight memory = MemoryPreflight.of(experiment);
         RunLauncher.warnings(experiment).forEach(warning -> console.println("Warning: " + warning));
         console.println(experiment.sentence());
         preflight(experiment);
         Problems problems = new Problems();
-        memory.check(problems);
-        GrantedCompute.of(new SparkConf()).check(problems);
-        ChosenPlacement.of(configuration, new SparkConf()).check(problems);
+        PlannedRun.checkGranted(experiment, problems);
         problems.throwIfAny();
     }
 
@@ -79,6 +77,7 @@ final class CheckCommand implements Callable<Integer> {
                 announcements.addAll(RunLauncher.announcements(experiment));
                 verify(experiment);
                 Problems late = new Problems();
+                PlannedRun.checkGranted(experiment, late);
                 for (Batch.Contest contest : batch.contests()) {
                     if (contest.runs().contains(run)) {
                         ContestExecution.check(contest, experiment, late);

@@ -126,10 +126,16 @@ public record PlannedRun(
     private static Experiment checkExperiment(
             Configuration configuration, org.apache.hadoop.conf.Configuration hadoop, Problems problems) {
         Experiment experiment = Experiment.prepare(configuration, hadoop);
-        MemoryPreflight.of(experiment).check(problems);
-        GrantedCompute.of(new SparkConf()).check(problems);
-        ChosenPlacement.of(configuration, new SparkConf()).check(problems);
+        checkGranted(experiment, problems);
         return experiment;
+    }
+
+    /** Adds a problem for whatever Spark, as it is asked for, grants too little of. */
+    public static void checkGranted(Experiment experiment, Problems problems) {
+        SparkConf asked = new SparkConf();
+        MemoryPreflight.of(experiment).check(problems);
+        GrantedCompute.of(asked).check(problems);
+        ChosenPlacement.of(experiment.configuration(), asked).check(problems);
     }
 
     public PlannedRun upTo(long round) {

@@ -63,6 +63,19 @@ final class CheckCommandTest {
     }
 
     @Test
+    void aBatchThatWouldBeRefusedForItsMemoryIsRefusedInTheSameWords() throws IOException {
+        String file = Files.writeString(
+                        directory.resolve("batch.conf"),
+                        "agents = 64, model.hidden = [20000, 4000], batch.grid.seed = [1, 2]")
+                .toString();
+        InProcess check = InProcess.run("check", file);
+        InProcess batch = InProcess.run("batch", file, "--out", directory.toString());
+
+        assertThat(check.exitCode()).as("%s", check).isEqualTo(ExitCode.INVALID_INPUT.code);
+        assertThat(check.err()).isEqualTo(batch.err()).anyMatch(line -> line.startsWith("Invalid spark.driver.memory"));
+    }
+
+    @Test
     void printsTheResolvedConfigurationAsAFileThatGivesItAgain() throws IOException {
         Path file = Files.writeString(directory.resolve("run.conf"), "agents = 3, model.hidden = [16]");
         InProcess check = InProcess.run("check", file.toString(), "--set", "coupling.gain=0.25");

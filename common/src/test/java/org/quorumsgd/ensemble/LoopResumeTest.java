@@ -13,10 +13,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.quorumsgd.agent.AgentReport;
 import org.quorumsgd.agent.AgentRules;
 import org.quorumsgd.agent.AgentState;
-import org.quorumsgd.agent.Objective;
-import org.quorumsgd.agent.ParameterBlock;
 import org.quorumsgd.agent.Problem;
 import org.quorumsgd.agent.Split;
+import org.quorumsgd.agent.StartedProblem;
 import org.quorumsgd.agent.WeightDecay;
 import org.quorumsgd.coupling.EqualGains;
 import org.quorumsgd.coupling.Gains;
@@ -137,7 +136,7 @@ class LoopResumeTest {
             }
             List<AgentState> states = undisturbedEnsemble.ask("states", (state, objective) -> state);
             QuorumLoop resumed = QuorumLoop.resume(
-                    ensemble(new StartingAt(states), agents, run),
+                    ensemble(new StartedProblem(QUADRATIC, states::get), agents, run),
                     run.agentRules,
                     run.rules,
                     run.period(),
@@ -198,28 +197,5 @@ class LoopResumeTest {
                         AgentLearningRates.SAME,
                         Judging.NEVER,
                         new Reporting(source, averaging, fromStep, Reporting.Statistics.RECALIBRATED)));
-    }
-
-    /** The quadratic with agents that stand where they stood. */
-    private record StartingAt(List<AgentState> states) implements Problem {
-        @Override
-        public int dimension() {
-            return QUADRATIC.dimension();
-        }
-
-        @Override
-        public List<ParameterBlock> blocks() {
-            return QUADRATIC.blocks();
-        }
-
-        @Override
-        public AgentState start(int agent) {
-            return states.get(agent);
-        }
-
-        @Override
-        public Objective open(int agent) {
-            return QUADRATIC.open(agent);
-        }
     }
 }

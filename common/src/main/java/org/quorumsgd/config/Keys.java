@@ -41,6 +41,10 @@ public final class Keys {
     public static final Key<Integer> AGENTS = key("agents", integerAtLeast(1), 4)
             .unit("agents")
             .text("Number p of agents, the replicas that are trained together.");
+    public static final Key<Integer> GROUPS = key("groups", integerAtLeast(1), 1)
+            .unit("groups")
+            .text(
+                    "Number of groups, a divisor of agents. Agent i is coupled only within group i mod groups, and the delivered model averages the groups' predictions.");
     public static final Key<Algorithm> ALGORITHM = choice("algorithm", Algorithm.QSGD)
             .text(
                     "Pull to the centre of mass (qsgd), to a filter of it (easgd), to the more successful agents (sd-qsgd), or none; rounds that begin at the quorum variable (local-sgd, lookahead, slowmo, bmuf, diloco); the others are asynchronous, see docs/algorithms.md.");
@@ -48,7 +52,8 @@ public final class Keys {
             .text(
                     "Whether agents exchange together (none) or each in its own time, in an order that a simulated clock decides (virtual, the default of asynchronous algorithms), or in the order in which they come (real), which is recorded.");
     public static final Key<StartPoint> START = choice("start", StartPoint.COMMON)
-            .text("Whether all agents start at common parameters or each at its own.");
+            .text(
+                    "Whether all agents start at common parameters or each at its own; with several groups, each group at its own.");
     public static final Key<Integer> BATCH_SIZE =
             key("batch-size", integerAtLeast(1), 128).unit("examples").text("Examples in one minibatch of one agent.");
     public static final Key<List<Integer>> BATCH_SIZES = key("batch-sizes", listOf(integerAtLeast(1)), List.of())
@@ -490,6 +495,17 @@ public final class Keys {
                     "Whether each agent's own model is judged on the validation split too, once an epoch, for agents.csv; costs p evaluations.")
             .free();
 
+    public static final Key<KeptModel> SELECTION_KEEP = choice("selection.keep", KeptModel.LAST)
+            .text(
+                    "Model that the run delivers: the last one, or the best one, which has the lowest validation loss of all evaluations.");
+    public static final Key<Optional<Integer>> SELECTION_PATIENCE = optionalKey("selection.patience", integerAtLeast(1))
+            .unit("evaluations")
+            .text(
+                    "Early stopping: the run ends after this many evaluations in a row without a lower validation loss; null never stops early.");
+    public static final Key<Integer> SELECTION_MODELS = key("selection.models", integerAtLeast(1), 1)
+            .unit("models")
+            .text(
+                    "Number of best models that are delivered as one ensemble, which averages their predictions; more than 1 needs selection.keep = best.");
     public static final Key<Double> PROBE_EVERY_EPOCHS = key("probe.every-epochs", numberAtLeast(0), 1.0)
             .unit("epochs")
             .text(

@@ -1,11 +1,15 @@
 package org.quorumsgd.data;
 
 import java.io.Serializable;
+import java.util.List;
+import org.apache.commons.rng.UniformRandomProvider;
+import org.quorumsgd.features.Input;
 import org.quorumsgd.random.RandomStreams;
 
 /** The examples of all agents: small enough to travel, read where an agent lives. */
 public interface DealtExamples extends Serializable {
-    ImageShape shape();
+    /** Returns what an example consists of. */
+    List<Input> inputs();
 
     /** Of all that is drawn while agents train. */
     RandomStreams streams();
@@ -15,8 +19,8 @@ public interface DealtExamples extends Serializable {
         return false;
     }
 
-    /** Changes of training examples that keep their targets. */
-    Augmentation augmentation();
+    /** Changes the dense input of a training minibatch in place, in ways that keep its targets. */
+    default void augment(float[] dense, UniformRandomProvider random) {}
 
     /**
      * Reads one agent's examples.

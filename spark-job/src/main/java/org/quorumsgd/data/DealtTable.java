@@ -7,6 +7,9 @@ import org.apache.hadoop.fs.Path;
 import org.quorumsgd.config.Assignment;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.Keys;
+import org.quorumsgd.data.image.AgentImages;
+import org.quorumsgd.data.io.HadoopFiles;
+import org.quorumsgd.features.Input;
 import org.quorumsgd.random.Purpose;
 import org.quorumsgd.random.RandomStreams;
 
@@ -52,15 +55,9 @@ public record DealtTable(
                 new RandomStreams(run.value(Keys.SEED)));
     }
 
-    /** The features as channels of one number each. */
     @Override
-    public ImageShape shape() {
-        return new ImageShape(preparation.features(), 1, 1);
-    }
-
-    @Override
-    public Augmentation augmentation() {
-        return Augmentation.NONE;
+    public List<Input> inputs() {
+        return List.of(new Input.Floats(Input.DENSE, List.of(preparation.features())));
     }
 
     @Override

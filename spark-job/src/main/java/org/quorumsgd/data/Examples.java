@@ -1,11 +1,13 @@
 package org.quorumsgd.data;
 
+import org.quorumsgd.features.InputBatch;
+
 /** Labelled examples that one agent holds, positions 0 to size - 1, as its network takes them. */
 public interface Examples {
     int size();
 
-    /** Writes the example's features, in the order of its shape, into target from offset on. */
-    void copyFeatures(int position, float[] target, int offset);
+    /** Writes the inputs of the example at a position as the next example of a batch, which is number {@code example} there. */
+    void write(int position, InputBatch batch, int example);
 
     /** What the network is to give: a class from 0 on, or a number. */
     float target(int position);

@@ -12,6 +12,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import org.quorumsgd.data.io.DataFile;
 
 /**
  * Records of one length, floats in little-endian order, in a file that is mapped into memory: the operating system holds what is read often,

@@ -3,10 +3,10 @@ package org.quorumsgd.data;
 import java.util.stream.IntStream;
 
 /** Lists of rows: strictly ascending and within the source. */
-final class RowOrder {
+public final class RowOrder {
     private RowOrder() {}
 
-    static void check(int[] rows, int size) {
+    public static void check(int[] rows, int size) {
         int previous = -1;
         for (int row : rows) {
             if (row <= previous || row >= size) {
@@ -17,7 +17,7 @@ final class RowOrder {
         }
     }
 
-    static int[] natural(int size) {
+    public static int[] natural(int size) {
         return IntStream.range(0, size).toArray();
     }
 }

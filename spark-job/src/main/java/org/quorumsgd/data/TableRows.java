@@ -2,6 +2,7 @@ package org.quorumsgd.data;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.quorumsgd.features.InputBatch;
 
 /**
  * Rows of one or more files as examples. A record is the label, as a class or a number, the row's weight, and its numbers.
@@ -23,12 +24,12 @@ record TableRows(TablePreparation preparation, float meanWeight, List<RecordFile
     }
 
     @Override
-    public void copyFeatures(int position, float[] target, int offset) {
+    public void write(int position, InputBatch batch, int example) {
         float[] record = new float[HEADER + preparation.numbers()];
         int row = row(position);
         RecordFile file = file(row);
         file.read(row - first(file), record);
-        preparation.copyFeatures(record, HEADER, target, offset);
+        preparation.copyFeatures(record, HEADER, batch.dense(), example * preparation.features());
     }
 
     @Override

@@ -1,4 +1,4 @@
-/** Examples, their splits and how they are dealt to the agents; readers of image data sets on Hadoop's file systems. Knows no Spark. */
+/** The examples that an agent holds and the minibatches that it draws from them. This package knows neither Spark nor a backend. */
 @NullMarked
 package org.quorumsgd.data;
 

@@ -10,7 +10,7 @@ import org.quorumsgd.agent.AgentState;
 import org.quorumsgd.agent.ParameterBlock;
 import org.quorumsgd.config.BatchNormEvaluation;
 import org.quorumsgd.config.StartPoint;
-import org.quorumsgd.data.ImageShape;
+import org.quorumsgd.data.image.ImageShape;
 import org.quorumsgd.learning.Network;
 import org.quorumsgd.learning.NetworkComputation;
 import org.quorumsgd.learning.NetworkLoss;

@@ -8,8 +8,8 @@ import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.WholeFile;
-import org.quorumsgd.data.ImageShape;
-import org.quorumsgd.data.ModelFile;
+import org.quorumsgd.data.image.ImageShape;
+import org.quorumsgd.data.io.ModelFile;
 import org.quorumsgd.learning.NetworkLoss;
 
 /** The network that a configuration names. */

@@ -1,7 +1,7 @@
 package org.quorumsgd.dl4j;
 
 import org.quorumsgd.config.Problems;
-import org.quorumsgd.data.ImageShape;
+import org.quorumsgd.data.image.ImageShape;
 import org.quorumsgd.learning.CrossEntropy;
 import org.quorumsgd.learning.NetworkLoss;
 

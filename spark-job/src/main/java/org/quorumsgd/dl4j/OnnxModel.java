@@ -21,9 +21,9 @@ import org.deeplearning4j.nn.conf.layers.SubsamplingLayer;
 import org.nd4j.linalg.activations.impl.ActivationIdentity;
 import org.nd4j.linalg.activations.impl.ActivationReLU;
 import org.nd4j.linalg.activations.impl.ActivationSoftmax;
-import org.quorumsgd.data.ImageShape;
-import org.quorumsgd.data.Normalisation;
 import org.quorumsgd.data.TablePreparation;
+import org.quorumsgd.data.image.ImageShape;
+import org.quorumsgd.data.image.Normalisation;
 import org.quorumsgd.run.Safetensors.Tensor;
 import org.quorumsgd.vector.Vector;
 

@@ -17,12 +17,12 @@ import org.apache.spark.api.java.JavaSparkContext;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Problems;
-import org.quorumsgd.data.AgentImages;
-import org.quorumsgd.data.ChannelStatistics;
-import org.quorumsgd.data.DataFile;
-import org.quorumsgd.data.DataFingerprint;
-import org.quorumsgd.data.ImageDataSet;
-import org.quorumsgd.data.Normalisation;
+import org.quorumsgd.data.image.AgentImages;
+import org.quorumsgd.data.image.ChannelStatistics;
+import org.quorumsgd.data.image.ImageDataSet;
+import org.quorumsgd.data.image.Normalisation;
+import org.quorumsgd.data.io.DataFile;
+import org.quorumsgd.data.io.DataFingerprint;
 import org.quorumsgd.engine.ComputeThreads;
 
 /**

@@ -10,10 +10,10 @@ import org.apache.spark.sql.SparkSession;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.Keys;
-import org.quorumsgd.data.HadoopFiles;
-import org.quorumsgd.data.ImageDataSet;
-import org.quorumsgd.data.ImageDataSets;
-import org.quorumsgd.data.ImageShape;
+import org.quorumsgd.data.image.ImageDataSet;
+import org.quorumsgd.data.image.ImageDataSets;
+import org.quorumsgd.data.image.ImageShape;
+import org.quorumsgd.data.io.HadoopFiles;
 import org.quorumsgd.table.FirstLook;
 
 /** Writes a configuration that trains on a table or on pictures, with what it rests on as comments. */

@@ -1,19 +1,33 @@
 package org.quorumsgd.learning;
 
+import java.util.List;
+import java.util.Map;
 import org.quorumsgd.data.Examples;
+import org.quorumsgd.features.Input;
+import org.quorumsgd.features.InputBatch;
 
 /**
  * Some examples as arrays, which belong to whoever got the batch.
  *
- * @param features example after example, each in the order of its shape
+ * @param inputs of the network
  * @param targets one an example
  * @param weights of the examples' losses in training, one an example; none where all are 1
  */
 @SuppressWarnings("ArrayRecordComponent") // bare arrays go to native memory, and no one compares batches
-public record ExampleBatch(float[] features, float[] targets, float[] weights) {
+public record ExampleBatch(InputBatch inputs, float[] targets, float[] weights) {
     private static final float[] NONE = new float[0];
 
-    /** Of examples that count the same. */
+    /** Makes a batch whose only input is the dense one. */
+    public ExampleBatch(float[] features, float[] targets, float[] weights) {
+        this(new InputBatch(features, Map.of()), targets, weights);
+    }
+
+    /** Makes a batch of examples that count the same. */
+    public ExampleBatch(InputBatch inputs, float[] targets) {
+        this(inputs, targets, NONE);
+    }
+
+    /** Makes a batch of examples that count the same, whose only input is the dense one. */
     public ExampleBatch(float[] features, float[] targets) {
         this(features, targets, NONE);
     }
@@ -24,17 +38,21 @@ public record ExampleBatch(float[] features, float[] targets, float[] weights) {
         for (int b = 0; b < positions.length; b++) {
             found[b] = examples.weight(positions[b]);
         }
-        return new ExampleBatch(features, targets, found);
+        return new ExampleBatch(inputs, targets, found);
     }
 
-    /** @param width features of an example */
-    static ExampleBatch of(Examples examples, int width, int[] positions) {
-        ExampleBatch batch = new ExampleBatch(new float[positions.length * width], new float[positions.length]);
+    static ExampleBatch of(Examples examples, List<Input> inputs, int[] positions) {
+        ExampleBatch batch = new ExampleBatch(InputBatch.empty(inputs, positions.length), new float[positions.length]);
         for (int b = 0; b < positions.length; b++) {
-            examples.copyFeatures(positions[b], batch.features, b * width);
+            examples.write(positions[b], batch.inputs, b);
             batch.targets[b] = examples.target(positions[b]);
         }
         return batch;
+    }
+
+    /** Returns the dense input, example after example, each in the order of its shape. */
+    public float[] features() {
+        return inputs.dense();
     }
 
     /** How many examples. */

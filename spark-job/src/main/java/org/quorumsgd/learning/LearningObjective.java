@@ -11,6 +11,7 @@ import org.quorumsgd.agent.Residence;
 import org.quorumsgd.agent.Split;
 import org.quorumsgd.data.AgentExamples;
 import org.quorumsgd.data.Examples;
+import org.quorumsgd.features.Input;
 import org.quorumsgd.random.Purpose;
 import org.quorumsgd.random.RandomStreams;
 import org.quorumsgd.vector.HeapVector;
@@ -26,7 +27,7 @@ final class LearningObjective implements Objective {
     private final AgentExamples examples;
     private final NetworkComputation computation;
     private final RandomStreams streams;
-    private final int width;
+    private final List<Input> inputs;
     private @Nullable List<ParameterBlock> blocks;
 
     LearningObjective(LearningProblem problem, int agent, AgentExamples examples, NetworkComputation computation) {
@@ -35,15 +36,13 @@ final class LearningObjective implements Objective {
         this.examples = examples;
         this.computation = computation;
         this.streams = problem.examples().streams();
-        this.width = problem.examples().shape().pixels();
+        this.inputs = problem.examples().inputs();
     }
 
     @Override
     public double gradient(long step, Vector parameters, Vector statistics, Vector gradient) {
         ExampleBatch batch = training(examples.training(), examples.sampler().batch(step));
-        problem.examples()
-                .augmentation()
-                .apply(batch.features(), problem.examples().shape(), streams.stream(Purpose.AUGMENTATION, agent, step));
+        problem.examples().augment(batch.features(), streams.stream(Purpose.AUGMENTATION, agent, step));
         return computation.gradient(batch, streams.key(Purpose.LAYERS, agent, step), parameters, statistics, gradient);
     }
 
@@ -90,12 +89,12 @@ final class LearningObjective implements Objective {
     }
 
     private ExampleBatch training(Examples held, int[] positions) {
-        ExampleBatch batch = ExampleBatch.of(held, width, positions);
+        ExampleBatch batch = ExampleBatch.of(held, inputs, positions);
         return problem.examples().weighted() ? batch.weighted(held, positions) : batch;
     }
 
     private ExampleBatch range(Examples held, int begin, int end) {
-        return ExampleBatch.of(held, width, IntStream.range(begin, end).toArray());
+        return ExampleBatch.of(held, inputs, IntStream.range(begin, end).toArray());
     }
 
     @Override

@@ -1,8 +1,8 @@
 package org.quorumsgd.score;
 
 import java.io.Serializable;
-import org.quorumsgd.data.Normalisation;
 import org.quorumsgd.data.TablePreparation;
+import org.quorumsgd.data.image.Normalisation;
 
 /** How the numbers of a row become what a network takes, and its output what is predicted. */
 sealed interface ModelInput extends Serializable {

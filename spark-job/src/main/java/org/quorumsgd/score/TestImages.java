@@ -12,10 +12,10 @@ import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructType;
 import org.quorumsgd.compat.Seqs;
-import org.quorumsgd.data.AgentImages;
-import org.quorumsgd.data.ImageSamples;
-import org.quorumsgd.data.PixelType;
-import org.quorumsgd.data.RowConsumer;
+import org.quorumsgd.data.image.AgentImages;
+import org.quorumsgd.data.image.ImageSamples;
+import org.quorumsgd.data.image.PixelType;
+import org.quorumsgd.data.image.RowConsumer;
 
 /** The test images of a run as a table: a partition is what an agent judges models by, in its order, so that judging them gives the run's own bits. */
 public final class TestImages {

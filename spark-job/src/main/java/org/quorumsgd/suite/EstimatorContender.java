@@ -2,6 +2,7 @@ package org.quorumsgd.suite;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -37,6 +38,8 @@ import org.quorumsgd.config.Keys;
 import org.quorumsgd.contender.Contender;
 import org.quorumsgd.data.AgentExamples;
 import org.quorumsgd.data.Examples;
+import org.quorumsgd.features.Input;
+import org.quorumsgd.features.InputBatch;
 import org.quorumsgd.learning.LearningProblem;
 import org.quorumsgd.ml.QuorumClassifier;
 
@@ -88,7 +91,7 @@ public final class EstimatorContender implements Contender {
         List<AgentExamples> agents = IntStream.range(0, configuration.value(Keys.AGENTS))
                 .mapToObj(agent -> problem.examples().read(agent, problem.probeBatchSize()))
                 .toList();
-        int pixels = problem.examples().shape().pixels();
+        int pixels = Input.dense(problem.examples().inputs()).size();
         training = rows(context, agents.stream().map(AgentExamples::trainingShare), pixels);
         test = rows(context, agents.stream().map(AgentExamples::test), pixels);
         estimator = new MultilayerPerceptronClassifier()
@@ -105,7 +108,7 @@ public final class EstimatorContender implements Contender {
         float[] image = new float[pixels];
         List<Row> rows = shares.flatMap(share -> IntStream.range(0, share.size())
                         .mapToObj(i -> {
-                            share.copyFeatures(i, image, 0);
+                            share.write(i, new InputBatch(image, Map.of()), 0);
                             return RowFactory.create(
                                     Vectors.dense(IntStream.range(0, pixels)
                                             .mapToDouble(j -> image[j])

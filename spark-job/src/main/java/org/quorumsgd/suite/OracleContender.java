@@ -13,7 +13,7 @@ import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.contender.Contender;
 import org.quorumsgd.coupling.Coupled;
-import org.quorumsgd.data.ChannelStatistics;
+import org.quorumsgd.data.image.ChannelStatistics;
 import org.quorumsgd.dl4j.Dl4jNetwork;
 import org.quorumsgd.ensemble.Ensemble;
 import org.quorumsgd.ensemble.LocalEnsemble;

@@ -12,7 +12,7 @@ import java.util.HexFormat;
 import java.util.Iterator;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.quorumsgd.data.DealtTable;
-import org.quorumsgd.data.HadoopFiles;
+import org.quorumsgd.data.io.HadoopFiles;
 
 /**
  * What one agent got.

@@ -20,7 +20,7 @@ import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructType;
 import org.quorumsgd.compat.Seqs;
 import org.quorumsgd.compat.SparkLine;
-import org.quorumsgd.data.HadoopFiles;
+import org.quorumsgd.data.io.HadoopFiles;
 
 /** Sends every row to its agent, by its hash, and has the agents' rows written in the order of their hashes: one shuffle of the table. */
 record TableDealer(RecordCoder coder, RowHash hash, RowSplit split) implements java.io.Serializable {

@@ -6,7 +6,7 @@ import org.bytedeco.javacpp.PointerScope;
 import org.bytedeco.pytorch.Tensor;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.Keys;
-import org.quorumsgd.data.ImageShape;
+import org.quorumsgd.data.image.ImageShape;
 import org.quorumsgd.random.Purpose;
 import org.quorumsgd.random.RandomStreams;
 

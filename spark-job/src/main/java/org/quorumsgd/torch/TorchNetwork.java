@@ -4,7 +4,7 @@ import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.List;
 import org.quorumsgd.agent.ParameterBlock;
-import org.quorumsgd.data.ImageShape;
+import org.quorumsgd.data.image.ImageShape;
 
 /**
  * A classifier, layer by layer, with softmax and cross-entropy at its end.

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.Keys;
-import org.quorumsgd.data.ImageShape;
+import org.quorumsgd.data.image.ImageShape;
 
 /** The presets, as {@code dl4j.Networks} describes them, where their reasons stand. */
 final class TorchNetworks {

@@ -17,9 +17,9 @@ import org.quorumsgd.agent.Split;
 import org.quorumsgd.config.Assignment;
 import org.quorumsgd.config.BatchNormEvaluation;
 import org.quorumsgd.config.StartPoint;
-import org.quorumsgd.data.AgentSamples;
-import org.quorumsgd.data.Augmentation;
-import org.quorumsgd.data.Augmentation.Flip;
+import org.quorumsgd.data.image.AgentSamples;
+import org.quorumsgd.data.image.Augmentation;
+import org.quorumsgd.data.image.Augmentation.Flip;
 import org.quorumsgd.random.Purpose;
 import org.quorumsgd.vector.Vector;
 

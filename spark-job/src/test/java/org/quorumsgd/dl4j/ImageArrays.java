@@ -4,9 +4,9 @@ import org.deeplearning4j.nn.conf.MultiLayerConfiguration;
 import org.nd4j.linalg.api.buffer.DataType;
 import org.nd4j.linalg.api.ndarray.INDArray;
 import org.nd4j.linalg.factory.Nd4j;
-import org.quorumsgd.data.ImageSamples;
-import org.quorumsgd.data.ImageShape;
-import org.quorumsgd.data.Normalisation;
+import org.quorumsgd.data.image.ImageSamples;
+import org.quorumsgd.data.image.ImageShape;
+import org.quorumsgd.data.image.Normalisation;
 
 /**
  * Fills ND4J arrays with images: features as the network's first layer takes them, [b, channels, height, width] or [b, pixels],

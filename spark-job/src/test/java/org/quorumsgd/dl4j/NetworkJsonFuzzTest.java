@@ -5,7 +5,7 @@ import java.util.List;
 import org.deeplearning4j.nn.conf.MultiLayerConfiguration;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.quorumsgd.data.ImageShape;
+import org.quorumsgd.data.image.ImageShape;
 import org.quorumsgd.fuzz.Fuzzing;
 
 /** A damaged model file is read or refused, and never asks for memory that its claims would need. */

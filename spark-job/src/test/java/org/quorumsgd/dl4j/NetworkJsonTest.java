@@ -24,7 +24,7 @@ import org.nd4j.linalg.learning.config.Adam;
 import org.nd4j.linalg.learning.regularization.L1Regularization;
 import org.nd4j.linalg.learning.regularization.WeightDecay;
 import org.quorumsgd.config.InvalidInputException;
-import org.quorumsgd.data.ImageShape;
+import org.quorumsgd.data.image.ImageShape;
 
 class NetworkJsonTest {
     private static final ImageShape DIGITS = new ImageShape(1, 8, 8);

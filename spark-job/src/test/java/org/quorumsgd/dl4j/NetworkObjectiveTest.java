@@ -26,8 +26,8 @@ import org.quorumsgd.agent.Objective;
 import org.quorumsgd.agent.Split;
 import org.quorumsgd.config.BatchNormEvaluation;
 import org.quorumsgd.config.StartPoint;
-import org.quorumsgd.data.AgentSamples;
-import org.quorumsgd.data.ImageShape;
+import org.quorumsgd.data.image.AgentSamples;
+import org.quorumsgd.data.image.ImageShape;
 import org.quorumsgd.vector.HeapVector;
 import org.quorumsgd.vector.Vector;
 

@@ -43,8 +43,8 @@ import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.StartPoint;
 import org.quorumsgd.coupling.ElasticPull;
-import org.quorumsgd.data.AgentImages;
-import org.quorumsgd.data.ImageSamples;
+import org.quorumsgd.data.image.AgentImages;
+import org.quorumsgd.data.image.ImageSamples;
 import org.quorumsgd.learning.CrossEntropy;
 import org.quorumsgd.vector.Vector;
 

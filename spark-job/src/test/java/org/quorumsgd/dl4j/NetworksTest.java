@@ -30,7 +30,7 @@ import org.nd4j.linalg.api.ndarray.INDArray;
 import org.nd4j.linalg.factory.Nd4j;
 import org.nd4j.linalg.learning.regularization.L2Regularization;
 import org.quorumsgd.config.InvalidInputException;
-import org.quorumsgd.data.ImageShape;
+import org.quorumsgd.data.image.ImageShape;
 
 class NetworksTest {
     private static final ImageShape DIGITS = new ImageShape(1, 8, 8);

@@ -33,7 +33,7 @@ import org.quorumsgd.agent.Split;
 import org.quorumsgd.config.Assignment;
 import org.quorumsgd.config.BatchNormEvaluation;
 import org.quorumsgd.config.StartPoint;
-import org.quorumsgd.data.ImageSamples;
+import org.quorumsgd.data.image.ImageSamples;
 import org.quorumsgd.vector.HeapVector;
 import org.quorumsgd.vector.Vector;
 

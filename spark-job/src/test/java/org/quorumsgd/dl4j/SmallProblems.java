@@ -6,10 +6,10 @@ import org.deeplearning4j.nn.conf.MultiLayerConfiguration;
 import org.nd4j.linalg.api.buffer.DataType;
 import org.quorumsgd.config.BatchNormEvaluation;
 import org.quorumsgd.config.StartPoint;
-import org.quorumsgd.data.AgentImages;
-import org.quorumsgd.data.Augmentation;
-import org.quorumsgd.data.ImageShape;
-import org.quorumsgd.data.Normalisation;
+import org.quorumsgd.data.image.AgentImages;
+import org.quorumsgd.data.image.Augmentation;
+import org.quorumsgd.data.image.ImageShape;
+import org.quorumsgd.data.image.Normalisation;
 
 /** Every preset, small, on made-up images. */
 final class SmallProblems {

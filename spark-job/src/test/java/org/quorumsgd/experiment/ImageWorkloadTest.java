@@ -9,10 +9,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorumsgd.config.BatchNormEvaluation;
 import org.quorumsgd.config.ConfigurationLoader;
-import org.quorumsgd.data.Augmentation;
-import org.quorumsgd.data.Augmentation.Flip;
-import org.quorumsgd.data.DealtImages;
-import org.quorumsgd.data.Normalisation;
+import org.quorumsgd.data.image.Augmentation;
+import org.quorumsgd.data.image.Augmentation.Flip;
+import org.quorumsgd.data.image.DealtImages;
+import org.quorumsgd.data.image.Normalisation;
 import org.quorumsgd.dl4j.Dl4jNetwork;
 import org.quorumsgd.learning.LearningProblem;
 
@@ -38,14 +38,14 @@ final class ImageWorkloadTest {
         assertThat(images(problem).images().batchSizes()).containsExactly(3, 5);
         assertThat(problem.evaluationBatchSize()).isEqualTo(11);
         assertThat(problem.probeBatchSize()).isEqualTo(13);
-        assertThat(problem.examples().augmentation()).isEqualTo(new Augmentation(2, Flip.LEFT_RIGHT));
+        assertThat(((DealtImages) problem.examples()).augmentation()).isEqualTo(new Augmentation(2, Flip.LEFT_RIGHT));
         assertThat(((Dl4jNetwork) problem.network()).batchNormEvaluation()).isEqualTo(BatchNormEvaluation.RECALIBRATED);
     }
 
     @Test
     void imagesAreShownAsTheyAreUnlessAskedOtherwise() {
         LearningProblem problem = problem("agents = 2, batch-size = 7");
-        assertThat(problem.examples().augmentation()).isEqualTo(Augmentation.NONE);
+        assertThat(((DealtImages) problem.examples()).augmentation()).isEqualTo(Augmentation.NONE);
         assertThat(images(problem).images().batchSizes()).containsExactly(7, 7);
     }
 

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.apache.spark.ml.linalg.SQLDataTypes;
@@ -26,8 +27,9 @@ import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.TrainingLoss;
 import org.quorumsgd.data.AgentExamples;
-import org.quorumsgd.data.HadoopFiles;
 import org.quorumsgd.data.TablePreparation;
+import org.quorumsgd.data.io.HadoopFiles;
+import org.quorumsgd.features.InputBatch;
 
 final class TableDataTest {
     private static final int ROWS = 500;
@@ -116,7 +118,7 @@ final class TableDataTest {
             for (var split : List.of(examples.training(), examples.validation(), examples.test())) {
                 for (int i = 0; i < split.size(); i++) {
                     float[] features = new float[width];
-                    split.copyFeatures(i, features, 0);
+                    split.write(i, new InputBatch(features, Map.of()), 0);
                     List<Float> boxed = new ArrayList<>();
                     for (float feature : features) {
                         boxed.add(feature);
@@ -127,7 +129,7 @@ final class TableDataTest {
             }
             for (int i = 0; i < examples.training().size(); i++) {
                 float[] features = new float[width];
-                examples.training().copyFeatures(i, features, 0);
+                examples.training().write(i, new InputBatch(features, Map.of()), 0);
                 sum += features[MONTHLY];
             }
         }

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.ConfigurationLoader;
-import org.quorumsgd.data.HadoopFiles;
+import org.quorumsgd.data.io.HadoopFiles;
 
 /**
  * What it costs to look at a table of 40 columns and to deal it: processor time of the whole JVM, which other programs on the machine change

@@ -22,8 +22,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.InvalidInputException;
-import org.quorumsgd.data.HadoopFiles;
 import org.quorumsgd.data.TablePreparation;
+import org.quorumsgd.data.io.HadoopFiles;
 import org.quorumsgd.engine.SparkDefaults;
 
 /** One small table, saved as people, Windows and spreadsheets save it. */

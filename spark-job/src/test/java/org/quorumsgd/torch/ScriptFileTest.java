@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorumsgd.agent.ParameterBlock;
 import org.quorumsgd.config.InvalidInputException;
-import org.quorumsgd.data.ImageShape;
+import org.quorumsgd.data.image.ImageShape;
 
 final class ScriptFileTest {
     private static final ImageShape DIGIT = new ImageShape(1, 8, 8);

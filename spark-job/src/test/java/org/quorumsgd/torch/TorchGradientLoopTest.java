@@ -7,7 +7,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.ConfigurationLoader;
-import org.quorumsgd.data.ImageShape;
+import org.quorumsgd.data.image.ImageShape;
 
 final class TorchGradientLoopTest {
     @ParameterizedTest

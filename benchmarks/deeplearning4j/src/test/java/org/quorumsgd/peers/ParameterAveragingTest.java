@@ -9,7 +9,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorumsgd.contender.Contender;
-import org.quorumsgd.data.ImageShape;
+import org.quorumsgd.data.image.ImageShape;
 import org.quorumsgd.dl4j.BoffiCnn;
 import org.quorumsgd.dl4j.NetworkSettings;
 import org.quorumsgd.dl4j.Networks;

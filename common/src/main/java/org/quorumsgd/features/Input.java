@@ -1,0 +1,43 @@
+package org.quorumsgd.features;
+
+import java.io.Serializable;
+import java.util.List;
+
+/** A named, typed input of a network, described for one example. */
+public sealed interface Input extends Serializable {
+    /** The name of the dense input, of which a network has exactly one. */
+    String DENSE = "input";
+
+    String name();
+
+    /** Returns the dense one among the inputs. */
+    static Floats dense(List<Input> inputs) {
+        return inputs.stream()
+                .filter(Floats.class::isInstance)
+                .map(Floats.class::cast)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /**
+     * A dense tensor.
+     *
+     * @param shape [features] for a table's row, [channels, height, width] for an image
+     */
+    record Floats(String name, List<Integer> shape) implements Input {
+        public Floats {
+            shape = List.copyOf(shape);
+        }
+
+        /** Returns the number of values in one example. */
+        public int size() {
+            return shape.stream().reduce(1, Math::multiplyExact);
+        }
+    }
+
+    /** One index from 0 to {@code cardinality - 1}, or none. A batch holds it as {@link SparseRows} whose values are 1. */
+    record Indices(String name, int cardinality) implements Input {}
+
+    /** A vector of {@code dimension} values, most of which are 0. A batch holds it as {@link SparseRows}. */
+    record Sparse(String name, int dimension) implements Input {}
+}

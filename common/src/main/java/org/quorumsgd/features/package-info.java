@@ -1,0 +1,5 @@
+/** The named inputs of a network, and the preprocessing that makes them from a table's columns. This package is internal. */
+@NullMarked
+package org.quorumsgd.features;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,79 @@
+package org.quorumsgd.data.image;
+
+import java.util.List;
+import org.apache.commons.rng.UniformRandomProvider;
+import org.quorumsgd.data.AgentExamples;
+import org.quorumsgd.data.DealtExamples;
+import org.quorumsgd.data.Examples;
+import org.quorumsgd.features.Input;
+import org.quorumsgd.features.InputBatch;
+import org.quorumsgd.random.RandomStreams;
+
+/**
+ * The agents' images as networks take them.
+ *
+ * @param augmentation of the training minibatches alone
+ */
+public record DealtImages(AgentImages images, Normalisation normalisation, Augmentation augmentation)
+        implements DealtExamples {
+    @Override
+    public List<Input> inputs() {
+        return List.of(new Input.Floats(Input.DENSE, shape().extents()));
+    }
+
+    @Override
+    public void augment(float[] dense, UniformRandomProvider random) {
+        augmentation.apply(dense, shape(), random);
+    }
+
+    public ImageShape shape() {
+        return images.dataSet().shape();
+    }
+
+    @Override
+    public RandomStreams streams() {
+        return images.streams();
+    }
+
+    @Override
+    public AgentExamples read(int agent, int probeSize) {
+        AgentSamples samples = images.read(agent);
+        return new AgentExamples(
+                normalised(samples.training()),
+                normalised(samples.trainingShare()),
+                normalised(images.probe(agent, samples.training(), probeSize)),
+                normalised(samples.validation()),
+                normalised(samples.test()),
+                samples.sampler());
+    }
+
+    private Examples normalised(ImageSamples samples) {
+        return new NormalisedImages(samples, normalisation);
+    }
+
+    private record NormalisedImages(ImageSamples samples, Normalisation normalisation) implements Examples {
+        @Override
+        public int size() {
+            return samples.size();
+        }
+
+        @Override
+        public void write(int position, InputBatch batch, int example) {
+            samples.copyNormalised(
+                    position,
+                    normalisation,
+                    batch.dense(),
+                    example * samples.shape().pixels());
+        }
+
+        @Override
+        public float target(int position) {
+            return samples.label(position);
+        }
+
+        @Override
+        public Examples select(int[] positions) {
+            return new NormalisedImages(samples.select(positions), normalisation);
+        }
+    }
+}

@@ -1,0 +1,231 @@
+package org.quorumsgd.data.image;
+
+import java.util.Arrays;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.IntPredicate;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.apache.commons.rng.sampling.ArraySampler;
+import org.apache.hadoop.conf.Configuration;
+import org.apache.hadoop.fs.FileStatus;
+import org.apache.hadoop.fs.Path;
+import org.jspecify.annotations.Nullable;
+import org.quorumsgd.config.DataFormat;
+import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.config.Keys;
+import org.quorumsgd.data.PerCommand;
+import org.quorumsgd.data.RowOrder;
+import org.quorumsgd.data.io.Archives;
+import org.quorumsgd.data.io.DataProblems;
+import org.quorumsgd.data.io.HadoopFile;
+import org.quorumsgd.data.io.HadoopFiles;
+import org.quorumsgd.data.io.ResourceFile;
+import org.quorumsgd.random.Purpose;
+import org.quorumsgd.random.RandomStreams;
+
+/** Opens data sets; every problem of both splits is one line of one {@link InvalidInputException}. */
+public final class ImageDataSets {
+    private static final Pattern CIFAR_BATCH = Pattern.compile("data_batch_[0-9]+\\.bin");
+    private static final PerCommand<DataSettings, ImageDataSet> OPENED = new PerCommand<>();
+
+    private ImageDataSets() {}
+
+    /** Opens a data set once for all runs of a command, which has one Hadoop configuration. */
+    public static ImageDataSet openOnce(DataSettings settings, Configuration hadoop) {
+        return OPENED.get(hadoop, settings, one -> open(one, HadoopFiles.of(hadoop)));
+    }
+
+    /**
+     * Opens what a configuration's {@code data.path} holds if it is images.
+     *
+     * @throws InvalidInputException with what is wrong with them
+     */
+    public static Optional<ImageDataSet> ifPictures(
+            org.quorumsgd.config.Configuration configuration, HadoopFiles files) {
+        DataSettings settings = DataSettings.of(configuration);
+        DataFormat format;
+        try {
+            format = DetectedFormat.of(files, settings.path());
+        } catch (InvalidInputException e) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(open(settings, files));
+        } catch (InvalidInputException e) {
+            if (format == DataFormat.PARQUET) { // of other things than images
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
+    /** Whether images are files of any size each. */
+    public static boolean areFiles(ImageDataSet pictures) {
+        ImageSource train = pictures.train() instanceof RowSelection some ? some.base() : pictures.train();
+        return train instanceof KeptSource kept && kept.source() instanceof FolderSource;
+    }
+
+    public static ImageDataSet open(DataSettings settings, HadoopFiles files) {
+        DataFormat format =
+                settings.format() == DataFormat.AUTO ? DetectedFormat.of(files, settings.path()) : settings.format();
+        return switch (format) {
+            case DIGITS -> digits();
+            case IDX -> idx(files, settings);
+            case CIFAR10, CIFAR100 -> cifar(files, settings, format);
+            case PARQUET -> parquet(files, settings);
+            case FOLDER -> folder(files, settings);
+            case AUTO -> throw new IllegalStateException("the files have a format");
+            case TABLE -> throw new IllegalArgumentException("A table has rows, not images");
+        };
+    }
+
+    /** Every fifth image (index 4, 9, ...) is a test image. */
+    static ImageDataSet digits() {
+        ImageSource all = IdxSource.open(
+                new ResourceFile("digits/images-idx3-ubyte.gz"),
+                new ResourceFile("digits/labels-idx1-ubyte.gz"),
+                DataSettings.digits(),
+                null);
+        return new ImageDataSet("digits", select(all, row -> row % 5 != 4), select(all, row -> row % 5 == 4));
+    }
+
+    private static ImageSource select(ImageSource all, IntPredicate wanted) {
+        return new RowSelection(
+                all, IntStream.range(0, all.size()).filter(wanted).toArray());
+    }
+
+    private static ImageDataSet idx(HadoopFiles files, DataSettings settings) {
+        IdxNames names = IdxNames.of(files, settings.path());
+        return bothSplits(files, settings, (split, training) -> {
+            DataProblems problems = new DataProblems();
+            Path images = names.file(split, IdxNames.IMAGES, problems);
+            Path labels = names.file(split, IdxNames.LABELS, problems);
+            problems.throwIfAny();
+            return IdxSource.open(files.file(images), files.file(labels), settings, training);
+        });
+    }
+
+    /** Of CIFAR-10 as many batches as there are. */
+    private static ImageDataSet cifar(HadoopFiles files, DataSettings settings, DataFormat format) {
+        Path directory = files.directory(settings.path());
+        boolean isTen = format == DataFormat.CIFAR10;
+        CifarSource.Labels labels = isTen
+                ? CifarSource.Labels.TEN
+                : settings.classes().orElse(100) == 20 ? CifarSource.Labels.TWENTY : CifarSource.Labels.HUNDRED;
+        return bothSplits(files, settings, (split, training) -> {
+            List<Path> found = isTen && split == NamedSplit.TRAIN ? batches(files, directory) : List.of();
+            Path usual = new Path(
+                    directory,
+                    split == NamedSplit.TEST
+                            ? isTen ? "test_batch.bin" : "test.bin"
+                            : isTen ? "data_batch_1.bin" : "train.bin");
+            List<HadoopFile> all = (found.isEmpty() ? List.of(usual) : found)
+                    .stream().map(files::file).toList();
+            return KeptSource.of(CifarSource.open(all, labels), null);
+        });
+    }
+
+    private static List<Path> batches(HadoopFiles files, Path directory) {
+        return files.entries(directory).stream()
+                .map(FileStatus::getPath)
+                .filter(file -> CIFAR_BATCH.matcher(file.getName()).matches())
+                .toList();
+    }
+
+    private static ImageDataSet parquet(HadoopFiles files, DataSettings settings) {
+        TableFiles tables = new TableFiles(files);
+        String testPath = settings.testPath().isEmpty() && tables.hasTest(settings.path())
+                ? settings.path()
+                : settings.testPath();
+        if (testPath.isEmpty()) {
+            List<HadoopFile> table = tables.of(settings.path(), NamedSplit.TRAIN);
+            return heldOut(files, settings, KeptSource.of(ParquetSource.open(table, settings, null), null));
+        }
+        return bothSplits(files, settings, (split, training) -> {
+            List<HadoopFile> table = tables.of(split == NamedSplit.TRAIN ? settings.path() : testPath, split);
+            ImageSource ofTraining = training instanceof KeptSource kept ? kept.source() : null;
+            return KeptSource.of(ParquetSource.open(table, settings, (ParquetSource) ofTraining), null);
+        });
+    }
+
+    /** Splits have folders of their names or of the user's choice; else the images are all there are. */
+    private static ImageDataSet folder(HadoopFiles files, DataSettings settings) {
+        Path root = files.directory(settings.path());
+        Map<NamedSplit, Path> folders = new EnumMap<>(NamedSplit.class);
+        for (FileStatus entry : files.entries(root)) {
+            if (entry.isDirectory()) {
+                NamedSplit.of(entry.getPath().getName()).ifPresent(named -> folders.put(named, entry.getPath()));
+            }
+        }
+        Path train = folders.getOrDefault(NamedSplit.TRAIN, root);
+        Path test = settings.testPath().isEmpty()
+                ? folders.getOrDefault(NamedSplit.TEST, folders.get(NamedSplit.VALIDATION))
+                : files.directory(settings.testPath());
+        if (test == null) {
+            return heldOut(files, settings, KeptSource.of(FolderSource.open(files, train, settings, null), null));
+        }
+        if (train.equals(root) && settings.testPath().isEmpty()) {
+            throw InvalidInputException.of("Invalid data directory: " + root + " (expected a folder train beside "
+                    + test.getName() + ", or " + Keys.DATA_TEST_PATH.name() + ")");
+        }
+        return bothSplits(files, settings, (split, training) -> {
+            ImageSource ofTraining = training instanceof KeptSource kept ? kept.source() : null;
+            Path ofSplit = split == NamedSplit.TRAIN ? train : test;
+            return KeptSource.of(FolderSource.open(files, ofSplit, settings, (FolderSource) ofTraining), null);
+        });
+    }
+
+    /** Test images drawn from the only images there are, the same for all seeds of a run. */
+    private static ImageDataSet heldOut(HadoopFiles files, DataSettings settings, ImageSource all) {
+        int test = (int) Math.round(all.size() * settings.testFraction());
+        if (test == 0 || test == all.size()) {
+            throw InvalidInputException.of("Invalid " + Keys.DATA_TEST_FRACTION.name() + ": " + settings.testFraction()
+                    + " (expected some of " + all.size() + " images for test and some for training, or "
+                    + Keys.DATA_TEST_PATH.name() + ")");
+        }
+        int[] drawn =
+                ArraySampler.shuffle(new RandomStreams(0).stream(Purpose.SPLIT, 0, 0), RowOrder.natural(all.size()));
+        return new ImageDataSet(
+                name(files, settings),
+                new RowSelection(all, Arrays.stream(drawn).skip(test).sorted().toArray()),
+                new RowSelection(all, Arrays.stream(drawn).limit(test).sorted().toArray()));
+    }
+
+    /** Opens one split; the training split, which comes first, says what both have in common. */
+    private interface Opening {
+        ImageSource open(NamedSplit split, @Nullable ImageSource training);
+    }
+
+    private static ImageDataSet bothSplits(HadoopFiles files, DataSettings settings, Opening opening) {
+        DataProblems problems = new DataProblems();
+        ImageSource train = problems.attempt(() -> opening.open(NamedSplit.TRAIN, null));
+        ImageSource test = problems.attempt(() -> opening.open(NamedSplit.TEST, train));
+        if (train == null || test == null) {
+            throw problems.exception();
+        }
+        if (!train.shape().equals(test.shape())) {
+            problems.invalid(
+                    "shape of the test images of " + files.qualified(settings.path()),
+                    test.shape(),
+                    train.shape() + " as in training");
+        }
+        if (train.pixelType() != test.pixelType()) {
+            problems.invalid(
+                    "pixel type of the test images of " + files.qualified(settings.path()),
+                    test.pixelType(),
+                    train.pixelType() + " as in training");
+        }
+        problems.throwIfAny();
+        return new ImageDataSet(name(files, settings), train, test);
+    }
+
+    private static String name(HadoopFiles files, DataSettings settings) {
+        String path = settings.path();
+        return Archives.isIn(path)
+                ? new Path(path).getName()
+                : files.qualified(path).getName();
+    }
+}

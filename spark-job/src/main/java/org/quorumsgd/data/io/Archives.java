@@ -1,0 +1,116 @@
+package org.quorumsgd.data.io;
+
+import java.io.BufferedInputStream;
+import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import org.apache.commons.compress.archivers.ArchiveEntry;
+import org.apache.commons.compress.archivers.ArchiveException;
+import org.apache.commons.compress.archivers.ArchiveInputStream;
+import org.apache.commons.compress.archivers.ArchiveStreamFactory;
+import org.apache.commons.compress.compressors.CompressorException;
+import org.apache.commons.compress.compressors.CompressorStreamFactory;
+import org.apache.commons.io.FileUtils;
+import org.apache.hadoop.fs.FileStatus;
+import org.apache.hadoop.fs.Path;
+import org.quorumsgd.config.InvalidInputException;
+
+/**
+ * Data sets in the archives that they are downloaded in. Each JVM unpacks an archive once, into a temporary directory; from
+ * there on its files are files like others, but for their names: {@code ARCHIVE!/NAME}, the same on every machine.
+ */
+public final class Archives {
+    private static final String MEMBER = "!/";
+    private static final Pattern ARCHIVE = Pattern.compile("(?i).*\\.(zip|tar|tgz|tar\\.(gz|bz2|xz))");
+    private static final Map<String, File> UNPACKED = new TreeMap<>();
+
+    private Archives() {}
+
+    /** Whether the path is an archive or names something in one. */
+    public static boolean isIn(String path) {
+        return path.contains(MEMBER) || ARCHIVE.matcher(path).matches();
+    }
+
+    /** Where the archive, or what the path names in it, lies on this machine. */
+    public static Path local(HadoopFiles files, String path) {
+        int end = path.contains(MEMBER) ? path.indexOf(MEMBER) : path.length();
+        File directory = unpacked(files, new Path(path.substring(0, end)));
+        if (end < path.length()) {
+            return new Path(new Path(directory.toURI()), path.substring(end + MEMBER.length()));
+        }
+        return new Path(directory.toURI());
+    }
+
+    /** What a file is called everywhere: one of an archive by its place in it, others by their path. */
+    public static synchronized String name(Path file) {
+        String path = file.toUri().getPath();
+        return UNPACKED.entrySet().stream()
+                .filter(unpacked -> path.startsWith(unpacked.getValue().getPath() + "/"))
+                .map(unpacked -> unpacked.getKey().substring(unpacked.getKey().indexOf(' ') + 1)
+                        + MEMBER
+                        + path.substring(unpacked.getValue().getPath().length() + 1))
+                .findFirst()
+                .orElse(file.toString());
+    }
+
+    private static synchronized File unpacked(HadoopFiles files, Path archive) {
+        try {
+            FileStatus status = files.fileSystem(archive).getFileStatus(archive);
+            String version = status.getLen() + "-" + status.getModificationTime() + " " + archive;
+            File directory = UNPACKED.get(version);
+            if (directory == null) {
+                directory = Files.createTempDirectory("quorum-data").toFile();
+                Runtime.getRuntime().addShutdownHook(new Thread(deleting(directory)));
+                try (InputStream in = files.fileSystem(archive).open(archive)) {
+                    unpack(archive, in, directory);
+                }
+                UNPACKED.put(version, directory);
+            }
+            return directory;
+        } catch (IOException e) {
+            throw DataProblems.unreadable(archive.toString(), e);
+        }
+    }
+
+    private static Runnable deleting(File directory) {
+        return () -> FileUtils.deleteQuietly(directory);
+    }
+
+    private static void unpack(Path archive, InputStream in, File directory) throws IOException {
+        try (ArchiveInputStream entries = entries(archive.getName(), new BufferedInputStream(in))) {
+            for (ArchiveEntry entry = entries.getNextEntry(); entry != null; entry = entries.getNextEntry()) {
+                File target = new File(directory, entry.getName());
+                if (!target.toPath().normalize().startsWith(directory.toPath())) {
+                    throw InvalidInputException.of("Invalid name in " + archive + ": " + entry.getName()
+                            + " (expected names inside the archive)");
+                }
+                if (!entry.isDirectory()) {
+                    FileUtils.copyToFile(entries, target);
+                }
+            }
+        } catch (ArchiveException e) { // not both in one: their common class is another in each Spark's version
+            throw new IOException(e.getMessage(), e);
+        } catch (CompressorException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    private static ArchiveInputStream entries(String name, InputStream in)
+            throws ArchiveException, CompressorException {
+        if (name.toLowerCase(java.util.Locale.ROOT).endsWith(".zip")) {
+            return new ArchiveStreamFactory().createArchiveInputStream(ArchiveStreamFactory.ZIP, in);
+        }
+        boolean plain = name.toLowerCase(java.util.Locale.ROOT).endsWith(".tar");
+        return new ArchiveStreamFactory()
+                .createArchiveInputStream(
+                        ArchiveStreamFactory.TAR,
+                        plain
+                                ? in
+                                : new BufferedInputStream(
+                                        new CompressorStreamFactory(true).createCompressorInputStream(in)));
+    }
+}

@@ -1,0 +1,44 @@
+package org.quorumsgd.data.io;
+
+import org.apache.hadoop.fs.Path;
+import org.quorumsgd.config.InvalidInputException;
+
+/** Tables whose directory also holds files that are no longer part of them: only what wrote them can tell which. */
+public final class LakeTable {
+    private LakeTable() {}
+
+    /** Refuses a directory of such a table, or a folder of its data; Delta's own log is read where that suffices. */
+    public static void refuse(HadoopFiles files, Path directory) {
+        Path place = directory;
+        while (place != null) {
+            if (isDirectory(files, new Path(place, ".hoodie"))) {
+                throw needsSpark(place, "a Hudi table");
+            }
+            Path metadata = new Path(place, "metadata");
+            if (isDirectory(files, metadata)
+                    && files.entries(metadata).stream()
+                            .anyMatch(entry -> entry.getPath().getName().endsWith(".metadata.json"))) {
+                throw needsSpark(place, "an Iceberg table");
+            }
+            if (place != directory && isDirectory(files, new Path(place, DeltaLog.NAME))) {
+                throw needsSpark(directory, "a folder of the Delta table " + place);
+            }
+            boolean isInside = place.getName().contains("=") || place.getName().equals("data");
+            place = isInside ? place.getParent() : null;
+        }
+    }
+
+    /** Who may read a table need not be allowed to look around it. */
+    private static boolean isDirectory(HadoopFiles files, Path path) {
+        try {
+            return files.isDirectory(path);
+        } catch (InvalidInputException e) {
+            return false;
+        }
+    }
+
+    public static InvalidInputException needsSpark(Path table, String what) {
+        return InvalidInputException.of("Invalid data directory: " + table + ", " + what
+                + " (expected plain Parquet files; data.format = table reads it with the jar of that format)");
+    }
+}

@@ -1,7 +1,14 @@
 package org.quorumsgd.network;
 
+import java.io.Serializable;
+import java.util.List;
+import org.quorumsgd.agent.Model;
+import org.quorumsgd.agent.ParameterBlock;
+import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.features.Input;
+import org.quorumsgd.random.RandomStreams;
 import org.quorumsgd.vector.HeapVector;
-// auto-import
+
 /**
  * The description of a network. The last node gives its output, a vector of logits or numbers. Its n trained parameters lie in one flat
  * vector and its m running statistics in another, both in the order of the nodes.
@@ -71,7 +78,9 @@ public record Architecture(List<Input> inputs, List<Node> nodes) implements Seri
                 .map(spec -> new ParameterBlock(
                         spec.name(),
                         spec.length(),
-                        spec.kind() == ParameterSpec.Kind.WEIGHT ? ParameterBlock.Kind.WEIGHT : ParameterBlock.Kind.OTHER))
+                        spec.kind() == ParameterSpec.Kind.WEIGHT
+                                ? ParameterBlock.Kind.WEIGHT
+                                : ParameterBlock.Kind.OTHER))
                 .toList();
     }
 

@@ -1,6 +1,11 @@
 package org.quorumsgd.network;
 
-// auto-import
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.quorumsgd.features.Input;
+
 /** Builds an {@link Architecture} node by node. Each method that adds a node returns its name, which later nodes take as an input. */
 public final class ArchitectureBuilder {
     private final List<Input> inputs;

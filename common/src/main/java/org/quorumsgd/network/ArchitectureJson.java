@@ -8,7 +8,13 @@ import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-// auto-import
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.features.Input;
 
 /**
  * An {@link Architecture} as JSON. An input or an operation is written as its record's components, with the record's name in snake case as
@@ -91,6 +97,7 @@ public final class ArchitectureJson {
     }
 
     private static InvalidInputException invalid(String file, String what, String expected) {
-        return InvalidInputException.of("Invalid architecture in " + file + ": " + what + " (expected " + expected + ")");
+        return InvalidInputException.of(
+                "Invalid architecture in " + file + ": " + what + " (expected " + expected + ")");
     }
 }

@@ -1,6 +1,16 @@
 package org.quorumsgd.network;
 
-// auto-import
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.features.Input;
+
 /** Infers the shapes of a network node by node, and gives each array its place in the flat vectors. */
 final class Layout {
     /** The length of the longest Java array. */

@@ -167,7 +167,10 @@ public sealed interface Op extends Serializable {
     record Concat() implements Op {
         @Override
         public List<Integer> shape(List<List<Integer>> inputs) {
-            long rests = inputs.stream().map(shape -> shape.subList(1, shape.size())).distinct().count();
+            long rests = inputs.stream()
+                    .map(shape -> shape.subList(1, shape.size()))
+                    .distinct()
+                    .count();
             Shapes.require(rests == 1, inputs, "shapes that differ only in their first extent");
             List<Integer> shape = new ArrayList<>(inputs.get(0));
             shape.set(0, inputs.stream().mapToInt(each -> each.get(0)).sum());

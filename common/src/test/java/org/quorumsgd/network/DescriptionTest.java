@@ -5,13 +5,19 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import org.junit.jupiter.api.Test;
+import java.io.IOException;
+import java.util.List;
+import java.util.stream.IntStream;
 import org.apache.commons.math3.stat.descriptive.DescriptiveStatistics;
-// auto-import
+import org.junit.jupiter.api.Test;
+import org.quorumsgd.agent.Model;
+import org.quorumsgd.features.Input;
 
 final class DescriptionTest {
     private static final List<Input> INPUTS = List.of(
-            new Input.Floats("input", List.of(3, 9, 8)), new Input.Indices("city", 1000), new Input.Sparse("words", 50));
+            new Input.Floats("input", List.of(3, 9, 8)),
+            new Input.Indices("city", 1000),
+            new Input.Sparse("words", 50));
 
     private static Architecture network() {
         ArchitectureBuilder b = Architecture.builder(INPUTS);
@@ -65,7 +71,8 @@ final class DescriptionTest {
     }
 
     private static DescriptiveStatistics statistics(float[] values, int from, int to) {
-        return new DescriptiveStatistics(IntStream.range(from, to).mapToDouble(j -> values[j]).toArray());
+        return new DescriptiveStatistics(
+                IntStream.range(from, to).mapToDouble(j -> values[j]).toArray());
     }
 
     @Test
@@ -73,8 +80,9 @@ final class DescriptionTest {
         assertThat(network().nodes().stream().<Class<?>>map(node -> node.op().getClass()))
                 .contains(Op.class.getPermittedSubclasses());
         String json = ArchitectureJson.write(network()).toString();
-        assertThat(json).contains("{\"name\":\"max_pool1\",\"inputs\":[\"activation1\"],"
-                + "\"op\":{\"type\":\"max_pool\",\"kernel\":2,\"stride\":2,\"padding\":0}}");
+        assertThat(json)
+                .contains("{\"name\":\"max_pool1\",\"inputs\":[\"activation1\"],"
+                        + "\"op\":{\"type\":\"max_pool\",\"kernel\":2,\"stride\":2,\"padding\":0}}");
         assertThat(read(json)).isEqualTo(network());
         assertThatThrownBy(() -> read(json.replace("\"conv2d\"", "\"conv3d\"")))
                 .hasMessageStartingWith("Invalid architecture in model.json: the type \"conv3d\" (expected one of ");
@@ -90,8 +98,10 @@ final class DescriptionTest {
         Op linear = new Op.Linear(2, Initializer.ZERO, Initializer.ZERO);
         assertThatThrownBy(() -> Architecture.builder(INPUTS).add(linear, "input"))
                 .hasMessage("Invalid layer fc1: [[3, 9, 8]] (expected a vector)");
-        assertThatThrownBy(() -> Architecture.builder(INPUTS).add(linear, "city")).hasMessageContaining("embedding");
-        assertThatThrownBy(() -> Architecture.builder(INPUTS).add(linear, "later")).hasMessageContaining("earlier layer");
+        assertThatThrownBy(() -> Architecture.builder(INPUTS).add(linear, "city"))
+                .hasMessageContaining("embedding");
+        assertThatThrownBy(() -> Architecture.builder(INPUTS).add(linear, "later"))
+                .hasMessageContaining("earlier layer");
         assertThatThrownBy(() -> Architecture.builder(INPUTS).add(new Op.MaxPool(9, 2, 0), "input"))
                 .hasMessage("Invalid layer max_pool1: an output of [3, 1, 0] (expected positive extents)");
         ArchitectureBuilder large = Architecture.builder(INPUTS);

@@ -17,6 +17,8 @@
     <module>spark-job/embedded-spark</module>
     <module>spark-job</module>
     <module>spark-job/library</module>
+    <module>benchmarks/suite</module>
+    <module>spark-job/tarball</module>
   </modules>
 
   <properties>

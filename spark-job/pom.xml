@@ -15,7 +15,6 @@
   <properties>
     <quorum.jar>${project.build.directory}/quorum.jar</quorum.jar>
     <quorum.spark.home>${project.basedir}/embedded-spark/target/spark-home</quorum.spark.home>
-    <quorum.tarball>${project.build.directory}/quorum-${project.version}.tar.gz</quorum.tarball>
     <quorum.minicluster>${project.build.directory}/minicluster</quorum.minicluster>
     <jvm.tests>${jvm.light-tests}</jvm.tests>
   </properties>
@@ -429,29 +428,6 @@
           </execution>
         </executions>
       </plugin>
-      <!-- Not with package, which bin/quorum waits for: compressing takes a while. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-assembly-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>tarball</id>
-            <phase>pre-integration-test</phase>
-            <goals>
-              <goal>single</goal>
-            </goals>
-            <configuration>
-              <descriptors>
-                <descriptor>src/assembly/tarball.xml</descriptor>
-              </descriptors>
-              <finalName>quorum-${project.version}</finalName>
-              <appendAssemblyId>false</appendAssemblyId>
-              <attach>false</attach>
-              <tarLongFileMode>posix</tarLongFileMode>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <!-- HDFS and YARN for a process of the tests' own: beside Spark's jars, and never on our class path. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -514,11 +490,13 @@
             <configuration>
               <excludes>
                 <exclude>**/OtherSparkIT.java</exclude>
+                <!-- The module tarball runs these, once quorum-bench.jar exists. -->
+                <exclude>**/TarballIT.java</exclude>
+                <exclude>**/BenchIT.java</exclude>
               </excludes>
               <systemPropertyVariables>
                 <quorum.jar>${quorum.jar}</quorum.jar>
                 <quorum.spark.home>${quorum.spark.home}</quorum.spark.home>
-                <quorum.tarball>${quorum.tarball}</quorum.tarball>
                 <quorum.minicluster>${quorum.minicluster}</quorum.minicluster>
               </systemPropertyVariables>
             </configuration>

@@ -70,6 +70,14 @@
       <type>pom</type>
       <scope>provided</scope>
     </dependency>
+    <!-- For the build order only: the tarball contains quorum-bench.jar. -->
+    <dependency>
+      <groupId>org.quorumsgd</groupId>
+      <artifactId>quorum-bench</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit-junit5</artifactId>
@@ -245,7 +253,7 @@
             </goals>
             <configuration>
               <descriptors>
-                <descriptor>../src/assembly/tarball.xml</descriptor>
+                <descriptor>../tarball/tarball.xml</descriptor>
               </descriptors>
               <finalName>quorum-${project.version}-spark4</finalName>
               <appendAssemblyId>false</appendAssemblyId>

@@ -20,6 +20,7 @@ import java.time.Clock;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -159,8 +160,8 @@ final class ArchitectureTest {
                 .consideringOnlyDependenciesInAnyPackage("org.quorumsgd..")
                 .ensureAllClassesAreContainedInArchitecture();
         for (String name : rooms.keySet()) {
-            // The training master is for Spark 3.5 alone.
-            rule = (name.equals("dl4j.spark") ? rule.optionalLayer(name) : rule.layer(name))
+            // The training master is for Spark 3.5 alone; only the module tarball has the benchmarks on its class path.
+            rule = (Set.of("dl4j.spark", "bench", "suite").contains(name) ? rule.optionalLayer(name) : rule.layer(name))
                     .definedBy("org.quorumsgd." + name);
         }
         for (Map.Entry<String, String[]> room : rooms.entrySet()) {

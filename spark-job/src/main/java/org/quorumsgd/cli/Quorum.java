@@ -6,6 +6,7 @@ import java.io.StringWriter;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.ServiceLoader;
 import java.util.Set;
 import org.apache.spark.SparkUserAppException;
 import org.quorumsgd.compat.SparkLine;
@@ -30,8 +31,6 @@ import picocli.CommandLine.Command;
             SimulateCommand.class,
             BatchCommand.class,
             CheckCommand.class,
-            BenchCommand.class,
-            ContenderCommand.class,
             HistoryCommand.class,
             ExportCommand.class,
             ReportCommand.class,
@@ -115,7 +114,12 @@ public final class Quorum {
     }
 
     static CommandLine commandLine() {
-        return new CommandLine(new Quorum()).setCaseInsensitiveEnumValuesAllowed(true);
+        CommandLine quorum = new CommandLine(new Quorum());
+        ServiceLoader.load(AddedCommand.class, Quorum.class.getClassLoader()).forEach(quorum::addSubcommand);
+        if (!quorum.getSubcommands().containsKey("bench")) {
+            quorum.addSubcommand(new MissingBench());
+        }
+        return quorum.setCaseInsensitiveEnumValuesAllowed(true);
     }
 
     private static int exitCode(Throwable exception) {

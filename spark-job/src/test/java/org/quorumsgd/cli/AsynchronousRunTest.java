@@ -1,8 +1,6 @@
 package org.quorumsgd.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatNoException;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
 import java.io.IOException;
@@ -14,16 +12,12 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.run.AgentsTable;
 import org.quorumsgd.run.RoundsTable;
 import org.quorumsgd.run.Row;
 import org.quorumsgd.run.RunStatus;
 import org.quorumsgd.run.StalenessTable;
 import org.quorumsgd.run.Summary;
-import org.quorumsgd.suite.TrainingComparison;
 
 /** Runs of agents that wait for nobody, from the command line. */
 final class AsynchronousRunTest {
@@ -117,16 +111,6 @@ final class AsynchronousRunTest {
     }
 
     /** A benchmark of the synchronous engine must not carry the name of another. */
-    @ParameterizedTest
-    @ValueSource(strings = {"clock=virtual", "algorithm=downpour"})
-    void aBenchmarkOfOtherThanRoundsTogetherIsRefused(String override) {
-        assertThatThrownBy(() -> TrainingComparison.check(List.of(override)))
-                .isInstanceOf(InvalidInputException.class)
-                .hasMessageContaining(
-                        "Invalid clock: virtual (expected none in a benchmark, which measures rounds together)");
-        assertThatNoException().isThrownBy(() -> TrainingComparison.check(List.of("algorithm=easgd")));
-    }
-
     @Test
     void onTheQuadraticNoClosedFormIsClaimed() throws IOException {
         Training training = Training.of(directory, CONFIGURATION);

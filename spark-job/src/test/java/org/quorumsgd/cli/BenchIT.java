@@ -14,7 +14,6 @@ import org.quorumsgd.run.BenchReport;
 import org.quorumsgd.run.BenchTable;
 import org.quorumsgd.run.Row;
 import org.quorumsgd.run.TableReader;
-import org.quorumsgd.suite.Comparisons;
 
 /** {@code bench} with real contenders in processes of their own; what they measure is not judged here. */
 @Tag("long")
@@ -53,7 +52,8 @@ final class BenchIT {
         try (JobProcess bench = bench("machine,speed", "c")) {
             bench.endsWith(ExitCode.INVALID_INPUT);
             assertThat(bench.err())
-                    .contains("Invalid --only: speed (expected one of " + String.join(", ", Comparisons.NAMES) + ")");
+                    .anyMatch(
+                            line -> line.matches("Invalid --only: speed \\(expected one of training, .*, checkout\\)"));
         }
         assertThat(directory.resolve("c")).doesNotExist();
     }
@@ -64,6 +64,10 @@ final class BenchIT {
                 JobProcess.sparkHome(directory).resolve("bin/spark-submit").toString(),
                 "--class",
                 Quorum.class.getName(),
+                "--jars",
+                JobProcess.REPOSITORY
+                        .resolve("benchmarks/suite/target/quorum-bench.jar")
+                        .toString(),
                 JobProcess.JAR.toString(),
                 "bench",
                 "--quick",

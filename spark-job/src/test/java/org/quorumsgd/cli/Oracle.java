@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.run.QuorumHash;
-import org.quorumsgd.suite.OracleContender;
+import org.quorumsgd.session.SingleThreadRun;
 
 /** A run of a configuration without Spark: all agents in one thread of this JVM. */
 public final class Oracle {
@@ -12,7 +12,7 @@ public final class Oracle {
 
     /** Hash of the quorum at the end. */
     public static String sha256(Path file) {
-        return QuorumHash.sha256(OracleContender.of(ConfigurationLoader.fromFile(file, List.of()))
+        return QuorumHash.sha256(SingleThreadRun.of(ConfigurationLoader.fromFile(file, List.of()))
                 .train());
     }
 }

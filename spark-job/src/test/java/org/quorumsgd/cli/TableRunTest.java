@@ -24,7 +24,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.quorumsgd.driver.ExitCode;
 import org.quorumsgd.run.RunStatus;
 import org.quorumsgd.run.Summary;
-import org.quorumsgd.suite.IncomeTable;
 import org.quorumsgd.table.Customers;
 import org.quorumsgd.table.FolderCatalog;
 

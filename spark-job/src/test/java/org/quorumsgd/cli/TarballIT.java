@@ -66,6 +66,15 @@ final class TarballIT {
     }
 
     @Test
+    void benchFindsItsJar() {
+        try (JobProcess bench = quorum(SPARK_HOME, "bench", "--only", "speed")) {
+            bench.endsWith(ExitCode.INVALID_INPUT);
+            assertThat(bench.err())
+                    .anyMatch(line -> line.startsWith("Invalid --only: speed (expected one of training, "));
+        }
+    }
+
+    @Test
     void withoutASparkHomeItSaysWhatIsMissing() {
         try (JobProcess run = quorum("", "train", "conf/digits.conf")) {
             run.endsWith(ExitCode.INVALID_INPUT);
@@ -95,7 +104,9 @@ final class TarballIT {
                         "NOTICE",
                         "README.md",
                         "lib/quorum.jar");
-        assertThat(files).filteredOn(file -> file.toString().endsWith(".jar")).hasSize(1);
+        assertThat(files)
+                .filteredOn(file -> file.toString().endsWith(".jar"))
+                .containsExactlyInAnyOrder(home.resolve("lib/quorum.jar"), home.resolve("lib/quorum-bench.jar"));
         assertThat(files)
                 .filteredOn(file -> file.startsWith(home.resolve("bin")))
                 .allMatch(Files::isExecutable);

@@ -1,33 +1,22 @@
-package org.quorumsgd.cli;
+package org.quorumsgd.suite;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
+import org.quorumsgd.cli.AddedCommand;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.contender.Contender;
 import org.quorumsgd.contender.ContenderServer;
 import org.quorumsgd.driver.ExitCode;
-import org.quorumsgd.suite.ContenderKind;
-import org.quorumsgd.suite.DriverContender;
-import org.quorumsgd.suite.EmptyJobContender;
-import org.quorumsgd.suite.EstimatorContender;
-import org.quorumsgd.suite.ExchangeContender;
-import org.quorumsgd.suite.JobContender;
-import org.quorumsgd.suite.OracleContender;
-import org.quorumsgd.suite.ScoringContender;
-import org.quorumsgd.suite.SimulationJobContender;
-import org.quorumsgd.suite.ThreadsContender;
-import org.quorumsgd.suite.WholeRunContender;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code quorum contender}: what {@code bench} starts to measure one thing; asked on standard input. */
 @Command(name = "contender", description = "One thing that bench measures.", hidden = true)
-final class ContenderCommand implements Callable<Integer> {
+public final class ContenderCommand implements AddedCommand {
     @Parameters(paramLabel = "KIND")
     private ContenderKind kind = ContenderKind.JOB;
 

@@ -1,4 +1,4 @@
-package org.quorumsgd.cli;
+package org.quorumsgd.suite;
 
 import java.io.IOException;
 import java.io.OutputStream;
@@ -15,12 +15,13 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.bench.Comparison;
 import org.quorumsgd.bench.Launcher;
 import org.quorumsgd.bench.Machine;
+import org.quorumsgd.cli.AddedCommand;
+import org.quorumsgd.cli.Quorum;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.driver.ExitCode;
@@ -29,8 +30,6 @@ import org.quorumsgd.run.BenchReport;
 import org.quorumsgd.run.BenchTable;
 import org.quorumsgd.run.RunIds;
 import org.quorumsgd.run.TableWriter;
-import org.quorumsgd.suite.Comparisons;
-import org.quorumsgd.suite.TrainingComparison;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -43,7 +42,7 @@ import picocli.CommandLine.Option;
         description = "Measures the Spark job beside the same network without Spark, libtorch and Deeplearning4j's own"
                 + " training, in turn, and what a round costs.",
         mixinStandardHelpOptions = true)
-final class BenchCommand implements Callable<Integer> {
+public final class BenchCommand implements AddedCommand {
     @Option(names = "--quick", description = "Fewer and shorter repetitions; under 3 minutes on 2 cores.")
     private boolean quick;
 
@@ -99,7 +98,12 @@ final class BenchCommand implements Callable<Integer> {
         Path scratch = Files.createTempDirectory("quorum-bench");
         try {
             Launcher launcher = new Launcher(
-                    jar(), Path.of(System.getenv("SPARK_HOME")), root.toAbsolutePath(), logs.toAbsolutePath(), scratch);
+                    jarOf(Quorum.class),
+                    jarOf(BenchCommand.class),
+                    Path.of(System.getenv("SPARK_HOME")),
+                    root.toAbsolutePath(),
+                    logs.toAbsolutePath(),
+                    scratch);
             BenchReport report = run(
                     new Comparisons(
                             launcher,
@@ -194,13 +198,10 @@ final class BenchCommand implements Callable<Integer> {
         }
     }
 
-    private static Path jar() {
+    private static Path jarOf(Class<?> type) {
         try {
-            return Path.of(Quorum.class
-                    .getProtectionDomain()
-                    .getCodeSource()
-                    .getLocation()
-                    .toURI());
+            return Path.of(
+                    type.getProtectionDomain().getCodeSource().getLocation().toURI());
         } catch (URISyntaxException e) {
             throw new IllegalStateException(e);
         }

@@ -15,12 +15,13 @@ import org.quorumsgd.contender.Contender;
  * The command lines of the contenders.
  *
  * @param jar quorum.jar
+ * @param benchJar quorum-bench.jar
  * @param sparkHome the Spark that runs it
  * @param root the checkout that {@code bin/quorum} and the peers are in
  * @param logs directory of the contenders' log files
  * @param scratch for what has to be gone afterwards
  */
-public record Launcher(Path jar, Path sparkHome, Path root, Path logs, Path scratch) {
+public record Launcher(Path jar, Path benchJar, Path sparkHome, Path root, Path logs, Path scratch) {
     private static final String COMMAND_LINE = "org.quorumsgd.cli.Quorum";
     /** Agents are the parallelism. */
     private static final Map<String, String> ONE_THREAD_AN_AGENT = Map.of("OMP_NUM_THREADS", "1");
@@ -30,9 +31,9 @@ public record Launcher(Path jar, Path sparkHome, Path root, Path logs, Path scra
 
     private static final Map<String, String> THREADS_AS_IT_COMES = Map.of("OMP_NUM_THREADS", "");
 
-    /** Something that quorum.jar measures. */
+    /** Starts a contender of quorum-bench.jar. */
     public ContenderProcess job(String name, String master, List<String> arguments) {
-        List<String> words = submit(sparkHome, master, COMMAND_LINE, jar.toString());
+        List<String> words = submitContender(sparkHome, master);
         return start(name, words, arguments, ONE_THREAD_AN_AGENT);
     }
 
@@ -44,19 +45,14 @@ public record Launcher(Path jar, Path sparkHome, Path root, Path logs, Path scra
     /** The same for any master, with options for the driver's JVM. */
     public ContenderProcess driver(String name, String master, String options, List<String> arguments) {
         Path home = passingSparkHome();
-        List<String> words = submit(home, master, COMMAND_LINE, "--driver-java-options", options, jar.toString());
+        List<String> words = submitContender(home, master, "--driver-java-options", options);
         return start(name, words, arguments, Map.of("OMP_NUM_THREADS", "1", "SPARK_HOME", home.toString()));
     }
 
     /** The same in a JVM that simulations can compute in. */
     public Contender simulation(String name, String master, List<String> arguments) {
-        List<String> words = submit(
-                sparkHome,
-                master,
-                COMMAND_LINE,
-                "--conf",
-                "spark.driver.defaultJavaOptions=--add-modules=jdk.incubator.vector",
-                jar.toString());
+        List<String> words = submitContender(
+                sparkHome, master, "--conf", "spark.driver.defaultJavaOptions=--add-modules=jdk.incubator.vector");
         return start(name, words, arguments, ONE_THREAD_AN_AGENT);
     }
 
@@ -91,7 +87,7 @@ public record Launcher(Path jar, Path sparkHome, Path root, Path logs, Path scra
 
     /** With the {@code bin/quorum} of another checkout. */
     public Launcher in(Path checkout) {
-        return new Launcher(jar, sparkHome, checkout, logs, scratch);
+        return new Launcher(jar, benchJar, sparkHome, checkout, logs, scratch);
     }
 
     /** A file that ships in {@code conf}. */
@@ -140,6 +136,12 @@ public record Launcher(Path jar, Path sparkHome, Path root, Path logs, Path scra
 
     private Path parameterAveragingJar() {
         return root.resolve("benchmarks/deeplearning4j/target/deeplearning4j-peer.jar");
+    }
+
+    private List<String> submitContender(Path home, String master, String... options) {
+        List<String> words = submit(home, master, COMMAND_LINE, options);
+        words.addAll(List.of("--jars", benchJar.toUri().toString(), jar.toUri().toString()));
+        return words;
     }
 
     private static List<String> submit(Path home, String master, String mainClass, String... last) {

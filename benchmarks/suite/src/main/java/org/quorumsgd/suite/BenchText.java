@@ -1,4 +1,4 @@
-package org.quorumsgd.cli;
+package org.quorumsgd.suite;
 
 import java.util.ArrayList;
 import java.util.List;

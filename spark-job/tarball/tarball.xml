@@ -39,5 +39,10 @@
       <destName>quorum.jar</destName>
       <fileMode>0644</fileMode>
     </file>
+    <file>
+      <source>${maven.multiModuleProjectDirectory}/benchmarks/suite/target/quorum-bench.jar</source>
+      <outputDirectory>lib</outputDirectory>
+      <fileMode>0644</fileMode>
+    </file>
   </files>
 </assembly>

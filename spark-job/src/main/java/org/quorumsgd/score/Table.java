@@ -7,7 +7,7 @@ import org.apache.spark.sql.Row;
 import org.apache.spark.sql.RuntimeConfig;
 import org.apache.spark.sql.SparkSession;
 import org.quorumsgd.config.InvalidInputException;
-import org.quorumsgd.table.TableOpener;
+import org.quorumsgd.reading.TableOpener;
 
 /**
  * Rows by a name, as people give it: {@code scores.parquet}, {@code ./scores}, {@code s3a://bucket/scores}, or {@code sales.scores}, a

@@ -23,6 +23,9 @@ import org.quorumsgd.config.NearestName;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.config.TrainingLoss;
 import org.quorumsgd.data.ComposedText;
+import org.quorumsgd.reading.DelimitedText;
+import org.quorumsgd.reading.TableOpener;
+import org.quorumsgd.reading.UntypedText;
 
 /**
  * What a table that nobody has described yet offers to learn.

@@ -26,6 +26,8 @@ import org.quorumsgd.learning.Losses;
 import org.quorumsgd.learning.NetworkLoss;
 import org.quorumsgd.random.Purpose;
 import org.quorumsgd.random.RandomStreams;
+import org.quorumsgd.reading.TableOpener;
+import org.quorumsgd.reading.UntypedText;
 
 /** A table whose rows have been looked at once: what there is to learn, and how many rows are for what. The rows stay where they are. */
 public final class TableData {

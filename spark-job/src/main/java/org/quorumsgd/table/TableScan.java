@@ -14,6 +14,7 @@ import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.unsafe.types.UTF8String;
+import org.quorumsgd.reading.MalformedRow;
 
 /**
  * What one pass over the rows finds; scans of parts of a table are put together by {@link #plus}, in any order.

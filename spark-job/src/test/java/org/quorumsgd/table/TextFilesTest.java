@@ -25,6 +25,8 @@ import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.data.TablePreparation;
 import org.quorumsgd.data.io.HadoopFiles;
 import org.quorumsgd.engine.SparkDefaults;
+import org.quorumsgd.reading.MalformedRow;
+import org.quorumsgd.reading.TableOpener;
 
 /** One small table, saved as people, Windows and spreadsheets save it. */
 final class TextFilesTest {

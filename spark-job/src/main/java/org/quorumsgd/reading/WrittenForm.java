@@ -1,4 +1,4 @@
-package org.quorumsgd.table;
+package org.quorumsgd.reading;
 
 import static org.apache.spark.sql.functions.concat;
 import static org.apache.spark.sql.functions.lit;

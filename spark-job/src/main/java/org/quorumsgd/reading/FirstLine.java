@@ -1,4 +1,4 @@
-package org.quorumsgd.table;
+package org.quorumsgd.reading;
 
 import java.util.Arrays;
 import java.util.List;

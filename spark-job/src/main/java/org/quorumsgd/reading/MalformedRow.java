@@ -1,14 +1,14 @@
-package org.quorumsgd.table;
+package org.quorumsgd.reading;
 
 import java.util.function.Supplier;
 import org.quorumsgd.config.InvalidInputException;
 
 /** Spark's report of a row that its reader cannot take, said in one line. */
-final class MalformedRow {
+public final class MalformedRow {
     private MalformedRow() {}
 
     /** @throws InvalidInputException in place of what a job over such a row ends with */
-    static <T> T told(Supplier<T> job) {
+    public static <T> T told(Supplier<T> job) {
         try {
             return job.get();
         } catch (Exception e) { // Spark's own are checked ones that its methods do not declare

@@ -1,4 +1,4 @@
-package org.quorumsgd.table;
+package org.quorumsgd.reading;
 
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
@@ -66,7 +66,11 @@ record TypedText(StructType types, Map<String, WrittenForm> written) {
     Dataset<Row> read(Function<StructType, Dataset<Row>> table) {
         Dataset<Row> typed = table.apply(types);
         for (Map.Entry<String, WrittenForm> column : written.entrySet()) {
-            typed = typed.withColumn(column.getKey(), column.getValue().read(SelectedColumns.quoted(column.getKey())));
+            typed = typed.withColumn(
+                    column.getKey(),
+                    column.getValue()
+                            .read(org.apache.spark.sql.functions.col(
+                                    "`" + column.getKey().replace("`", "``") + "`")));
         }
         return typed;
     }

@@ -1,4 +1,4 @@
-package org.quorumsgd.table;
+package org.quorumsgd.reading;
 
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -8,7 +8,7 @@ import org.apache.spark.sql.SparkSession;
 import org.quorumsgd.config.InvalidInputException;
 
 /** CSV files, which tell neither separator nor encoding nor types: read as their first line says, and refused where that cannot be right. */
-final class DelimitedText {
+public final class DelimitedText {
     static final String FORMAT = "csv";
 
     private static final String ENCODING = "encoding";
@@ -112,7 +112,7 @@ final class DelimitedText {
     }
 
     /** Whether the column had no name; a data frame's index is saved like that. */
-    static boolean isUnnamed(String column) {
+    public static boolean isUnnamed(String column) {
         return column.matches(UNNAMED);
     }
 }

@@ -1,4 +1,4 @@
-package org.quorumsgd.table;
+package org.quorumsgd.reading;
 
 import java.util.Collection;
 import java.util.List;
@@ -13,7 +13,7 @@ import org.quorumsgd.config.Problems;
  * @param others texts among plain numbers, such as {@code ?} for what is missing
  * @param written a number or date written another way, such as {@code 1,234.5} or {@code 31/12/2026}; empty for none
  */
-record UntypedText(List<String> others, String written) {
+public record UntypedText(List<String> others, String written) {
     static final Pattern PLAIN = Pattern.compile("[-+]?(\\d+\\.?\\d*|\\.\\d+)([eE][-+]?\\d+)?");
     private static final Pattern WRITTEN = Pattern.compile(
             "[-+(]?[$€£]?\\h?(\\d{1,3}([ ,.'’\\h]\\d{3})+|\\d+)([.,]\\d+)?\\h?[%€$£)]?|\\d{1,2}([./ -])(\\d{1,2}|\\p{L}{3,9})\\4\\d{2,4}|\\d{4}([./])\\d{1,2}\\6\\d{1,2}");
@@ -30,7 +30,7 @@ record UntypedText(List<String> others, String written) {
     private static final UntypedText IS_PLAIN = new UntypedText(List.of(), "");
 
     /** @param texts the different ones of a column */
-    static UntypedText of(Collection<String> texts) {
+    public static UntypedText of(Collection<String> texts) {
         Optional<String> first = texts.stream().findFirst();
         if (first.isPresent()
                 && texts.stream().allMatch(text -> DATE.matcher(text).matches())) {
@@ -52,19 +52,19 @@ record UntypedText(List<String> others, String written) {
     }
 
     /** Whether nothing speaks against its being text. */
-    boolean isPlain() {
+    public boolean isPlain() {
         return others.isEmpty() && written.isEmpty();
     }
 
     /** In a message or a comment. */
-    String description() {
+    public String description() {
         return written.isEmpty()
                 ? "numbers but for \"" + String.join("\", \"", others.subList(0, Math.min(3, others.size()))) + "\""
                 : "written as " + written;
     }
 
     /** @param remedy what else helps */
-    static void check(String what, Collection<String> texts, String remedy, Problems problems) {
+    public static void check(String what, Collection<String> texts, String remedy, Problems problems) {
         checkEncoding(what, texts, problems);
         UntypedText text = of(texts);
         if (!text.others.isEmpty()) {
@@ -87,7 +87,7 @@ record UntypedText(List<String> others, String written) {
     }
 
     /** A character that its reader could not make out stands for a file in another encoding. */
-    static void checkEncoding(String what, Collection<String> texts, Problems problems) {
+    public static void checkEncoding(String what, Collection<String> texts, Problems problems) {
         Optional<String> foreign =
                 texts.stream().filter(text -> text.indexOf('\uFFFD') >= 0).findFirst();
         if (foreign.isPresent()) {

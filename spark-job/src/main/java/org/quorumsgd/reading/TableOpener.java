@@ -1,4 +1,4 @@
-package org.quorumsgd.table;
+package org.quorumsgd.reading;
 
 import static org.apache.spark.sql.functions.col;
 
@@ -27,12 +27,12 @@ public final class TableOpener {
         Dataset<Row> in(SparkSession session);
     }
 
-    TableOpener(Configuration configuration) {
+    public TableOpener(Configuration configuration) {
         this.configuration = configuration;
     }
 
     /** The table that {@code data.table} or {@code data.path} names. */
-    Dataset<Row> open(SparkSession session) {
+    public Dataset<Row> open(SparkSession session) {
         Optional<String> table = configuration.value(Keys.DATA_TABLE);
         return table.isPresent()
                 ? byName(session, Keys.DATA_TABLE.name(), table.get())
@@ -43,7 +43,7 @@ public final class TableOpener {
     }
 
     /** The table of {@code data.test-path}, if there is one. */
-    Optional<Dataset<Row>> openTest(SparkSession session) {
+    public Optional<Dataset<Row>> openTest(SparkSession session) {
         return configuration
                 .value(Keys.DATA_TEST_PATH)
                 .map(test -> configuration.value(Keys.DATA_TABLE).isPresent()
@@ -135,7 +135,7 @@ public final class TableOpener {
     }
 
     /** Whether the table is of text, in which numbers are only guessed. */
-    boolean isText() {
+    public boolean isText() {
         return configuration.value(Keys.DATA_TABLE).isEmpty()
                 && configuration
                         .value(Keys.DATA_PATH)

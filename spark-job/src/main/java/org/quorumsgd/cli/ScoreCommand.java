@@ -16,11 +16,12 @@ import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.driver.EventLogs;
 import org.quorumsgd.driver.ExitCode;
-import org.quorumsgd.score.SavedRun;
+import org.quorumsgd.model.SavedRun;
+import org.quorumsgd.model.TrainedModel;
+import org.quorumsgd.score.RunRows;
 import org.quorumsgd.score.ScoreDestination;
 import org.quorumsgd.score.ScoredTable;
 import org.quorumsgd.score.Table;
-import org.quorumsgd.score.TrainedModel;
 import org.quorumsgd.session.RunLauncher;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -144,16 +145,16 @@ final class ScoreCommand implements Callable<Integer> {
     }
 
     private ScoredTable scored(SparkSession session, SavedRun saved, TrainedModel model) throws IOException {
-        SavedRun.Rows rows;
+        RunRows.Rows rows;
         List<String> given;
         if (data == null) {
-            rows = saved.testRows(session);
+            rows = new RunRows(saved).testRows(session);
             given = List.of(rows.table().columns());
         } else {
             Table table = new Table(data);
             String format = dataFormat == null ? table.format() : dataFormat;
-            Dataset<Row> read = table.read(session, format, saved.readerOptions(format));
-            rows = saved.rows(read);
+            Dataset<Row> read = table.read(session, format, new RunRows(saved).readerOptions(format));
+            rows = new RunRows(saved).rows(read);
             given = List.of(read.columns());
         }
         List<String> kept = keep != null

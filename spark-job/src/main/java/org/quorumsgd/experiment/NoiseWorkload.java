@@ -12,8 +12,8 @@ import org.quorumsgd.data.image.NoiseImages;
 import org.quorumsgd.data.image.Normalisation;
 import org.quorumsgd.learning.CrossEntropy;
 import org.quorumsgd.learning.Network;
+import org.quorumsgd.model.TrainedModel;
 import org.quorumsgd.random.RandomStreams;
-import org.quorumsgd.score.TrainedModel;
 
 /** What is trained on where only speed counts: images of noise in the shape of CIFAR-10, or a quadratic. */
 public final class NoiseWorkload {

@@ -11,6 +11,7 @@ import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.run.Summary;
+import org.quorumsgd.score.OutputColumns;
 
 /** What {@link QuorumRegressor} has trained. */
 public final class QuorumRegressionModel extends RegressionModel<Vector, QuorumRegressionModel> implements MLWritable {
@@ -62,7 +63,7 @@ public final class QuorumRegressionModel extends RegressionModel<Vector, QuorumR
                 .with(
                         List.of(rows.columns()),
                         List.of(transformSchema(rows.schema()).apply(getPredictionCol())),
-                        run.model().predictions());
+                        OutputColumns.predictions(run.model()));
     }
 
     /** Of one row; a table goes through {@link #transform}, many rows at a time. */

@@ -16,9 +16,9 @@ import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Encoders;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
+import org.quorumsgd.model.SavedRun;
+import org.quorumsgd.model.TrainedModel;
 import org.quorumsgd.run.Summary;
-import org.quorumsgd.score.SavedRun;
-import org.quorumsgd.score.TrainedModel;
 
 /**
  * A finished run in memory: its model, and the files that it takes to have it again, which are those of a run directory.

@@ -17,6 +17,7 @@ import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.learning.NetworkComputation;
+import org.quorumsgd.model.TrainedModel;
 
 /** A pass of a model over the rows of a table, batch by batch, where they are. */
 public final class RowScoring {

@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.EvaluationSums;
 import org.quorumsgd.learning.ExampleBatch;
 import org.quorumsgd.learning.NetworkComputation;
+import org.quorumsgd.model.ModelInput;
+import org.quorumsgd.model.TrainedModel;
 
 /** The rows of a partition with what a model makes of them, batch by batch. */
 final class ScoredRows implements Iterator<Row> {

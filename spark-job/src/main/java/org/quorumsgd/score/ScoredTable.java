@@ -14,6 +14,7 @@ import org.apache.spark.sql.types.StructType;
 import org.quorumsgd.agent.EvaluationSums;
 import org.quorumsgd.compat.Seqs;
 import org.quorumsgd.config.Problems;
+import org.quorumsgd.model.TrainedModel;
 
 /** A table with what a model says of its rows: {@code prediction} and, of a classifier, {@code probability}, one for each class. */
 public final class ScoredTable {
@@ -103,7 +104,7 @@ public final class ScoredTable {
     private static OutputColumns columns(TrainedModel model) {
         List<String> classes = model.classes();
         if (classes.isEmpty()) {
-            return model.predictions();
+            return OutputColumns.predictions(model);
         }
         boolean numbered = isNumbered(classes);
         return outputs -> {

@@ -2,6 +2,7 @@ package org.quorumsgd.score;
 
 import org.quorumsgd.learning.ExampleBatch;
 import org.quorumsgd.learning.NetworkComputation;
+import org.quorumsgd.model.TrainedModel;
 
 /** Outputs of one batch again and again: the least that scoring can cost. Belongs to one thread. */
 public final class ForwardLoop {

@@ -1,4 +1,4 @@
-package org.quorumsgd.score;
+package org.quorumsgd.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

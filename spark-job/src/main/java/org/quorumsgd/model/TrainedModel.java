@@ -1,4 +1,4 @@
-package org.quorumsgd.score;
+package org.quorumsgd.model;
 
 import com.esotericsoftware.kryo.DefaultSerializer;
 import com.esotericsoftware.kryo.serializers.JavaSerializer;
@@ -41,7 +41,7 @@ public record TrainedModel(
     }
 
     /** Made ready here; belongs to one thread. */
-    NetworkComputation open() {
+    public NetworkComputation open() {
         network.enable();
         NetworkComputation computation = network.open(loss);
         computation.load(model);
@@ -58,13 +58,7 @@ public record TrainedModel(
         return input.prediction(output);
     }
 
-    /** The same as a column. It goes with every task, so the parameters stay out of it. */
-    public OutputColumns predictions() {
-        ModelInput alone = input;
-        return outputs -> new Object[] {alone.prediction(outputs[0])};
-    }
-
-    /** What the network gives for one row; for many see {@link RowScoring}. */
+    /** What the network gives for one row; for many see {@code RowScoring}. */
     public float[] outputs(float[] row) {
         ExampleBatch batch = new ExampleBatch(new float[input.features()], new float[1]);
         input.copy(row, batch.features(), 0);

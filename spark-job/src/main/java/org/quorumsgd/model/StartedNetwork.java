@@ -1,4 +1,4 @@
-package org.quorumsgd.score;
+package org.quorumsgd.model;
 
 import java.util.List;
 import org.quorumsgd.agent.AgentState;

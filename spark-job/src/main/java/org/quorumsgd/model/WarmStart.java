@@ -1,4 +1,4 @@
-package org.quorumsgd.score;
+package org.quorumsgd.model;
 
 import java.io.Serializable;
 import java.util.ArrayList;

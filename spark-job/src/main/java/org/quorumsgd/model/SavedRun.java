@@ -1,14 +1,10 @@
-package org.quorumsgd.score;
+package org.quorumsgd.model;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Map;
-import org.apache.spark.sql.Dataset;
-import org.apache.spark.sql.Row;
-import org.apache.spark.sql.SparkSession;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.AgentState;
 import org.quorumsgd.agent.Model;
@@ -19,13 +15,9 @@ import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.StartPoint;
 import org.quorumsgd.data.TablePreparation;
-import org.quorumsgd.data.image.AgentImages;
 import org.quorumsgd.data.image.DataSettings;
-import org.quorumsgd.data.image.ImageDataSet;
-import org.quorumsgd.data.image.ImageDataSets;
 import org.quorumsgd.data.image.ImageShape;
 import org.quorumsgd.data.image.Normalisation;
-import org.quorumsgd.data.io.HadoopFiles;
 import org.quorumsgd.dl4j.Dl4jNetwork;
 import org.quorumsgd.dl4j.SavedNetwork;
 import org.quorumsgd.files.HadoopDirectory;
@@ -34,11 +26,8 @@ import org.quorumsgd.learning.Losses;
 import org.quorumsgd.learning.Network;
 import org.quorumsgd.learning.NetworkLoss;
 import org.quorumsgd.random.RandomStreams;
-import org.quorumsgd.reading.TableOpener;
 import org.quorumsgd.run.Manifest;
 import org.quorumsgd.run.ModelCard;
-import org.quorumsgd.table.RowNumbers;
-import org.quorumsgd.table.TableData;
 import org.quorumsgd.torch.ScriptFile;
 import org.quorumsgd.torch.ScriptNetwork;
 import org.quorumsgd.torch.TorchPreset;
@@ -60,8 +49,6 @@ public record SavedRun(
     private static final int TRIAL_BATCH = 2;
     /** Of runs without a card whose configuration does not say. */
     private static final int USUAL_CLASSES = 10;
-    /** Of a column that is taken away again. */
-    private static final String NUMBERS = "_quorum_numbers";
 
     /**
      * Opens it.
@@ -140,43 +127,6 @@ public record SavedRun(
         return new TrainedModel(
                 network, model, rows, loss, card.classes(), configuration.value(Keys.EVALUATION_BATCH_SIZE));
     }
-
-    /**
-     * The run's own test data, as its agents hold them, so that judging the model gives the run's own test error: number, label and pixels
-     * of images, or label and numbers of rows.
-     */
-    public Rows testRows(SparkSession session) {
-        if (preparation != null) {
-            return new Rows(TableData.open(session, configuration).test(session), TableData.NUMBERS, TableData.LABEL);
-        }
-        ImageDataSet dataSet = ImageDataSets.open(DataSettings.of(configuration), HadoopFiles.of(hadoop));
-        String image = configuration.value(Keys.DATA_IMAGE_COLUMN);
-        String label = configuration.value(Keys.DATA_LABEL_COLUMN);
-        return new Rows(TestImages.table(session, AgentImages.of(dataSet, configuration), image, label), image, label);
-    }
-
-    /** Options that the run's table was read with, where it was files of this format. */
-    public Map<String, String> readerOptions(String format) {
-        return TableOpener.options(configuration, format);
-    }
-
-    /** Any rows with the columns that the run was trained on; its label may be missing. */
-    public Rows rows(Dataset<Row> table) {
-        String label = configuration.value(Keys.DATA_LABEL_COLUMN);
-        if (preparation == null) {
-            return new Rows(table, configuration.value(Keys.DATA_IMAGE_COLUMN), label);
-        }
-        return new Rows(
-                table.withColumn(NUMBERS, RowNumbers.of(table.schema(), preparation)), NUMBERS, preparation.label());
-    }
-
-    /**
-     * Rows that a model can be applied to.
-     *
-     * @param features name of the column that it takes
-     * @param label name of the column with what is known; it may be missing
-     */
-    public record Rows(Dataset<Row> table, String features, String label) {}
 
     private Network network(SavedNetwork saved, ImageShape input, int outputs) {
         Network network = new Dl4jNetwork(

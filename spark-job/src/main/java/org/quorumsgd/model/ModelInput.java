@@ -1,11 +1,11 @@
-package org.quorumsgd.score;
+package org.quorumsgd.model;
 
 import java.io.Serializable;
 import org.quorumsgd.data.TablePreparation;
 import org.quorumsgd.data.image.Normalisation;
 
 /** How the numbers of a row become what a network takes, and its output what is predicted. */
-sealed interface ModelInput extends Serializable {
+public sealed interface ModelInput extends Serializable {
     /** Numbers in a row. */
     int numbers();
 

@@ -1,0 +1,64 @@
+package org.quorumsgd.score;
+
+import java.util.Map;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Row;
+import org.apache.spark.sql.SparkSession;
+import org.quorumsgd.config.Configuration;
+import org.quorumsgd.config.Keys;
+import org.quorumsgd.data.TablePreparation;
+import org.quorumsgd.data.image.AgentImages;
+import org.quorumsgd.data.image.DataSettings;
+import org.quorumsgd.data.image.ImageDataSet;
+import org.quorumsgd.data.image.ImageDataSets;
+import org.quorumsgd.data.io.HadoopFiles;
+import org.quorumsgd.model.SavedRun;
+import org.quorumsgd.reading.TableOpener;
+import org.quorumsgd.table.RowNumbers;
+import org.quorumsgd.table.TableData;
+
+/** Finds the rows that a finished run's model is applied to. */
+public record RunRows(SavedRun run) {
+    /** The name of a temporary column. */
+    private static final String NUMBERS = "_quorum_numbers";
+
+    /**
+     * The run's own test data, as its agents hold them, so that judging the model gives the run's own test error: number, label and pixels
+     * of images, or label and numbers of rows.
+     */
+    public Rows testRows(SparkSession session) {
+        Configuration configuration = run.configuration();
+        if (run.preparation() != null) {
+            return new Rows(TableData.open(session, configuration).test(session), TableData.NUMBERS, TableData.LABEL);
+        }
+        ImageDataSet dataSet = ImageDataSets.open(DataSettings.of(configuration), HadoopFiles.of(run.hadoop()));
+        String image = configuration.value(Keys.DATA_IMAGE_COLUMN);
+        String label = configuration.value(Keys.DATA_LABEL_COLUMN);
+        return new Rows(TestImages.table(session, AgentImages.of(dataSet, configuration), image, label), image, label);
+    }
+
+    /** Options that the run's table was read with, where it was files of this format. */
+    public Map<String, String> readerOptions(String format) {
+        return TableOpener.options(run.configuration(), format);
+    }
+
+    /** Any rows with the columns that the run was trained on; its label may be missing. */
+    public Rows rows(Dataset<Row> table) {
+        Configuration configuration = run.configuration();
+        TablePreparation preparation = run.preparation();
+        String label = configuration.value(Keys.DATA_LABEL_COLUMN);
+        if (preparation == null) {
+            return new Rows(table, configuration.value(Keys.DATA_IMAGE_COLUMN), label);
+        }
+        return new Rows(
+                table.withColumn(NUMBERS, RowNumbers.of(table.schema(), preparation)), NUMBERS, preparation.label());
+    }
+
+    /**
+     * Rows that a model can be applied to.
+     *
+     * @param features name of the column that it takes
+     * @param label name of the column with what is known; it may be missing
+     */
+    public record Rows(Dataset<Row> table, String features, String label) {}
+}

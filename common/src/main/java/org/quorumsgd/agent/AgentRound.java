@@ -30,10 +30,11 @@ public final class AgentRound {
      * Runs the round.
      *
      * @param state the agent before the round; left as it is
-     * @param signal what the driver sent; left as it is
+     * @param sent what the driver sent; left as it is
      */
     public static RoundResult run(
-            AgentState state, RoundPlan plan, CommonSignal signal, AgentRules rules, Objective objective) {
+            AgentState state, RoundPlan plan, CommonSignal sent, AgentRules rules, Objective objective) {
+        CommonSignal signal = sent.ofAgent(state.agent(), state.position().length());
         Residence here = objective.residence();
         AgentState at = here.arrive(state);
         boolean velocityMoves = rules.optimiser().keepsVelocity() || plan.velocityStrength() != 0;

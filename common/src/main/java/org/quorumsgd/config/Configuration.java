@@ -95,8 +95,19 @@ public final class Configuration implements Serializable {
      * of a later version changes nothing until it is used.
      */
     public String roundSha256() {
-        return sha256Of(
-                Keys.all().stream().filter(key -> !key.isFree() && !value(key).equals(key.defaultValue())));
+        return sha256Of(Keys.all().stream()
+                .filter(key -> decidesResult(key) && !value(key).equals(key.defaultValue())));
+    }
+
+    /** Returns whether the validation losses decide which model is delivered or when the run ends. */
+    public boolean selectsByValidation() {
+        return value(Keys.SELECTION_KEEP) == KeptModel.BEST
+                || value(Keys.SELECTION_PATIENCE).isPresent();
+    }
+
+    /** Returns whether another value of the key would give this run another result, so that a resumed run must not change it. */
+    public boolean decidesResult(Key<?> key) {
+        return !key.isFree() || (key.equals(Keys.EVALUATION_EVERY_EPOCHS) && selectsByValidation());
     }
 
     private String sha256Of(Stream<Key<?>> keys) {

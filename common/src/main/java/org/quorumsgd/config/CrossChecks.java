@@ -63,6 +63,8 @@ final class CrossChecks {
                     look.value(Keys.SIMULATION_LEARNING_RATE_FLOOR) > look.value(Keys.SIMULATION_LEARNING_RATE),
                     Keys.SIMULATION_LEARNING_RATE_FLOOR,
                     "at most simulation.learning-rate = " + look.value(Keys.SIMULATION_LEARNING_RATE)),
+            EnsembleChecks::groups,
+            EnsembleChecks::selectedModels,
             ClockChecks::run,
             DecentralizedChecks::run);
 

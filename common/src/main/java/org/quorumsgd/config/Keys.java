@@ -484,7 +484,8 @@ public final class Keys {
 
     public static final Key<Double> EVALUATION_EVERY_EPOCHS = key("evaluation.every-epochs", numberAbove(0), 1.0)
             .unit("epochs")
-            .text("Time between two evaluations of the reported model.")
+            .text(
+                    "Time between two evaluations of the reported model. With selection.keep = best or selection.patience it decides the result, and a resumed run must keep it.")
             .free();
     public static final Key<Integer> EVALUATION_BATCH_SIZE = key("evaluation.batch-size", integerAtLeast(1), 256)
             .unit("examples")

@@ -2,8 +2,10 @@ package org.quorumsgd.ensemble;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.quorumsgd.measure.CentreOfMass;
 import org.quorumsgd.quorum.QuorumState;
+import org.quorumsgd.vector.JoinedVector;
 import org.quorumsgd.vector.Vector;
 
 /**
@@ -36,6 +38,26 @@ record CommonVectors(Vector centre, Vector weightedCentre, Vector velocity, Quor
 
     CommonVectors with(QuorumState nextQuorum, Vector nextAverage) {
         return new CommonVectors(centre, weightedCentre, velocity, nextQuorum, nextAverage);
+    }
+
+    /** Joins the vectors of several groups, without copying them. */
+    static CommonVectors join(List<CommonVectors> groups) {
+        List<List<Vector>> lists = groups.stream().map(CommonVectors::list).toList();
+        return of(IntStream.range(0, lists.get(0).size())
+                .mapToObj(i ->
+                        JoinedVector.of(lists.stream().map(list -> list.get(i)).toList()))
+                .toList());
+    }
+
+    /** Returns the vectors of each group, which is the inverse of {@link #join}. */
+    List<CommonVectors> split(int groups) {
+        List<List<Vector>> parts = list().stream()
+                .map(vector -> JoinedVector.split(vector, groups))
+                .toList();
+        return IntStream.range(0, groups)
+                .mapToObj(
+                        group -> of(parts.stream().map(part -> part.get(group)).toList()))
+                .toList();
     }
 
     List<Vector> list() {

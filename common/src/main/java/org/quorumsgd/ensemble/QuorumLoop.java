@@ -4,17 +4,21 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.IntFunction;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.AgentReport;
 import org.quorumsgd.agent.AgentRules;
 import org.quorumsgd.agent.CommonSignal;
 import org.quorumsgd.agent.EvaluationSums;
+import org.quorumsgd.agent.Groups;
 import org.quorumsgd.agent.Model;
 import org.quorumsgd.agent.RoundPlan;
 import org.quorumsgd.agent.Split;
 import org.quorumsgd.coupling.Judgement;
 import org.quorumsgd.measure.CentreAndSpread;
+import org.quorumsgd.measure.Synchronization;
 import org.quorumsgd.measure.UpdateAlignment;
 import org.quorumsgd.quorum.QuorumDynamics;
 import org.quorumsgd.quorum.QuorumState;
@@ -27,6 +31,9 @@ import org.quorumsgd.vector.Vector;
 /**
  * The driver's loop: sends the common signal to the agents, gathers them, moves the centre of mass and the quorum variable. The
  * same code drives every {@link Ensemble}, which is how a cluster gives the bits of the oracle.
+ *
+ * <p>Each of several {@link Groups} has vectors of its own. The loop shows them joined, shape (groups n,), so the reported model is an
+ * ensemble of the groups.
  */
 public final class QuorumLoop implements TrainingLoop {
     private final Ensemble ensemble;
@@ -35,6 +42,7 @@ public final class QuorumLoop implements TrainingLoop {
     private final Period period;
 
     private final int agents;
+    private final Groups groups;
     /** Empty while a round runs: the driver holds the agents once. */
     private List<AgentReport> reports;
 
@@ -43,7 +51,15 @@ public final class QuorumLoop implements TrainingLoop {
     /** k^j of the round to come. */
     private double[] gains;
 
+    /** The vectors of each group. */
+    private List<CommonVectors> ofGroups;
+
+    /** The same vectors, joined. */
     private CommonVectors common;
+
+    /** Vectors of the store that someone else still needs. */
+    private List<Vector> retained = List.of();
+
     private final ReportedModel reported;
 
     /** Places the agents; q_0 is their centre. */
@@ -70,13 +86,18 @@ public final class QuorumLoop implements TrainingLoop {
         this.period = period;
         this.reports = ensemble.start();
         this.agents = reports.size();
+        this.groups = rules.groups();
 
         this.step = resumed == null ? 0 : period.steps(resumed.rounds());
         Judgement judgement = resumed == null ? judgementAtStart() : resumed.judgement();
-        this.gains = rules.gains().at(step, agents, judgement);
-        CommonVectors atRest = CommonVectors.of(ensemble.store()
-                .map("centre at the start", agentVectors(), atRest(gains, rules.dynamics(), rules.reporting()))
-                .vectors());
+        this.gains = gainsAt(step, judgement);
+        List<List<AgentReport>> members = groups.split(reports);
+        CommonVectors atRest = CommonVectors.join(forEachGroup(group -> CommonVectors.of(ensemble.store()
+                .map(
+                        "centre at the start",
+                        vectors(members.get(group)),
+                        atRest(ofGroup(gains, group), rules.dynamics(), rules.reporting()))
+                .vectors())));
         this.state = resumed == null
                 ? new LoopState(
                         0,
@@ -87,8 +108,9 @@ public final class QuorumLoop implements TrainingLoop {
                         judgement)
                 : resumed.in(ensemble.store());
         this.common = atRest.with(state.quorum(), state.average());
+        this.ofGroups = common.split(groups.count());
         this.reported = new ReportedModel(
-                ensemble, rules.reporting(), new Reporting.Average(state.average(), state.averaged()), reports);
+                ensemble, rules.reporting(), new Reporting.Average(state.average(), state.averaged()), reports, groups);
     }
 
     private static SliceFunction atRest(double[] gains, QuorumDynamics dynamics, Reporting reporting) {
@@ -115,13 +137,14 @@ public final class QuorumLoop implements TrainingLoop {
         double commonRate = Collections.min(learningRates);
         double strength = commonRate * mean(gains);
         double[] felt = gains;
+        int coupled = agents / groups.count();
         boolean exchange = period.exchangesBefore(state.rounds());
         if (!exchange) {
             strength = 0;
             felt = new double[agents];
-        } else if (strength * agents > rules.betaLimit()) {
-            double share = rules.betaLimit() / (strength * agents);
-            strength = rules.betaLimit() / agents;
+        } else if (strength * coupled > rules.betaLimit()) {
+            double share = rules.betaLimit() / (strength * coupled);
+            strength = rules.betaLimit() / coupled;
             felt = Arrays.stream(gains).map(gain -> gain * share).toArray();
         }
         RoundPlan plan = new RoundPlan(
@@ -137,7 +160,7 @@ public final class QuorumLoop implements TrainingLoop {
         next.forEach(report -> DivergedException.refuse(state.rounds(), report));
         double lastRate = agentRules.learningRate().at(step + plan.localSteps() - 1)
                 * (factors.isEmpty() ? 1 : Collections.min(factors));
-        return complete(next, learningRates, felt, strength * agents, lastRate);
+        return complete(next, learningRates, felt, strength * coupled, lastRate);
     }
 
     private RoundRecord complete(
@@ -147,16 +170,25 @@ public final class QuorumLoop implements TrainingLoop {
 
         List<EvaluationSums> verdicts = rules.judging().isDue(step, nextStep) ? judgeAgents() : List.of();
         Judgement judgement = verdicts.isEmpty() ? state.judgement() : judgement(verdicts, nextStep);
-        double[] nextGains = rules.gains().at(nextStep, agents, judgement);
-        QuorumStep.Taken taken = new QuorumStep(
-                        nextGains, dynamics(), beta, lastRate, rules.reporting(), state.averaged(), nextStep)
-                .take(ensemble.store(), agentVectors(), common);
-        if (!Double.isFinite(taken.quorumNorm())) {
+        double[] nextGains = gainsAt(nextStep, judgement);
+        List<List<AgentReport>> members = groups.split(next);
+        List<QuorumStep.Taken> taken = forEachGroup(group -> new QuorumStep(
+                        ofGroup(nextGains, group),
+                        dynamics(ofGroups.get(group)),
+                        beta,
+                        lastRate,
+                        rules.reporting(),
+                        state.averaged(),
+                        nextStep)
+                .take(ensemble.store(), vectors(members.get(group)), ofGroups.get(group)));
+        if (!taken.stream().allMatch(group -> Double.isFinite(group.quorumNorm()))) {
             reports = List.of();
             throw new DivergedException(
                     "Diverged in round " + (state.rounds() + 1) + ": the quorum variable is not finite");
         }
 
+        ofGroups = taken.stream().map(QuorumStep.Taken::vectors).toList();
+        common = CommonVectors.join(ofGroups);
         RoundRecord record = new RoundRecord(
                 state.rounds(),
                 nextStep,
@@ -165,16 +197,17 @@ public final class QuorumLoop implements TrainingLoop {
                 Arrays.stream(felt).boxed().toList(),
                 meanOf(next, AgentReport::trainLoss),
                 meanOf(next, AgentReport::gradientNorm),
-                taken.synchronization(),
-                taken.vectors().centre(),
-                UpdateAlignment.cosine(
-                        next.stream().mapToDouble(AgentReport::updateNorm).toArray(), taken.centreMove()),
+                Synchronization.within(
+                        groups,
+                        taken.stream().map(QuorumStep.Taken::synchronization).toList()),
+                common.centre(),
+                updateCosine(members, taken),
                 next,
                 verdicts,
                 null);
         step = nextStep;
         gains = nextGains;
-        common = taken.vectors();
+
         keepBesideItsOwn(List.of());
         long averaged = rules.reporting().nextCount(state.averaged(), step);
         reported.next(new Reporting.Average(common.average(), averaged), next);
@@ -183,23 +216,65 @@ public final class QuorumLoop implements TrainingLoop {
         return record;
     }
 
-    /** Of the round that ends; null where the quorum variable does not move after it. */
-    private @Nullable QuorumDynamics dynamics() {
+    /** Groups share nothing, so they are worked on in parallel. */
+    private <T> List<T> forEachGroup(IntFunction<T> work) {
+        IntStream indices = IntStream.range(0, groups.count());
+        return (groups.count() > 1 ? indices.parallel() : indices)
+                .mapToObj(work)
+                .toList();
+    }
+
+    /** Returns the gains in agent order. Success counts within an agent's group. */
+    private double[] gainsAt(long atStep, Judgement judgement) {
+        List<double[]> each = groups.split(judgement.measures()).stream()
+                .map(measures ->
+                        rules.gains().at(atStep, agents / groups.count(), new Judgement(judgement.step(), measures)))
+                .toList();
+        return IntStream.range(0, agents)
+                .mapToDouble(agent -> each.get(agent % groups.count())[agent / groups.count()])
+                .toArray();
+    }
+
+    private double[] ofGroup(double[] ofAgents, int group) {
+        return IntStream.range(0, agents / groups.count())
+                .mapToDouble(member -> ofAgents[member * groups.count() + group])
+                .toArray();
+    }
+
+    /** Returns the mean over the groups. */
+    private static double updateCosine(List<List<AgentReport>> members, List<QuorumStep.Taken> taken) {
+        return mean(IntStream.range(0, taken.size())
+                .mapToDouble(group -> UpdateAlignment.cosine(
+                        members.get(group).stream()
+                                .mapToDouble(AgentReport::updateNorm)
+                                .toArray(),
+                        taken.get(group).centreMove()))
+                .toArray());
+    }
+
+    /** Of a group in the round that ends; null where the quorum variable does not move after it. */
+    private @Nullable QuorumDynamics dynamics(CommonVectors group) {
         if (!rules.dynamics()
                 .movesAfter(period.exchangesBefore(state.rounds()), period.exchangesBefore(state.rounds() + 1))) {
             return null;
         }
-        Vector centre = common.weightedCentre();
-        Vector quorum = quorum();
+        Vector centre = group.weightedCentre();
+        Vector quorum = group.quorum().quorum();
         // Not slice by slice: the order of this sum decides the bits of the run.
         return rules.dynamics()
                 .byCoordinate(() ->
                         ensemble.store().whole("lag of the quorum", () -> Math.sqrt(centre.squaredDistance(quorum))));
     }
 
+    /** Keeps these vectors in the store until the next call, although the loop no longer needs them. */
+    public void retain(List<Vector> vectors) {
+        retained = List.copyOf(vectors);
+    }
+
     /** Frees what else lies in the store. */
     void keepBesideItsOwn(List<Vector> others) {
         List<Vector> needed = new ArrayList<>(common.list());
+        needed.addAll(retained);
         needed.addAll(others);
         ensemble.store().keepOnly(needed);
     }
@@ -224,10 +299,10 @@ public final class QuorumLoop implements TrainingLoop {
     }
 
     /** Positions, then velocities. */
-    private List<Vector> agentVectors() {
-        List<Vector> vectors = new ArrayList<>(2 * agents);
-        reports.forEach(report -> vectors.add(ensemble.position(report)));
-        reports.forEach(report -> vectors.add(ensemble.velocity(report)));
+    private List<Vector> vectors(List<AgentReport> members) {
+        List<Vector> vectors = new ArrayList<>(2 * members.size());
+        members.forEach(report -> vectors.add(ensemble.position(report)));
+        members.forEach(report -> vectors.add(ensemble.velocity(report)));
         return vectors;
     }
 

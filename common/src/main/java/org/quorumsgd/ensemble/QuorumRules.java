@@ -1,5 +1,6 @@
 package org.quorumsgd.ensemble;
 
+import org.quorumsgd.agent.Groups;
 import org.quorumsgd.coupling.Coupled;
 import org.quorumsgd.coupling.Gains;
 import org.quorumsgd.quorum.QuorumDynamics;
@@ -11,6 +12,7 @@ import org.quorumsgd.quorum.QuorumDynamics;
  * @param velocityGain k_2, the gain of the pull to the mean velocity; 0 couples positions only
  * @param betaLimit beta = p eta k is kept at or below it; infinite: no limit
  * @param dynamics of the quorum variable
+ * @param groups within which agents are coupled; each has a quorum variable of its own, and p above is its size
  */
 public record QuorumRules(
         Gains gains,
@@ -19,7 +21,19 @@ public record QuorumRules(
         QuorumDynamics dynamics,
         AgentLearningRates learningRates,
         Judging judging,
-        Reporting reporting) {
+        Reporting reporting,
+        Groups groups) {
+    /** Makes the rules for a single group. */
+    public QuorumRules(
+            Gains gains,
+            double velocityGain,
+            double betaLimit,
+            QuorumDynamics dynamics,
+            AgentLearningRates learningRates,
+            Judging judging,
+            Reporting reporting) {
+        this(gains, velocityGain, betaLimit, dynamics, learningRates, judging, reporting, Groups.ONE);
+    }
 
     /** Coupling through positions, one learning rate, the quorum variable reported. */
     public static QuorumRules of(Gains gains, QuorumDynamics dynamics) {

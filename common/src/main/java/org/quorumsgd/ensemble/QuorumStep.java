@@ -61,10 +61,11 @@ record QuorumStep(
         Vector source = reporting.sourceOf(quorum.quorum(), means.centre());
         Reporting.Average average = reporting.next(new Reporting.Average(before.average(), averaged), source, step);
 
+        List<ExactSum> squares = Synchronization.squares(spread, quorum.quorum());
         List<ExactSum> sums = new ArrayList<>();
-        sums.add(Slices.squaredNorm(quorum.quorum()));
+        sums.add(quorum.quorum() == spread.centre() ? squares.get(0) : Slices.squaredNorm(quorum.quorum()));
         sums.add(Slices.squaredDistance(means.centre(), before.centre()));
-        sums.addAll(Synchronization.squares(spread, quorum.quorum()));
+        sums.addAll(squares);
         return new Result(means.with(quorum, average.vector()).list(), sums);
     }
 }

@@ -4,21 +4,31 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.AgentReport;
 import org.quorumsgd.agent.EvaluationSums;
+import org.quorumsgd.agent.Groups;
 import org.quorumsgd.agent.Model;
 import org.quorumsgd.agent.Split;
 import org.quorumsgd.measure.CentreOfMass;
+import org.quorumsgd.vector.JoinedVector;
 import org.quorumsgd.vector.Vector;
 
 /** The model that stands for all agents, as a loop goes on: the average moves after every round, the model is made when someone asks. */
 public final class ReportedModel {
     private final Agents agents;
     private final Reporting reporting;
+    private final Groups groups;
     private Reporting.Average average;
     private List<float[]> statistics;
     private @Nullable Model model;
 
     /** @param reports of the agents, for their running statistics */
     public ReportedModel(Agents agents, Reporting reporting, Reporting.Average average, List<AgentReport> reports) {
+        this(agents, reporting, average, reports, Groups.ONE);
+    }
+
+    /** Makes a model that is an ensemble with one member for each group. */
+    ReportedModel(
+            Agents agents, Reporting reporting, Reporting.Average average, List<AgentReport> reports, Groups groups) {
+        this.groups = groups;
         this.agents = agents;
         this.reporting = reporting;
         this.average = average;
@@ -54,9 +64,10 @@ public final class ReportedModel {
         return ModelEvaluation.of(agents, split, model());
     }
 
-    /** The mean of the agents' running statistics after the last round, shape (m,). */
+    /** The mean of the agents' running statistics after the last round, shape (m,) for each group. */
     Vector statistics() {
-        return CentreOfMass.of(statistics);
+        return JoinedVector.of(
+                groups.split(statistics).stream().map(CentreOfMass::of).toList());
     }
 
     public Reporting.Average average() {

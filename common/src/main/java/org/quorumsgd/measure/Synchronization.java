@@ -2,6 +2,7 @@ package org.quorumsgd.measure;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.quorumsgd.agent.Groups;
 import org.quorumsgd.vector.ExactSum;
 import org.quorumsgd.vector.HeapVector;
 import org.quorumsgd.vector.Slices;
@@ -22,6 +23,26 @@ public record Synchronization(double spread, double centreNorm, double centreQuo
 
     public static Synchronization of(List<HeapVector> positions, Vector centre, Vector quorum) {
         return of(squares(CentreAndSpread.around(centre, positions), quorum));
+    }
+
+    /** Combines the measures within groups: the mean of the spreads, the root mean square of the norms, and each agent's own distance. */
+    public static Synchronization within(Groups groups, List<Synchronization> ofGroups) {
+        if (groups.count() == 1) {
+            return ofGroups.get(0);
+        }
+        double spread = 0;
+        double squaredNorm = 0;
+        double squaredLag = 0;
+        for (Synchronization group : ofGroups) {
+            spread += group.spread / groups.count();
+            squaredNorm += group.centreNorm * group.centreNorm / groups.count();
+            squaredLag += group.centreQuorumDistance * group.centreQuorumDistance / groups.count();
+        }
+        return new Synchronization(
+                spread,
+                Math.sqrt(squaredNorm),
+                Math.sqrt(squaredLag),
+                groups.merge(ofGroups.stream().map(Synchronization::distances).toList()));
     }
 
     /** |xbar|^2, |xbar - q|^2, then each |x^i - xbar|^2; of slices they add up. */

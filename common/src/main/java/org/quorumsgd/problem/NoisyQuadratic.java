@@ -84,10 +84,11 @@ public record NoisyQuadratic(
             return loss(parameters);
         }
 
-        /** The loss itself at the parameters; there is no held-out data, and nothing to classify. */
+        /** The loss itself at the parameters; there is no held-out data, and nothing to classify. An ensemble has its members' mean loss. */
         @Override
         public EvaluationSums evaluate(Split split, Model model) {
-            return new EvaluationSums(loss(model.parameters()), -1, 1);
+            return new EvaluationSums(
+                    loss(model.parameters()) / model.members(dimension).size(), -1, 1);
         }
 
         @Override

@@ -13,6 +13,7 @@ public final class BatchTable {
     private static final String GROUP = "group";
     private static final String STATUS = "status";
     private static final String REASON = "reason";
+    private static final String CHOSEN_EPOCH = "chosen_epoch";
     private static final String TEST = "test_";
     private static final TableSchema SUMMARY = summaryColumns();
 
@@ -64,6 +65,8 @@ public final class BatchTable {
             Map<String, @Nullable Object> measured = Json.properties(summary);
             SUMMARY.columns().forEach(column -> set(row, column.name(), measured.get(column.name())));
             summary.testMeasures().forEach((name, value) -> set(row, TEST + name, value));
+            DeliveredModel delivered = summary.delivered();
+            set(row, CHOSEN_EPOCH, delivered == null ? null : (Double) delivered.epoch());
         }
         set(row, STATUS, status);
         set(row, REASON, reason);
@@ -122,6 +125,7 @@ public final class BatchTable {
         columns.doubles(TEST + "rmse", "root mean square error of numbers on the test split, in the label's unit");
         columns.doubles(TEST + "mae", "mean absolute error of numbers on the test split, in the label's unit");
         columns.doubles(TEST + "r2", "R2 of numbers on the test split");
+        columns.doubles(CHOSEN_EPOCH, "epoch of the delivered model, to which the validation and test metrics belong");
         return columns.build();
     }
 }

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.quorumsgd.config.InvalidInputException;
 
 /**
  * {@code checkpoints/round-.../state.json}: what a checkpoint holds. The vectors stand beside it as .npy files, the rows of the
@@ -22,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  * @param rows csv file to the SHA-256 of its bytes
  * @param asynchronous of agents that go in their own time to a server, or null
  * @param decentralized of agents without a server, or null
+ * @param version of this format; version 1 did not write it and had no selection
+ * @param selection the state of model selection, or null if there is none yet
  */
 public record CheckpointState(
         int rounds,
@@ -39,7 +42,14 @@ public record CheckpointState(
         AsynchronousNumbers asynchronous,
 
         @JsonInclude(JsonInclude.Include.NON_NULL) @JsonProperty @Nullable
-        DecentralizedNumbers decentralized) {
+        DecentralizedNumbers decentralized,
+
+        @JsonProperty @Nullable Integer version,
+
+        @JsonInclude(JsonInclude.Include.NON_NULL) @JsonProperty @Nullable
+        SelectionNumbers selection) {
+    /** The format that this version writes. */
+    public static final int VERSION = 2;
 
     /** What the plateau rule remembers of one agent. */
     public record AgentPlateau(double reference, int stalled, int divisions) {}
@@ -51,11 +61,66 @@ public record CheckpointState(
         rows = new TreeMap<>(rows);
     }
 
+    /** Makes a state without model selection. */
+    public CheckpointState(
+            int rounds,
+            long steps,
+            int agents,
+            long averaged,
+            List<AgentPlateau> plateaus,
+            long judgedAtStep,
+            List<Double> success,
+            String experimentSha256,
+            Map<String, String> vectors,
+            Map<String, String> rows,
+            @Nullable AsynchronousNumbers asynchronous,
+            @Nullable DecentralizedNumbers decentralized) {
+        this(
+                rounds,
+                steps,
+                agents,
+                averaged,
+                plateaus,
+                judgedAtStep,
+                success,
+                experimentSha256,
+                vectors,
+                rows,
+                asynchronous,
+                decentralized,
+                VERSION,
+                null);
+    }
+
+    /** Returns the same state with that of model selection. */
+    public CheckpointState with(@Nullable SelectionNumbers numbers) {
+        return new CheckpointState(
+                rounds,
+                steps,
+                agents,
+                averaged,
+                plateaus,
+                judgedAtStep,
+                success,
+                experimentSha256,
+                vectors,
+                rows,
+                asynchronous,
+                decentralized,
+                VERSION,
+                numbers);
+    }
+
     public byte[] toJson() {
         return Json.pretty(this);
     }
 
     public static CheckpointState fromJson(String file, byte[] json) {
-        return Json.read(file, json, CheckpointState.class);
+        CheckpointState state = Json.read(file, json, CheckpointState.class);
+        if (state.version != null && state.version > VERSION) {
+            throw InvalidInputException.of("Invalid version of " + file + ": " + state.version + " (expected at most "
+                    + VERSION + "; a later Quorum reads it)");
+        }
+        return state;
     }
 }

@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param testError where numbers are predicted, the part of their variance that is left
  * @param testMeasures others of the reported model on the test split, by name: {@code auc} of two classes; {@code rmse}, {@code mae} and
  *     {@code r2} of numbers, in the label's own unit
+ * @param delivered which model the hash, the saved files and the validation and test metrics belong to
+ * @param beatsConstant whether that model is better than a constant prediction; see {@code evaluation.json}
  */
 public record Summary(
         RunStatus status,
@@ -41,12 +43,71 @@ public record Summary(
         @JsonProperty @Nullable Double implicitMomentumError,
 
         @JsonProperty @JsonInclude(JsonInclude.Include.NON_EMPTY)
-        Map<String, Double> testMeasures) {
+        Map<String, Double> testMeasures,
+
+        @JsonProperty @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+        DeliveredModel delivered,
+
+        @JsonProperty @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+        Boolean beatsConstant) {
 
     public Summary {
         Objects.requireNonNull(status, "status");
         Objects.requireNonNull(algorithm, "algorithm");
         testMeasures = testMeasures == null ? Map.of() : Collections.unmodifiableMap(new LinkedHashMap<>(testMeasures));
+    }
+
+    /** Makes a summary that says nothing about the delivered model. */
+    public Summary(
+            RunStatus status,
+            String algorithm,
+            int agents,
+            long rounds,
+            long steps,
+            @Nullable Double epochs,
+            @Nullable Double trainLoss,
+            @Nullable Double validationLoss,
+            @Nullable Double validationError,
+            @Nullable Double testLoss,
+            @Nullable Double testError,
+            @Nullable Double spread,
+            @Nullable Double imagesPerSecond,
+            @Nullable Double overheadFraction,
+            @Nullable Double evaluationFraction,
+            double seconds,
+            @Nullable String quorumSha256,
+            @Nullable Double meanStaleness,
+            @Nullable Double rmsStaleness,
+            @Nullable Integer largestStaleness,
+            @Nullable Double implicitMomentum,
+            @Nullable Double implicitMomentumError,
+            Map<String, Double> testMeasures) {
+        this(
+                status,
+                algorithm,
+                agents,
+                rounds,
+                steps,
+                epochs,
+                trainLoss,
+                validationLoss,
+                validationError,
+                testLoss,
+                testError,
+                spread,
+                imagesPerSecond,
+                overheadFraction,
+                evaluationFraction,
+                seconds,
+                quorumSha256,
+                meanStaleness,
+                rmsStaleness,
+                largestStaleness,
+                implicitMomentum,
+                implicitMomentumError,
+                testMeasures,
+                null,
+                null);
     }
 
     /** The same of a run that has another status by now. */
@@ -74,7 +135,9 @@ public record Summary(
                 largestStaleness,
                 implicitMomentum,
                 implicitMomentumError,
-                testMeasures);
+                testMeasures,
+                delivered,
+                beatsConstant);
     }
 
     public byte[] toJson() {

@@ -16,6 +16,7 @@ import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.PlainLine;
 import org.quorumsgd.driver.ExitCode;
 import org.quorumsgd.run.BatchTable;
+import org.quorumsgd.run.DeliveredModel;
 import org.quorumsgd.run.Row;
 import org.quorumsgd.run.RunStatus;
 import org.quorumsgd.run.Summary;
@@ -80,6 +81,10 @@ public final class BatchReport {
             parts.add(format("test loss %.4g", summary.testLoss()));
         }
         if (summary != null) {
+            DeliveredModel delivered = summary.delivered();
+            if (delivered != null && delivered.best()) {
+                parts.add("best epoch " + delivered.epochText());
+            }
             parts.add(format("%.1f s", summary.seconds()));
         }
         if (ended < toDo) {

@@ -166,7 +166,7 @@ public final class ContestExecution {
         return plan;
     }
 
-    /** Nothing for a run that has not come to the rung. */
+    /** Nothing for a run that has not come to the rung, unless its own early stopping ended it before. */
     private EarlyStopping.Standing standing(PlannedRun plan, double rung) throws IOException {
         if (!plan.resumed()) {
             return EarlyStopping.Standing.NOTHING;
@@ -188,6 +188,8 @@ public final class ContestExecution {
             return EarlyStopping.Standing
                     .NOTHING; // it never began, or a driver was killed while it wrote; the run writes anew
         }
-        return last == end ? EarlyStopping.Standing.of(values) : EarlyStopping.Standing.NOTHING;
+        return last == end || (last > 0 && plan.isDone())
+                ? EarlyStopping.Standing.of(values)
+                : EarlyStopping.Standing.NOTHING;
     }
 }

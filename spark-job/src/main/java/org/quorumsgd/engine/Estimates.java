@@ -37,7 +37,8 @@ final class Estimates {
     /** Once for each agent and round. */
     AgentReport receive(Told told, RoundPlan plan, CommonSignal signal) {
         int agent = told.report.agent();
-        Vector base = ErrorFeedback.base(plan, signal, HeapVector.owning(known[agent]));
+        Vector base =
+                ErrorFeedback.base(plan, signal.ofAgent(agent, known[agent].length), HeapVector.owning(known[agent]));
         known[agent] = compression.received(base.hostValues(), told.message);
         return told.report.withPosition(known[agent]);
     }

@@ -18,6 +18,7 @@ import org.quorumsgd.decentralized.Topology;
 import org.quorumsgd.engine.DeadlineRule;
 import org.quorumsgd.engine.NextGradient;
 import org.quorumsgd.ensemble.QuorumRules;
+import org.quorumsgd.selection.SelectionRules;
 
 /**
  * A configuration put together: everything checked that can be checked without reading the data.
@@ -38,6 +39,12 @@ public record Experiment(
         Problems problems = new Problems();
         Topology topology = problems.attempt(() -> Topologies.of(configuration, hadoop));
         Workload workload = problems.attempt(() -> Workload.prepare(configuration, hadoop));
+        if (workload != null && configuration.selectsByValidation() && !workload.hasValidationData()) {
+            problems.invalid(
+                    Keys.DATA_VALIDATION_FRACTION.name(),
+                    configuration.value(Keys.DATA_VALIDATION_FRACTION),
+                    "at least one validation example, which selection.keep = best and selection.patience need");
+        }
         problems.throwIfAny();
         return new Experiment(configuration, Objects.requireNonNull(workload, "workload"), topology);
     }
@@ -52,6 +59,10 @@ public record Experiment(
 
     public AgentRules agentRules() {
         return Rules.agentRules(configuration, length());
+    }
+
+    public SelectionRules selectionRules() {
+        return Rules.selection(configuration);
     }
 
     public QuorumRules quorumRules() {
@@ -118,10 +129,11 @@ public record Experiment(
     public String sentence() {
         return String.format(
                 Locale.ROOT,
-                "%s: %d %s, %s, period %d, %s, %,d rounds",
+                "%s: %d %s%s, %s, period %d, %s, %,d rounds",
                 PlainLine.of(configuration.value(Keys.NAME)),
                 agents(),
                 agents() == 1 ? "agent" : "agents",
+                configuration.value(Keys.GROUPS) == 1 ? "" : " in " + configuration.value(Keys.GROUPS) + " groups",
                 coupling(),
                 length().period().stepsPerExchange(),
                 workload.description(),

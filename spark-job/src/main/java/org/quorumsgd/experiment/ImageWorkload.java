@@ -76,6 +76,11 @@ public record ImageWorkload(Configuration configuration, AgentImages images, Dat
     }
 
     @Override
+    public boolean hasValidationData() {
+        return plan.validationSize() > 0;
+    }
+
+    @Override
     public String description() {
         return String.format(
                 Locale.ROOT,

@@ -107,6 +107,9 @@ public record QuadraticPrediction(Optional<String> obstacle, List<Value> values)
         if (configuration.value(Keys.CLOCK) != ClockName.NONE) {
             return Optional.of("the run is asynchronous");
         }
+        if (configuration.value(Keys.GROUPS) > 1) {
+            return Optional.of("the agents are divided into groups");
+        }
         if (algorithm == Algorithm.SD_QSGD) {
             return Optional.of("the gains of sd-qsgd depend on the agents' states");
         }

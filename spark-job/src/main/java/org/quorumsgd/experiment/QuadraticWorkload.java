@@ -86,7 +86,12 @@ public record QuadraticWorkload(Configuration configuration) implements Workload
     @Override
     public LoadedWorkload loadHere() {
         return new LoadedWorkload(
-                problem(), Map.of(), Map.of(), Optional.of(() -> new QuadraticComparison(configuration)));
+                problem(),
+                Map.of(),
+                Map.of(),
+                configuration.value(Keys.GROUPS) > 1
+                        ? Optional.empty()
+                        : Optional.of(() -> new QuadraticComparison(configuration)));
     }
 
     /** With {@code start = own} the agents stand evenly from the start point to its mirror image, about the minimum. */

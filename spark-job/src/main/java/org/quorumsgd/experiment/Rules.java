@@ -3,6 +3,7 @@ package org.quorumsgd.experiment;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.AgentRules;
+import org.quorumsgd.agent.Groups;
 import org.quorumsgd.agent.WeightDecay;
 import org.quorumsgd.compress.Compression;
 import org.quorumsgd.compress.Quantizer;
@@ -10,6 +11,7 @@ import org.quorumsgd.config.Algorithm;
 import org.quorumsgd.config.BatchNormEvaluation;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.config.KeptModel;
 import org.quorumsgd.config.Key;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.OptimiserName;
@@ -49,6 +51,7 @@ import org.quorumsgd.schedule.Plateau;
 import org.quorumsgd.schedule.Schedule;
 import org.quorumsgd.schedule.StepSchedule;
 import org.quorumsgd.schedule.WarmUp;
+import org.quorumsgd.selection.SelectionRules;
 
 /** The algorithm that a configuration names. */
 final class Rules {
@@ -84,7 +87,8 @@ final class Rules {
                 dynamics(configuration),
                 new AgentLearningRates(configuration.value(Keys.LEARNING_RATE_MULTIPLIERS), plateau(configuration)),
                 judging(configuration, length),
-                reporting(configuration, length));
+                reporting(configuration, length),
+                new Groups(configuration.value(Keys.GROUPS)));
     }
 
     private static QuorumDynamics dynamics(Configuration configuration) {
@@ -174,6 +178,14 @@ final class Rules {
                         configuration.value(Keys.LEARNING_RATE_PLATEAU_DIVISORS),
                         configuration.value(Keys.LEARNING_RATE_PLATEAU_EPOCHS),
                         configuration.value(Keys.LEARNING_RATE_PLATEAU_TOLERANCE));
+    }
+
+    static SelectionRules selection(Configuration configuration) {
+        return new SelectionRules(
+                configuration.value(Keys.SELECTION_KEEP) == KeptModel.BEST
+                        ? configuration.value(Keys.SELECTION_MODELS)
+                        : 0,
+                configuration.value(Keys.SELECTION_PATIENCE).orElse(0));
     }
 
     /** Whether each agent's own model is judged on the validation split. */

@@ -69,6 +69,11 @@ record TableWorkload(
     }
 
     @Override
+    public boolean hasValidationData() {
+        return table.validationRows() > 0;
+    }
+
+    @Override
     public String description() {
         return String.format(
                 Locale.ROOT,

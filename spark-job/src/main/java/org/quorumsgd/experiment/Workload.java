@@ -31,6 +31,11 @@ public interface Workload {
     /** Examples in one epoch. */
     long examplesPerEpoch();
 
+    /** Returns whether there is anything to compute a validation loss on. */
+    default boolean hasValidationData() {
+        return true;
+    }
+
     /** Model, data and their sizes, as a part of a sentence. */
     String description();
 

@@ -25,6 +25,7 @@ import org.quorumsgd.run.Row;
 import org.quorumsgd.run.TableReader;
 import org.quorumsgd.run.TableSchema;
 import org.quorumsgd.run.TableWriter;
+import org.quorumsgd.selection.Selection;
 import org.quorumsgd.vector.Slices;
 import org.quorumsgd.vector.Vector;
 import org.slf4j.Logger;
@@ -84,15 +85,23 @@ public final class Checkpoints {
      * @param rows the files that {@link CheckpointedTable#save} wrote, with their hashes
      */
     public void commit(
-            String begun, long steps, TrainingState state, Map<String, String> agentVectors, Map<String, String> rows)
+            String begun,
+            long steps,
+            TrainingState state,
+            Selection selection,
+            Map<String, String> agentVectors,
+            Map<String, String> rows)
             throws IOException {
         Path path = new Path(begun);
         Map<String, String> vectors = new TreeMap<>(agentVectors);
-        for (Map.Entry<String, Vector> vector : StateFormat.vectors(state).entrySet()) {
+        Map<String, Vector> ofDriver = new TreeMap<>(StateFormat.vectors(state));
+        ofDriver.putAll(SelectionFormat.vectors(selection));
+        for (Map.Entry<String, Vector> vector : ofDriver.entrySet()) {
             vectors.put(
                     vector.getKey(), VectorFile.write(fileSystem, new Path(path, vector.getKey()), vector.getValue()));
         }
-        CheckpointState written = StateFormat.write(state, steps, experimentSha256, vectors, rows);
+        CheckpointState written = StateFormat.write(state, steps, experimentSha256, vectors, rows)
+                .with(SelectionFormat.numbers(selection));
         byte[] json = written.toJson();
         AtomicFile.write(fileSystem, new Path(path, STATE), out -> out.write(json));
         AtomicFile.write(fileSystem, new Path(path, STATE_SHA256), out -> out.write(checksumLine(json)));
@@ -190,7 +199,7 @@ public final class Checkpoints {
             }
             VectorFile vector = VectorFile.open(fileSystem, new Path(path, entry.getKey()));
             requireSha256(vector.file(), vector.sha256(), entry.getValue());
-            if (StateFormat.isOfDriver(state, entry.getKey())) {
+            if (StateFormat.isOfDriver(state, entry.getKey()) || SelectionFormat.holds(entry.getKey())) {
                 // A loop of rounds takes long vectors into its store itself.
                 boolean stays = state.asynchronous() == null
                         && state.decentralized() == null
@@ -202,7 +211,8 @@ public final class Checkpoints {
                 path.toString(),
                 state.steps(),
                 StateFormat.read(state, name -> required(ofDriver, name, stateFile)),
-                new TreeMap<>(state.rows()));
+                new TreeMap<>(state.rows()),
+                SelectionFormat.read(state.selection(), name -> required(ofDriver, name, stateFile)));
     }
 
     private void checkRows(String name, String expected, Path stateFile) throws IOException {

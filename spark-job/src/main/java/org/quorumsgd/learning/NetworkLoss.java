@@ -24,6 +24,11 @@ public interface NetworkLoss extends Serializable {
         return output;
     }
 
+    /** Returns the output that stands for a predicted number, which is the inverse of {@link #prediction}. */
+    default float output(float prediction) {
+        return prediction;
+    }
+
     /**
      * Judges a batch.
      *

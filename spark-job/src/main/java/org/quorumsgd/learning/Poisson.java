@@ -18,4 +18,9 @@ public record Poisson() implements NetworkLoss {
     public float prediction(float output) {
         return (float) StrictMath.exp(output);
     }
+
+    @Override
+    public float output(float prediction) {
+        return (float) StrictMath.log(Math.max(prediction, Float.MIN_VALUE));
+    }
 }

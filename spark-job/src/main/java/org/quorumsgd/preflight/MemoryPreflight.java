@@ -11,6 +11,7 @@ import org.quorumsgd.config.Algorithm;
 import org.quorumsgd.config.ClockName;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.DeadlineAction;
+import org.quorumsgd.config.KeptModel;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.OptimiserName;
 import org.quorumsgd.config.Problems;
@@ -72,7 +73,7 @@ public record MemoryPreflight(
         return new MemoryPreflight(
                 experiment.agents(),
                 (double) experiment.workload().parameters() * Float.BYTES,
-                driverVectors(configuration),
+                driverVectors(configuration) + deliveredVectors(configuration),
                 ofAnAgent(experiment),
                 granted);
     }
@@ -113,6 +114,15 @@ public record MemoryPreflight(
         int lanczosSteps = configuration.value(Keys.THEORY_LANCZOS_STEPS);
         long forecast = lanczosSteps == 0 ? 0 : agents + 2L * (lanczosSteps + 2);
         return 6 + Math.max((long) Math.ceil(each * agents), forecast);
+    }
+
+    /** Each group after the first has 6 vectors of its own, and each of the best models has one for each group. */
+    private static long deliveredVectors(Configuration configuration) {
+        long groups = configuration.value(Keys.GROUPS);
+        long kept = configuration.value(Keys.SELECTION_KEEP) == KeptModel.BEST
+                ? configuration.value(Keys.SELECTION_MODELS)
+                : 0;
+        return 6 * (groups - 1) + kept * groups;
     }
 
     private double driverBytes() {
@@ -199,7 +209,9 @@ public record MemoryPreflight(
 
     /** What a driver holds of a run that is not sharded. */
     static double wholeVectorBytes(Experiment experiment) {
-        return (double) Float.BYTES * experiment.workload().parameters() * driverVectors(experiment.configuration());
+        return (double) Float.BYTES
+                * experiment.workload().parameters()
+                * (driverVectors(experiment.configuration()) + deliveredVectors(experiment.configuration()));
     }
 
     /** Whether an executor has room for a whole run like this on each of its cores, by the same estimates as the warnings. */

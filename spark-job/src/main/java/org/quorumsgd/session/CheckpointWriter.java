@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.Map;
 import org.quorumsgd.ensemble.TrainingLoop;
 import org.quorumsgd.files.Checkpoints;
+import org.quorumsgd.selection.Selection;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,9 +25,9 @@ final class CheckpointWriter {
     }
 
     /** Writes one; where that fails the run goes on with the one before, and the log names what could not be written. */
-    void trySave(RunTables tables) {
+    void trySave(RunTables tables, Selection selection) {
         try {
-            save(tables);
+            save(tables, selection);
         } catch (IOException e) {
             LOG.warn(
                     "No checkpoint after round {}, the run goes on; --resume would begin after round {}. {}",
@@ -37,14 +38,14 @@ final class CheckpointWriter {
     }
 
     /** @throws IOException when it cannot be written; nothing of it is left then */
-    void save(RunTables tables) throws IOException {
+    void save(RunTables tables, Selection selection) throws IOException {
         if (lastSaved > 0 && lastSaved == loop.rounds()) {
             return; // to replace it would leave none for a moment
         }
         try {
             String begun = checkpoints.begin();
             Map<String, String> vectors = exchange.saveAgents(begun);
-            checkpoints.commit(begun, loop.step(), loop.state(), vectors, tables.save(loop.rounds()));
+            checkpoints.commit(begun, loop.step(), loop.state(), selection, vectors, tables.save(loop.rounds()));
             lastSaved = loop.rounds();
         } catch (IOException e) {
             checkpoints.discard();

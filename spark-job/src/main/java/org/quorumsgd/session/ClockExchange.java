@@ -11,6 +11,7 @@ import org.quorumsgd.asynchronous.AsynchronousState;
 import org.quorumsgd.asynchronous.Committed;
 import org.quorumsgd.asynchronous.RecordedOrder;
 import org.quorumsgd.config.Keys;
+import org.quorumsgd.ensemble.Agents;
 import org.quorumsgd.experiment.Experiment;
 import org.quorumsgd.files.Checkpoint;
 import org.quorumsgd.measure.ImplicitMomentum;
@@ -41,6 +42,11 @@ final class ClockExchange implements Exchange {
     @Override
     public AsynchronousLoop loop() {
         return loop;
+    }
+
+    @Override
+    public Agents agents() {
+        return ensemble;
     }
 
     @Override

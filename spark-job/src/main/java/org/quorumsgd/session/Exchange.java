@@ -9,6 +9,7 @@ import org.quorumsgd.agent.ParameterBlock;
 import org.quorumsgd.agent.Problem;
 import org.quorumsgd.asynchronous.Committed;
 import org.quorumsgd.asynchronous.RecordedOrder;
+import org.quorumsgd.ensemble.Agents;
 import org.quorumsgd.ensemble.CurvatureEstimate;
 import org.quorumsgd.ensemble.GradientMeasures;
 import org.quorumsgd.ensemble.RoundRecord;
@@ -17,6 +18,7 @@ import org.quorumsgd.experiment.Experiment;
 import org.quorumsgd.files.Checkpoint;
 import org.quorumsgd.measure.ImplicitMomentum;
 import org.quorumsgd.random.RandomStreams;
+import org.quorumsgd.vector.Vector;
 import org.quorumsgd.vector.VectorStore;
 
 /** A way in which the agents of a run exchange: their ensemble, the loop over them, and what this way alone can tell or has to keep. */
@@ -42,6 +44,12 @@ public interface Exchange extends AutoCloseable {
 
     TrainingLoop loop();
 
+    /** Returns the agents, which can be asked about any model. */
+    Agents agents();
+
+    /** Keeps these vectors of the {@link #store} until the next call, although the loop no longer needs them. */
+    default void retain(List<Vector> vectors) {}
+
     /** Where the loop's vectors lie. */
     default VectorStore store() {
         return VectorStore.HEAP;
@@ -57,7 +65,7 @@ public interface Exchange extends AutoCloseable {
         return Map.of();
     }
 
-    /** What the probe batch tells where the agents stand; null for agents that stand at no common step. */
+    /** What the probe batch tells where the agents stand; null for agents that stand at no common step, and for several groups. */
     default @Nullable GradientMeasures gradientMeasures() {
         return null;
     }

@@ -8,6 +8,7 @@ import org.quorumsgd.config.Keys;
 import org.quorumsgd.decentralized.DecentralizedLoop;
 import org.quorumsgd.decentralized.DecentralizedRules;
 import org.quorumsgd.decentralized.DecentralizedState;
+import org.quorumsgd.ensemble.Agents;
 import org.quorumsgd.experiment.Experiment;
 import org.quorumsgd.files.Checkpoint;
 
@@ -31,6 +32,11 @@ final class PeerExchange implements Exchange {
     @Override
     public DecentralizedLoop loop() {
         return loop;
+    }
+
+    @Override
+    public Agents agents() {
+        return ensemble;
     }
 
     @Override

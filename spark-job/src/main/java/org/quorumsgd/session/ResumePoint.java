@@ -98,7 +98,7 @@ record ResumePoint(Optional<Checkpoint> checkpoint, Instant begun, List<Resumpti
         for (Key<?> key : Keys.all()) {
             Object was = before.value(key);
             Object is = configuration.value(key);
-            if (!key.isFree() && !was.equals(is) && !was.toString().equals(Secrets.masked(is.toString()))) {
+            if (before.decidesResult(key) && !was.equals(is) && !was.toString().equals(Secrets.masked(is.toString()))) {
                 problems.invalid(key.name(), configuration.text(key), before.text(key) + ", " + same);
             }
         }

@@ -2,6 +2,7 @@ package org.quorumsgd.session;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.quorumsgd.agent.AgentReport;
 import org.quorumsgd.agent.ParameterBlock;
 import org.quorumsgd.ensemble.RoundRecord;
@@ -30,6 +31,20 @@ public record RoundDetail(double pairwiseMaximum, List<ParameterBlock> blocks, L
                         .toList(),
                 record.centre(),
                 blocks);
+    }
+
+    /** Combines the measures within groups: the largest of their distances and the mean of their spreads. */
+    static RoundDetail within(List<RoundDetail> groups) {
+        List<ParameterBlock> blocks = groups.get(0).blocks;
+        return new RoundDetail(
+                groups.stream().mapToDouble(RoundDetail::pairwiseMaximum).max().orElseThrow(),
+                blocks,
+                IntStream.range(0, blocks.size())
+                        .mapToObj(block -> groups.stream()
+                                        .mapToDouble(group -> group.blockSpread.get(block))
+                                        .sum()
+                                / groups.size())
+                        .toList());
     }
 
     /** The same wherever the vectors lie. */

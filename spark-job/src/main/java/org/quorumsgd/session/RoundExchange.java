@@ -5,11 +5,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.AgentRules;
+import org.quorumsgd.agent.Groups;
 import org.quorumsgd.agent.ParameterBlock;
 import org.quorumsgd.agent.Problem;
 import org.quorumsgd.agent.StartedProblem;
 import org.quorumsgd.engine.TaskHadoop;
+import org.quorumsgd.ensemble.Agents;
 import org.quorumsgd.ensemble.CurvatureEstimate;
 import org.quorumsgd.ensemble.Ensemble;
 import org.quorumsgd.ensemble.GradientMeasures;
@@ -23,19 +27,23 @@ import org.quorumsgd.files.Checkpoint;
 import org.quorumsgd.files.UnwrittenException;
 import org.quorumsgd.random.RandomStreams;
 import org.quorumsgd.schedule.Period;
+import org.quorumsgd.vector.JoinedVector;
+import org.quorumsgd.vector.Vector;
 import org.quorumsgd.vector.VectorStore;
 
 /** All agents together, once a round. They keep their states where they live. */
 final class RoundExchange implements Exchange {
     private final Ensemble ensemble;
     private final QuorumLoop loop;
+    private final Groups groups;
 
     RoundExchange(Experiment experiment, Problem problem, Ensembles ensembles, Optional<Checkpoint> from) {
         AgentRules agents = experiment.agentRules();
         QuorumRules rules = experiment.quorumRules();
         Period period = experiment.length().period();
+        this.groups = rules.groups();
         Problem starting = from.map(checkpoint -> resumed(problem, checkpoint.directory(), checkpoint.steps()))
-                .orElse(problem);
+                .orElseGet(() -> groups.withSharedStarts(problem));
         this.ensemble = ensembles.together(starting, agents, rules.coupled());
         this.loop = Ensembles.driving(
                 ensemble,
@@ -55,14 +63,28 @@ final class RoundExchange implements Exchange {
     }
 
     @Override
+    public Agents agents() {
+        return ensemble;
+    }
+
+    @Override
     public VectorStore store() {
         return ensemble.store();
     }
 
     @Override
     public RoundDetail detail(RoundRecord record, List<ParameterBlock> blocks) {
-        return RoundDetail.of(
-                store(), record.reports().stream().map(ensemble::position).toList(), record.centre(), blocks);
+        List<List<Vector>> positions =
+                groups.split(record.reports().stream().map(ensemble::position).toList());
+        List<Vector> centres = JoinedVector.split(record.centre(), groups.count());
+        return RoundDetail.within(IntStream.range(0, groups.count())
+                .mapToObj(group -> RoundDetail.of(store(), positions.get(group), centres.get(group), blocks))
+                .toList());
+    }
+
+    @Override
+    public void retain(List<Vector> vectors) {
+        loop.retain(vectors);
     }
 
     @Override
@@ -78,13 +100,15 @@ final class RoundExchange implements Exchange {
     }
 
     @Override
-    public GradientMeasures gradientMeasures() {
-        return GradientMeasures.of(ensemble, loop);
+    public @Nullable GradientMeasures gradientMeasures() {
+        return groups.count() > 1 ? null : GradientMeasures.of(ensemble, loop);
     }
 
     @Override
     public Optional<CurvatureEstimate> curvature(RandomStreams streams, int steps) {
-        return Optional.of(CurvatureEstimate.of(ensemble, loop, streams, steps));
+        return groups.count() > 1
+                ? Optional.empty()
+                : Optional.of(CurvatureEstimate.of(ensemble, loop, streams, steps));
     }
 
     @Override

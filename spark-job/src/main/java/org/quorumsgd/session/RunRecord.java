@@ -19,6 +19,7 @@ import org.quorumsgd.experiment.LoadedWorkload;
 import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.files.UnwrittenException;
 import org.quorumsgd.measure.ImplicitMomentum;
+import org.quorumsgd.run.DeliveredModel;
 import org.quorumsgd.run.Manifest;
 import org.quorumsgd.run.RunStatus;
 import org.quorumsgd.run.StalenessHistogram;
@@ -90,7 +91,7 @@ final class RunRecord {
                 Secrets.masked(experiment.configuration().render()));
     }
 
-    /** Writes the model that is reported, in all its forms. */
+    /** Writes the delivered model in all its forms. */
     void trained(Model reported, VectorStore store) throws IOException {
         SaveModel.Saved saved =
                 store.whole("the model's files", new SaveModel(directory, loaded.modelFiles(), reported));
@@ -163,6 +164,13 @@ final class RunRecord {
         if (outcome.failure() != null) {
             text.append(System.lineSeparator()).append(outcome.failure());
         }
+        DeliveredModel delivery = outcome.delivery();
+        if (delivery.stoppedEarly()) {
+            text.append(", stopped early because the validation loss no longer fell");
+        }
+        if (delivery.isSelected()) {
+            line(text, "delivered model", delivery.text(), "%s");
+        }
         line(text, "test error", end.testError(), "%.4f");
         line(text, "test loss", end.testLoss(), "%.4f");
         end.testMeasures().forEach((name, value) -> line(text, "test " + name, value, "%.4f"));
@@ -179,7 +187,7 @@ final class RunRecord {
         return text.toString();
     }
 
-    private static void line(StringBuilder text, String name, @Nullable Double value, String format) {
+    private static void line(StringBuilder text, String name, @Nullable Object value, String format) {
         if (value != null) {
             text.append(System.lineSeparator()).append(String.format(Locale.ROOT, "  %-18s " + format, name, value));
         }
@@ -219,7 +227,9 @@ final class RunRecord {
                 staleness.map(StalenessHistogram::largest).orElse(null),
                 momentum.map(ImplicitMomentum.Estimate::momentum).orElse(null),
                 momentum.map(ImplicitMomentum.Estimate::standardError).orElse(null),
-                test.count() > 0 ? loaded.measures().apply(test) : Map.of());
+                test.count() > 0 ? loaded.measures().apply(test) : Map.of(),
+                outcome.delivery(),
+                null);
     }
 
     private static @Nullable Double measured(EvaluationSums sums, double value) {

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.AgentReport;
 import org.quorumsgd.agent.EvaluationSums;
 import org.quorumsgd.asynchronous.Committed;
+import org.quorumsgd.config.Keys;
 import org.quorumsgd.ensemble.Asynchrony;
 import org.quorumsgd.ensemble.GemMeasures;
 import org.quorumsgd.ensemble.GradientMeasures;
@@ -36,6 +37,10 @@ import org.quorumsgd.run.StalenessHistogram;
 final class RunTables implements Closeable {
     private final RunDirectory directory;
     private final double wallSecondsBefore;
+
+    /** Whether any two agents are in one group. */
+    private final boolean hasPairs;
+
     private final CheckpointedTable rounds;
     private final CheckpointedTable agents;
     private final CheckpointedTable layers;
@@ -47,6 +52,7 @@ final class RunTables implements Closeable {
     RunTables(Experiment experiment, RunDirectory directory, Checkpoints checkpoints, Optional<Checkpoint> from)
             throws IOException {
         this.directory = directory;
+        this.hasPairs = experiment.agents() > experiment.configuration().value(Keys.GROUPS);
         this.order = experiment.recordsOrder()
                 ? new CheckpointedTable(directory, checkpoints, OrderTable.SCHEMA, from)
                 : null;
@@ -186,7 +192,7 @@ final class RunTables implements Closeable {
             if (record.deviceBytes() > 0) {
                 row.set(RoundsTable.DEVICE_BYTES, record.deviceBytes());
             }
-            if (record.reports().size() > 1) {
+            if (hasPairs) {
                 row.set(RoundsTable.UPDATE_COSINE, record.updateCosine());
             }
         }

@@ -2,21 +2,30 @@ package org.quorumsgd.session;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.EvaluationSums;
+import org.quorumsgd.agent.Model;
 import org.quorumsgd.agent.ParameterBlock;
+import org.quorumsgd.agent.Problem;
 import org.quorumsgd.agent.Split;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.driver.Interruption;
 import org.quorumsgd.ensemble.DivergedException;
 import org.quorumsgd.ensemble.GradientMeasures;
+import org.quorumsgd.ensemble.ModelEvaluation;
 import org.quorumsgd.ensemble.RoundRecord;
 import org.quorumsgd.ensemble.TrainingLoop;
+import org.quorumsgd.experiment.Experiment;
 import org.quorumsgd.experiment.RunLength;
+import org.quorumsgd.run.DeliveredModel;
 import org.quorumsgd.run.RunStatus;
+import org.quorumsgd.selection.Candidate;
+import org.quorumsgd.selection.Selection;
+import org.quorumsgd.selection.SelectionRules;
 
-/** Goes round and round until the planned end, a pause, an interruption or a divergence, and tells what happened. */
+/** Goes round and round until the planned end, an early stop, a pause, an interruption or a divergence, and tells what happened. */
 final class TrainingRun {
     /** Who is told of every round. */
     @FunctionalInterface
@@ -28,8 +37,10 @@ final class TrainingRun {
      * How a run ended.
      *
      * @param last the last completed round, or null when there was none
-     * @param validation the last verdict on the validation split; zero when there was none
-     * @param test the last verdict on the test split; zero when there was none
+     * @param model the delivered model
+     * @param delivery which model that is
+     * @param validation its results on the validation split; of an interrupted run that delivers its last model, those of the last evaluation
+     * @param test the same on the test split; either is zero if there was no evaluation
      * @param failure why it diverged, or null
      * @param overheadFraction share of the rounds' wall time not spent in the slowest agent's compute; NaN where agents go in their own time
      * @param evaluationFraction share of the wall time in which models were judged and gradients probed
@@ -38,6 +49,8 @@ final class TrainingRun {
     record Outcome(
             RunStatus status,
             @Nullable MeasuredRound last,
+            Model model,
+            DeliveredModel delivery,
             EvaluationSums validation,
             EvaluationSums test,
             @Nullable String failure,
@@ -49,6 +62,8 @@ final class TrainingRun {
     private final Exchange exchange;
     private final TrainingLoop loop;
     private final List<ParameterBlock> blocks;
+    private final int dimension;
+    private final SelectionRules rules;
     private final RunLength length;
     private final long plannedRounds;
     private final int logEveryRounds;
@@ -62,6 +77,7 @@ final class TrainingRun {
     private final String instability;
 
     private final long begin = System.nanoTime();
+    private Selection selection;
     private double roundSeconds;
     private double slowestAgentSeconds;
     private double evaluationSeconds;
@@ -70,16 +86,21 @@ final class TrainingRun {
 
     TrainingRun(
             Exchange exchange,
-            List<ParameterBlock> blocks,
-            Configuration configuration,
-            RunLength length,
+            Problem problem,
+            Experiment experiment,
+            Selection resumed,
             long pauseAfter,
             Interruption interruption,
             double wallSecondsBefore) {
+        Configuration configuration = experiment.configuration();
         this.exchange = exchange;
         this.loop = exchange.loop();
-        this.blocks = blocks;
-        this.length = length;
+        this.blocks = problem.blocks();
+        this.dimension = problem.dimension();
+        this.rules = experiment.selectionRules();
+        this.selection = resumed.in(exchange.store());
+        exchange.retain(selection.parameters());
+        this.length = experiment.length();
         this.plannedRounds = length.planned(configuration);
         this.logEveryRounds = configuration.value(Keys.LOG_EVERY_ROUNDS);
         this.evaluateEverySteps = length.steps(configuration.value(Keys.EVALUATION_EVERY_EPOCHS));
@@ -95,7 +116,7 @@ final class TrainingRun {
     Outcome run(Observer observer) throws IOException {
         MeasuredRound last = null;
         try {
-            while (loop.rounds() < plannedRounds) {
+            while (!hasEnded()) {
                 if (interruption.requested() || loop.rounds() >= pauseAfter) {
                     return outcome(RunStatus.INTERRUPTED, last, null);
                 }
@@ -110,6 +131,15 @@ final class TrainingRun {
             judge();
         }
         return outcome(RunStatus.DONE, last, null);
+    }
+
+    /** Returns whether the run has done its planned rounds or has used up its patience. */
+    boolean hasEnded() {
+        return loop.rounds() >= plannedRounds || rules.stops(selection);
+    }
+
+    Selection selection() {
+        return selection;
     }
 
     private MeasuredRound round() {
@@ -143,9 +173,32 @@ final class TrainingRun {
         return round;
     }
 
+    /** A run that keeps its best model evaluates the test split only once, at its end. */
     private void judge() {
         validation = loop.evaluate(Split.VALIDATION);
-        test = loop.evaluate(Split.TEST);
+        test = rules.keepsBest() ? EvaluationSums.ZERO : loop.evaluate(Split.TEST);
+        selection = rules.next(
+                selection, new Candidate(loop.rounds(), loop.step(), validation.meanLoss(), loop.reported()));
+        exchange.retain(selection.parameters());
+    }
+
+    /** Evaluates the selected model, unless a signal asks the run to exit soon. */
+    private void evaluateSelected(Model model, RunStatus status) {
+        long evaluationBegin = System.nanoTime();
+        boolean hurry = status == RunStatus.INTERRUPTED && interruption.requested();
+        validation = hurry ? EvaluationSums.ZERO : ModelEvaluation.of(exchange.agents(), Split.VALIDATION, model);
+        test = hurry ? EvaluationSums.ZERO : ModelEvaluation.of(exchange.agents(), Split.TEST, model);
+        evaluationSeconds += secondsSince(evaluationBegin);
+    }
+
+    private DeliveredModel delivery(Model model, RunStatus status) {
+        Optional<Candidate> best = selection.best().stream().findFirst();
+        return new DeliveredModel(
+                best.map(Candidate::round).orElse(loop.rounds()),
+                length.epochs(best.map(Candidate::step).orElse(loop.step())),
+                best.isPresent(),
+                model.parameters().length() / dimension,
+                status == RunStatus.DONE && loop.rounds() < plannedRounds);
     }
 
     private boolean completesPeriod(RoundRecord record, long everySteps) {
@@ -154,9 +207,15 @@ final class TrainingRun {
     }
 
     private Outcome outcome(RunStatus status, @Nullable MeasuredRound last, @Nullable String failure) {
+        Model model = selection.model().orElseGet(loop::reported);
+        if (rules.keepsBest()) {
+            evaluateSelected(model, status);
+        }
         return new Outcome(
                 status,
                 last,
+                model,
+                delivery(model, status),
                 validation,
                 test,
                 failure,

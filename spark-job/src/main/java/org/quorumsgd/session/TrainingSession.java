@@ -14,6 +14,7 @@ import org.quorumsgd.ensemble.TrainingLoop;
 import org.quorumsgd.experiment.Experiment;
 import org.quorumsgd.experiment.Forecasts;
 import org.quorumsgd.experiment.LoadedWorkload;
+import org.quorumsgd.files.Checkpoint;
 import org.quorumsgd.files.Checkpoints;
 import org.quorumsgd.files.ReportWriter;
 import org.quorumsgd.files.RunDirectory;
@@ -22,6 +23,7 @@ import org.quorumsgd.random.RandomStreams;
 import org.quorumsgd.run.Forecast;
 import org.quorumsgd.run.Row;
 import org.quorumsgd.run.RunStatus;
+import org.quorumsgd.selection.Selection;
 import org.quorumsgd.vector.VectorStore;
 
 /** One training run inside a Spark context, from its first job to its last file. */
@@ -160,9 +162,9 @@ final class TrainingSession {
                 Progress progress = console.progress(configuration.value(Keys.NAME), experiment.plannedRounds())) {
             TrainingRun training = new TrainingRun(
                     exchange,
-                    loaded.problem().blocks(),
-                    configuration,
-                    experiment.length(),
+                    loaded.problem(),
+                    experiment,
+                    from.checkpoint().map(Checkpoint::selection).orElse(Selection.START),
                     plan.pauseAfter(),
                     interruption,
                     tables.wallSecondsBefore());
@@ -177,16 +179,16 @@ final class TrainingSession {
                     progress.show(round);
                 }
                 // None after the last round: a run that went on from there would have measured none.
-                if (loop.rounds() % everyRounds == 0 && loop.rounds() < experiment.plannedRounds()) {
-                    checkpoint.trySave(tables);
+                if (loop.rounds() % everyRounds == 0 && !training.hasEnded()) {
+                    checkpoint.trySave(tables, training.selection());
                 }
             });
             if (outcome.status() == RunStatus.INTERRUPTED) {
-                checkpoint.save(tables);
+                checkpoint.save(tables, training.selection());
             }
             record.counted(tables.staleness());
             record.trained(
-                    loop.reported(), exchange.store()); // before the tables end, for nothing there may cost the model
+                    outcome.model(), exchange.store()); // before the tables end, for nothing there may cost the model
             return outcome;
         }
     }

@@ -40,6 +40,7 @@ import org.quorumsgd.random.RandomStreams;
 import org.quorumsgd.run.CheckpointState;
 import org.quorumsgd.schedule.ConstantSchedule;
 import org.quorumsgd.schedule.Plateau;
+import org.quorumsgd.selection.Selection;
 import org.quorumsgd.vector.HeapVector;
 import org.quorumsgd.vector.Vector;
 
@@ -70,7 +71,7 @@ class CheckpointFuzzTest {
         Checkpoints checkpoints = run.checkpoints(EXPERIMENT, 2);
         String begun = checkpoints.begin();
         Map<String, String> hashes = new TreeMap<>(AgentStateFiles.write(HADOOP, begun, AGENT));
-        checkpoints.commit(begun, 14, STATE, hashes, Map.of());
+        checkpoints.commit(begun, 14, STATE, Selection.START, hashes, Map.of());
         checkpoint = Path.of(run.path().toUri()).resolve("checkpoints/round-000000007");
     }
 

@@ -44,6 +44,7 @@ import org.quorumsgd.run.Row;
 import org.quorumsgd.run.TableReader;
 import org.quorumsgd.schedule.ConstantSchedule;
 import org.quorumsgd.schedule.Plateau;
+import org.quorumsgd.selection.Selection;
 import org.quorumsgd.vector.HeapVector;
 
 final class CheckpointsTest {
@@ -65,7 +66,7 @@ final class CheckpointsTest {
                         new Plateau.State(Double.MIN_VALUE, 0, 3)),
                 new Judgement(13, List.of(0.1, Double.NaN, Double.POSITIVE_INFINITY)));
         Checkpoints checkpoints = run().checkpoints(EXPERIMENT, 2);
-        checkpoints.commit(checkpoints.begin(), 14, state, Map.of(), Map.of());
+        checkpoints.commit(checkpoints.begin(), 14, state, Selection.START, Map.of(), Map.of());
         assertThat(checkpoints.newestIntact()).hasValueSatisfying(checkpoint -> {
             assertThat(checkpoint.state()).isEqualTo(state);
             assertThat(checkpoint.steps()).isEqualTo(14);
@@ -116,7 +117,7 @@ final class CheckpointsTest {
         AsynchronousState written =
                 new AsynchronousState(state.rounds(), server, state.average(), state.agents(), state.time());
         Checkpoints checkpoints = run().checkpoints(EXPERIMENT, 2);
-        checkpoints.commit(checkpoints.begin(), 14, written, Map.of(), Map.of());
+        checkpoints.commit(checkpoints.begin(), 14, written, Selection.START, Map.of(), Map.of());
         assertThat(checkpoints.newestIntact())
                 .hasValueSatisfying(checkpoint -> assertThat(checkpoint.state())
                         .usingRecursiveComparison()
@@ -140,7 +141,7 @@ final class CheckpointsTest {
         assertThat(parcels).hasSizeLessThan(state.network().underWay().size());
         assertThat(state.network().inboxes()).anyMatch(inbox -> !inbox.isEmpty());
         Checkpoints checkpoints = run().checkpoints(EXPERIMENT, 2);
-        checkpoints.commit(checkpoints.begin(), 14, state, Map.of(), Map.of());
+        checkpoints.commit(checkpoints.begin(), 14, state, Selection.START, Map.of(), Map.of());
         Path directoryOfState = directory.resolve("run/checkpoints/round-000000005");
         try (Stream<Path> files = Files.list(directoryOfState)) {
             assertThat(files.filter(file -> file.getFileName().toString().startsWith("parcel-")))
@@ -160,8 +161,8 @@ final class CheckpointsTest {
     @Test
     void aCheckpointWhoseNumbersWereChangedIsPassedOver() throws IOException {
         Checkpoints checkpoints = run().checkpoints(EXPERIMENT, 2);
-        checkpoints.commit(checkpoints.begin(), 14, state(7), Map.of(), Map.of());
-        checkpoints.commit(checkpoints.begin(), 16, state(8), Map.of(), Map.of());
+        checkpoints.commit(checkpoints.begin(), 14, state(7), Selection.START, Map.of(), Map.of());
+        checkpoints.commit(checkpoints.begin(), 16, state(8), Selection.START, Map.of(), Map.of());
         Path newest = directory.resolve("run/checkpoints/round-000000008/state.json");
         Files.writeString(newest, Files.readString(newest).replace("16", "17"));
         assertThat(checkpoints.newestIntact())
@@ -171,9 +172,10 @@ final class CheckpointsTest {
     @Test
     void vectorsThatAreNotBesideTheirStateArePassedOver() throws IOException {
         Checkpoints checkpoints = run().checkpoints(EXPERIMENT, 2);
-        checkpoints.commit(checkpoints.begin(), 14, state(7), Map.of(), Map.of());
+        checkpoints.commit(checkpoints.begin(), 14, state(7), Selection.START, Map.of(), Map.of());
         for (String name : List.of("../x.npy", "", "a:b.npy", "/etc/passwd")) {
-            checkpoints.commit(checkpoints.begin(), 16, state(8), Map.of(name, "0".repeat(64)), Map.of());
+            checkpoints.commit(
+                    checkpoints.begin(), 16, state(8), Selection.START, Map.of(name, "0".repeat(64)), Map.of());
             assertThat(checkpoints.newestIntact())
                     .hasValueSatisfying(
                             checkpoint -> assertThat(checkpoint.steps()).isEqualTo(14));
@@ -196,7 +198,7 @@ final class CheckpointsTest {
     void theNewestFewAreKept() throws IOException {
         Checkpoints checkpoints = run().checkpoints(EXPERIMENT, 3);
         for (int round = 1; round <= 5; round++) {
-            checkpoints.commit(checkpoints.begin(), 2L * round, state(round), Map.of(), Map.of());
+            checkpoints.commit(checkpoints.begin(), 2L * round, state(round), Selection.START, Map.of(), Map.of());
         }
         try (Stream<Path> kept = Files.list(directory.resolve("run/checkpoints"))) {
             assertThat(kept.map(path -> path.getFileName().toString()))
@@ -207,10 +209,10 @@ final class CheckpointsTest {
     @Test
     void theOneThatARunGoesOnFromIsKept() throws IOException {
         Checkpoints checkpoints = run().checkpoints(EXPERIMENT, 1);
-        checkpoints.commit(checkpoints.begin(), 2, state(1), Map.of(), Map.of());
+        checkpoints.commit(checkpoints.begin(), 2, state(1), Selection.START, Map.of(), Map.of());
         assertThat(checkpoints.newestIntact()).isPresent();
-        checkpoints.commit(checkpoints.begin(), 4, state(2), Map.of(), Map.of());
-        checkpoints.commit(checkpoints.begin(), 6, state(3), Map.of(), Map.of());
+        checkpoints.commit(checkpoints.begin(), 4, state(2), Selection.START, Map.of(), Map.of());
+        checkpoints.commit(checkpoints.begin(), 6, state(3), Selection.START, Map.of(), Map.of());
         try (Stream<Path> kept = Files.list(directory.resolve("run/checkpoints"))) {
             assertThat(kept.map(path -> path.getFileName().toString()))
                     .containsExactlyInAnyOrder("round-000000001", "round-000000003");
@@ -221,9 +223,9 @@ final class CheckpointsTest {
     void theCheckpointOfAnotherExperimentIsPassedOver() throws IOException {
         RunDirectory run = run();
         Checkpoints own = run.checkpoints(EXPERIMENT, 2);
-        own.commit(own.begin(), 14, state(7), Map.of(), Map.of());
+        own.commit(own.begin(), 14, state(7), Selection.START, Map.of(), Map.of());
         Checkpoints foreign = run.checkpoints("f".repeat(64), 2);
-        foreign.commit(foreign.begin(), 16, state(8), Map.of(), Map.of());
+        foreign.commit(foreign.begin(), 16, state(8), Selection.START, Map.of(), Map.of());
         assertThat(own.newestIntact())
                 .hasValueSatisfying(checkpoint -> assertThat(checkpoint.steps()).isEqualTo(14));
     }
@@ -235,9 +237,9 @@ final class CheckpointsTest {
         try (CheckpointedTable table = new CheckpointedTable(run, checkpoints, RoundsTable.SCHEMA, Optional.empty())) {
             table.append(row(1));
             table.append(row(2));
-            checkpoints.commit(checkpoints.begin(), 4, state(2), Map.of(), table.save(2));
+            checkpoints.commit(checkpoints.begin(), 4, state(2), Selection.START, Map.of(), table.save(2));
             table.append(row(3));
-            checkpoints.commit(checkpoints.begin(), 6, state(3), Map.of(), table.save(3));
+            checkpoints.commit(checkpoints.begin(), 6, state(3), Selection.START, Map.of(), table.save(3));
             table.append(row(4));
         }
         Files.delete(directory.resolve("run/rounds.csv"));
@@ -245,7 +247,7 @@ final class CheckpointsTest {
                 new CheckpointedTable(run, checkpoints, RoundsTable.SCHEMA, checkpoints.newestIntact())) {
             assertThat(resumed.lastKept()).hasValue(row(3));
             resumed.append(row(4));
-            checkpoints.commit(checkpoints.begin(), 8, state(4), Map.of(), resumed.save(4));
+            checkpoints.commit(checkpoints.begin(), 8, state(4), Selection.START, Map.of(), resumed.save(4));
         }
         assertThat(TableReader.readAll(
                         "rounds.csv", Files.newInputStream(directory.resolve("run/rounds.csv")), RoundsTable.SCHEMA))
@@ -259,9 +261,9 @@ final class CheckpointsTest {
         Checkpoints checkpoints = run.checkpoints(EXPERIMENT, 2);
         try (CheckpointedTable table = new CheckpointedTable(run, checkpoints, RoundsTable.SCHEMA, Optional.empty())) {
             table.append(row(1));
-            checkpoints.commit(checkpoints.begin(), 2, state(1), Map.of(), table.save(1));
+            checkpoints.commit(checkpoints.begin(), 2, state(1), Selection.START, Map.of(), table.save(1));
             table.append(row(2));
-            checkpoints.commit(checkpoints.begin(), 4, state(2), Map.of(), table.save(2));
+            checkpoints.commit(checkpoints.begin(), 4, state(2), Selection.START, Map.of(), table.save(2));
         }
         Files.writeString(
                 directory.resolve("run/checkpoints/rows/rounds-000000002-000000002.csv"),

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorumsgd.ensemble.TrainingState;
 import org.quorumsgd.run.StalenessHistogram;
+import org.quorumsgd.selection.Selection;
 
 final class CountedStalenessTest {
     private record Rounds(int rounds) implements TrainingState {}
@@ -62,6 +63,7 @@ final class CountedStalenessTest {
     }
 
     private Optional<Checkpoint> checkpoint(int rounds, Map<String, String> rows) {
-        return Optional.of(new Checkpoint(directory.toString(), rounds, new Rounds(rounds), new TreeMap<>(rows)));
+        return Optional.of(
+                new Checkpoint(directory.toString(), rounds, new Rounds(rounds), new TreeMap<>(rows), Selection.START));
     }
 }

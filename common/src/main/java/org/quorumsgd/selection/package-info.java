@@ -1,0 +1,5 @@
+/** Model selection: which of the evaluated models a run delivers, and when it stops early. */
+@NullMarked
+package org.quorumsgd.selection;
+
+import org.jspecify.annotations.NullMarked;

@@ -21,20 +21,18 @@ import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.PlainLine;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.config.ProblemsByRun;
-import org.quorumsgd.driver.EventLogs;
 import org.quorumsgd.driver.ExitCode;
-import org.quorumsgd.driver.Interruption;
 import org.quorumsgd.experiment.Experiment;
 import org.quorumsgd.files.BatchDirectory;
 import org.quorumsgd.files.BatchLock;
 import org.quorumsgd.files.ReportWriter;
-import org.quorumsgd.files.Scratch;
 import org.quorumsgd.run.BatchCommands;
 import org.quorumsgd.run.RunIds;
 import org.quorumsgd.run.RunStatus;
 import org.quorumsgd.session.PlannedRun;
 import org.quorumsgd.session.RunConsole;
 import org.quorumsgd.session.RunLauncher;
+import org.quorumsgd.session.SparkApplication;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -77,7 +75,9 @@ final class BatchCommand implements Callable<Integer> {
             String output = options.output(batch);
             id = options.id(batch, start);
             directory = new org.apache.hadoop.fs.Path(output, id).toString();
-            end = end(batch, output, id, start);
+            try (SparkApplication application = SparkApplication.ofTraining(id, hadoop(), output)) {
+                end = end(application, batch, output, id, start);
+            }
         } catch (IOException | InterruptedException | RuntimeException e) {
             BatchNotification.End failed = new BatchNotification.End(
                     Quorum.exitCodeOf(e), Map.of(), List.of(), List.of(), Quorum.explanation(e));
@@ -92,14 +92,15 @@ final class BatchCommand implements Callable<Integer> {
         return end.exitCode().code;
     }
 
-    private BatchNotification.End end(Batch batch, String output, String id, Instant start)
+    private BatchNotification.End end(
+            SparkApplication application, Batch batch, String output, String id, Instant start)
             throws IOException, InterruptedException {
         Map<Batch.Run, PlannedRun> plans = plan(batch, output, id);
         // All nights of a batch have one lock, other batches one each.
         String locked = options.night().isPresent() ? RunIds.safe(options.name(batch)) : id;
         try (BatchLock lock = BatchLock.take(hadoop(), output, locked, start)) {
             BatchReport report = new BatchReport(batch, console);
-            ExitCode exitCode = doWhatIsMissing(batch, plans, output, id, report);
+            ExitCode exitCode = doWhatIsMissing(application, batch, plans, output, id, report);
             List<String> changes = options.night()
                     .map(night -> NightsWriter.tryWrite(hadoop(), output, locked, night, console))
                     .orElse(List.of());
@@ -108,7 +109,12 @@ final class BatchCommand implements Callable<Integer> {
     }
 
     private ExitCode doWhatIsMissing(
-            Batch batch, Map<Batch.Run, PlannedRun> plans, String output, String id, BatchReport report)
+            SparkApplication application,
+            Batch batch,
+            Map<Batch.Run, PlannedRun> plans,
+            String output,
+            String id,
+            BatchReport report)
             throws IOException, InterruptedException {
         Map<Batch.Run, PlannedRun> toDo = new LinkedHashMap<>();
         for (Map.Entry<Batch.Run, PlannedRun> entry : plans.entrySet()) {
@@ -121,7 +127,10 @@ final class BatchCommand implements Callable<Integer> {
             return ExitCode.DONE;
         }
         Optional<String> cells = options.night().map(night -> BatchDirectory.cells(options.name(batch), night));
-        ExitCode exitCode = run(batch, plans, toDo, output, id, cells, report);
+        batch.notes().forEach(console::println);
+        RunLauncher.announce(toDo.values().stream().map(PlannedRun::experiment).toList(), console);
+        ExitCode exitCode = application.<InterruptedException>train(
+                RunConsole.silent(), launcher -> run(launcher, batch, plans, toDo, output, id, cells, report));
         report.printTable();
         console.println();
         verdict.forEach(line -> console.println(PlainLine.of(line)));
@@ -146,6 +155,7 @@ final class BatchCommand implements Callable<Integer> {
     }
 
     private ExitCode run(
+            RunLauncher launcher,
             Batch batch,
             Map<Batch.Run, PlannedRun> plans,
             Map<Batch.Run, PlannedRun> toDo,
@@ -154,44 +164,38 @@ final class BatchCommand implements Callable<Integer> {
             Optional<String> cells,
             BatchReport report)
             throws IOException, InterruptedException {
-        batch.notes().forEach(console::println);
-        RunLauncher.announce(toDo.values().stream().map(PlannedRun::experiment).toList(), console);
-        try (Interruption interruption = new Interruption();
-                EventLogs logs = new EventLogs(hadoop(), output);
-                JavaSparkContext context = RunLauncher.openContext(id, logs);
-                Scratch scratch = Scratch.of(hadoop(), output, id)) {
-            BatchDirectory directory = options.resume()
-                    ? BatchDirectory.open(hadoop(), output, id)
-                    : BatchDirectory.create(hadoop(), output, id);
-            console.println("Batch directory " + directory.path());
-            RunLauncher.tab(context).ifPresent(console::println);
-            if (!context.isLocal()) {
-                context.setCheckpointDir(directory.lineage().toString());
-            }
-            byte[] commands = options.commands(batch, id, context.master()).toJson();
-            directory.files().write(BatchCommands.FILE, out -> out.write(commands));
-            report.begin(toDo.size());
-            try {
-                RunLauncher launcher = new RunLauncher(context, interruption, RunConsole.silent(), scratch);
-                BatchExecution.Observer observer = result -> {
-                    report.ended(result);
-                    directory.write(report.schema(), report.rows());
-                };
-                BatchExecution execution = new BatchExecution(launcher, Optional.ofNullable(parallel));
-                Map<Batch.Run, PlannedRun> alone = new LinkedHashMap<>(toDo);
-                batch.contests().forEach(contest -> contest.runs().forEach(alone::remove));
-                execution.run(alone, observer);
-                for (Batch.Contest contest : batch.contests()) {
-                    new ContestExecution(contest, execution, launcher, console, plans, toDo).run(observer);
-                }
-            } finally {
-                directory.write(report.schema(), report.rows());
-                directory.writeParquet(report.schema(), cells);
-                directory.clearLineage();
-                verdict = ReportWriter.tryWrite(directory.files());
-            }
-            return interruption.requested() && !report.isComplete() ? ExitCode.INTERRUPTED : report.exitCode();
+        JavaSparkContext context = launcher.context();
+        BatchDirectory directory = options.resume()
+                ? BatchDirectory.open(hadoop(), output, id)
+                : BatchDirectory.create(hadoop(), output, id);
+        console.println("Batch directory " + directory.path());
+        RunLauncher.tab(context).ifPresent(console::println);
+        if (!context.isLocal()) {
+            context.setCheckpointDir(directory.lineage().toString());
         }
+        byte[] commands = options.commands(batch, id, context.master()).toJson();
+        directory.files().write(BatchCommands.FILE, out -> out.write(commands));
+        report.begin(toDo.size());
+        try {
+
+            BatchExecution.Observer observer = result -> {
+                report.ended(result);
+                directory.write(report.schema(), report.rows());
+            };
+            BatchExecution execution = new BatchExecution(launcher, Optional.ofNullable(parallel));
+            Map<Batch.Run, PlannedRun> alone = new LinkedHashMap<>(toDo);
+            batch.contests().forEach(contest -> contest.runs().forEach(alone::remove));
+            execution.run(alone, observer);
+            for (Batch.Contest contest : batch.contests()) {
+                new ContestExecution(contest, execution, launcher, console, plans, toDo).run(observer);
+            }
+        } finally {
+            directory.write(report.schema(), report.rows());
+            directory.writeParquet(report.schema(), cells);
+            directory.clearLineage();
+            verdict = ReportWriter.tryWrite(directory.files());
+        }
+        return launcher.interruption().requested() && !report.isComplete() ? ExitCode.INTERRUPTED : report.exitCode();
     }
 
     /** Everything that can be wrong with any run, found before the first begins. */

@@ -1,5 +1,6 @@
 package org.quorumsgd.cli;
 
+import java.io.IOException;
 import java.io.PrintStream;
 import java.util.LinkedHashSet;
 import java.util.Locale;
@@ -24,6 +25,7 @@ import org.quorumsgd.preflight.GrantedCompute;
 import org.quorumsgd.preflight.MemoryPreflight;
 import org.quorumsgd.session.PlannedRun;
 import org.quorumsgd.session.RunLauncher;
+import org.quorumsgd.session.SparkApplication;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -41,12 +43,14 @@ final class CheckCommand implements Callable<Integer> {
     private final PrintStream console = System.out;
 
     @Override
-    public Integer call() {
+    public Integer call() throws IOException {
         RunLauncher.checkHost();
-        if (configurationOptions.file().isBatch()) {
-            checkBatch(configurationOptions.file().loadBatch());
-        } else {
-            checkOne(configurationOptions.file().load());
+        try (SparkApplication application = SparkApplication.ofReading("check")) {
+            if (configurationOptions.file().isBatch()) {
+                checkBatch(configurationOptions.file().loadBatch());
+            } else {
+                checkOne(configurationOptions.file().load());
+            }
         }
         return ExitCode.DONE.code;
     }

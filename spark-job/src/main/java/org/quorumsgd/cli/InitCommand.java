@@ -16,6 +16,7 @@ import org.quorumsgd.driver.ExitCode;
 import org.quorumsgd.experiment.FirstConfiguration;
 import org.quorumsgd.score.Table;
 import org.quorumsgd.session.RunLauncher;
+import org.quorumsgd.session.SparkApplication;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -50,6 +51,12 @@ final class InitCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
+        try (SparkApplication application = SparkApplication.ofReading("init")) {
+            return write();
+        }
+    }
+
+    private int write() throws IOException {
         boolean isPath = isPath();
         Path to = file != null ? file : Path.of(name() + ".conf");
         if (Files.exists(to)) {

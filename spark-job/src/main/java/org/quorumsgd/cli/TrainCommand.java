@@ -6,18 +6,15 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import org.apache.spark.api.java.JavaSparkContext;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.Problems;
-import org.quorumsgd.driver.EventLogs;
 import org.quorumsgd.driver.ExitCode;
-import org.quorumsgd.driver.Interruption;
-import org.quorumsgd.files.Scratch;
 import org.quorumsgd.session.PlannedRun;
 import org.quorumsgd.session.Replay;
 import org.quorumsgd.session.RunConsole;
 import org.quorumsgd.session.RunLauncher;
+import org.quorumsgd.session.SparkApplication;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -48,18 +45,16 @@ final class TrainCommand implements Callable<Integer> {
         Instant start = Instant.now();
         Configuration configuration = configurationOptions.file().load();
         org.apache.hadoop.conf.Configuration hadoop = RunLauncher.hadoop();
-        PlannedRun run = plan(configuration, hadoop, runOptions.id(configuration, start));
-        if (run.isDone()) {
-            RunLauncher.finish(run);
-            console.println("Run " + run.id() + " is done; nothing to resume");
-            return ExitCode.DONE.code;
-        }
-        RunLauncher.announce(List.of(run.experiment()), console);
-        try (Interruption interruption = new Interruption();
-                EventLogs logs = new EventLogs(hadoop, runOptions.output(configuration));
-                JavaSparkContext context = RunLauncher.openContext(run.id(), logs);
-                Scratch scratch = run.scratch()) {
-            return new RunLauncher(context, interruption, RunConsole.talking(console), scratch).launch(run, start).code;
+        String id = runOptions.id(configuration, start);
+        try (SparkApplication application = SparkApplication.ofTraining(id, hadoop, runOptions.output(configuration))) {
+            PlannedRun run = plan(configuration, hadoop, id);
+            if (run.isDone()) {
+                RunLauncher.finish(run);
+                console.println("Run " + run.id() + " is done; nothing to resume");
+                return ExitCode.DONE.code;
+            }
+            RunLauncher.announce(List.of(run.experiment()), console);
+            return application.train(RunConsole.talking(console), launcher -> launcher.launch(run, start)).code;
         }
     }
 

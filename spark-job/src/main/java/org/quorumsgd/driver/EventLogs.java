@@ -5,6 +5,9 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.util.ArrayList;
+import java.util.List;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
@@ -30,6 +33,11 @@ public final class EventLogs implements Closeable {
     private final Path output;
     private final boolean local;
     private final boolean outputIsNew;
+
+    /** The directories that were created for the log, the innermost first. */
+    private final List<java.nio.file.Path> created = new ArrayList<>();
+
+    private boolean discarded;
     private boolean beside;
     private @Nullable Path log;
     private String name = "";
@@ -57,7 +65,7 @@ public final class EventLogs implements Closeable {
             URI directory = files.makeQualified(new Path(output, NAME)).toUri();
             try {
                 make(java.nio.file.Path.of(directory.getPath()));
-            } catch (IOException e) { // the run will say what is wrong with its output directory
+            } catch (IOException | InvalidPathException e) { // the run will say what is wrong with its output directory
                 return conf;
             }
             conf.set("spark.eventLog.dir", directory.toString());
@@ -68,8 +76,11 @@ public final class EventLogs implements Closeable {
     }
 
     /** Whoever may write runs may write their logs. */
-    private static void make(java.nio.file.Path directory) throws IOException {
+    private void make(java.nio.file.Path directory) throws IOException {
         if (!Files.exists(directory)) {
+            for (var missing = directory; missing != null && !Files.exists(missing); missing = missing.getParent()) {
+                created.add(missing);
+            }
             Files.createDirectories(directory);
             try {
                 Files.setAttribute(directory, MODE, Files.getAttribute(directory.resolve(".."), MODE));
@@ -107,9 +118,31 @@ public final class EventLogs implements Closeable {
         }
     }
 
+    /** Makes {@link #close} delete the log and the directories that were created for it. */
+    public void discard() {
+        discarded = true;
+    }
+
+    private void delete() throws IOException {
+        if (log != null) {
+            files.delete(log, true);
+        }
+        for (java.nio.file.Path directory : created) {
+            try {
+                Files.deleteIfExists(directory);
+            } catch (IOException e) {
+                LOG.debug("{} is in use by another command", directory, e);
+            }
+        }
+    }
+
     /** Leaves nothing behind where no run has begun: refused input writes nothing. */
     @Override
     public void close() throws IOException {
+        if (discarded) {
+            delete();
+            return;
+        }
         giveName();
         if (outputIsNew && files.exists(output) && onlyLogsInOutput()) {
             files.delete(output, true);

@@ -27,22 +27,25 @@ final class CheckpointWork implements AgentWork {
 
     private final JavaSparkContext context;
     private final JavaSparkStatusTracker jobs;
-    private final String runId;
+    private final String tag;
     private final List<Integer> agents;
     private final FutureTask<Void> work;
 
-    private CheckpointWork(
-            JavaSparkContext context, String runId, JavaRDD<PlacedResult> computed, List<Integer> agents) {
+    private CheckpointWork(JavaSparkContext context, JavaRDD<PlacedResult> computed, List<Integer> agents) {
         this.context = context;
         this.jobs = context.statusTracker();
-        this.runId = runId;
+        this.tag = "quorum-checkpoint-" + computed.id();
         this.agents = agents;
-        this.work = new FutureTask<>(() -> computed.rdd().doCheckpoint(), null);
+        this.work = new FutureTask<>(
+                () -> {
+                    context.addJobTag(tag);
+                    computed.rdd().doCheckpoint();
+                },
+                null);
     }
 
-    static CheckpointWork begin(
-            JavaSparkContext context, String runId, JavaRDD<PlacedResult> computed, List<Integer> agents) {
-        CheckpointWork begun = new CheckpointWork(context, runId, computed, agents);
+    static CheckpointWork begin(JavaSparkContext context, JavaRDD<PlacedResult> computed, List<Integer> agents) {
+        CheckpointWork begun = new CheckpointWork(context, computed, agents);
         Thread thread = new Thread(begun.work, "quorum-checkpoint"); // inherits the job's description
         thread.setDaemon(true);
         thread.start();
@@ -72,7 +75,7 @@ final class CheckpointWork implements AgentWork {
     }
 
     private int job() {
-        return Arrays.stream(jobs.getJobIdsForGroup(runId))
+        return Arrays.stream(context.sc().statusTracker().getJobIdsForTag(tag))
                 .filter(this::runs)
                 .max()
                 .orElse(NO_JOB);

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.api.java.JavaRDD;
 import org.apache.spark.api.java.JavaSparkContext;
@@ -35,6 +36,7 @@ final class Lineage {
     private final JavaSparkContext context;
     private final Placement placement;
     private final int cutEveryRounds;
+    private final Optional<String> directory;
     private final List<SentSignal> signalsSinceCut = new ArrayList<>();
     /** Cached generations since the cut, the newest last. */
     private final List<JavaRDD<PlacedResult>> sinceCut = new ArrayList<>();
@@ -45,7 +47,14 @@ final class Lineage {
     private int failedCuts;
     private String checkpointFile = "";
 
-    Lineage(JavaSparkContext context, JavaRDD<PlacedResult> start, Placement placement, int cutEveryRounds) {
+    /** @param directory for reliable checkpoints; without one, the lineage is cut in memory */
+    Lineage(
+            JavaSparkContext context,
+            JavaRDD<PlacedResult> start,
+            Placement placement,
+            int cutEveryRounds,
+            Optional<String> directory) {
+        this.directory = directory;
         this.context = context;
         this.placement = placement;
         this.cutEveryRounds = cutEveryRounds;
@@ -54,8 +63,8 @@ final class Lineage {
     }
 
     /** How often a cut is worth it; in local mode, where it costs nothing, after every round. */
-    static int period(JavaSparkContext context, int cutEveryRounds) {
-        return context.isLocal() && !context.getCheckpointDir().isPresent() ? 1 : cutEveryRounds;
+    static int period(JavaSparkContext context, int cutEveryRounds, Optional<String> directory) {
+        return context.isLocal() && directory.isEmpty() ? 1 : cutEveryRounds;
     }
 
     JavaRDD<PlacedResult> current() {
@@ -70,8 +79,8 @@ final class Lineage {
                 JavaRDD.fromRDD(from.rdd().map(task, TAG), TAG).persist(StorageLevel.MEMORY_ONLY());
         roundsSinceCut++;
         if (cutIsDue()) {
-            if (context.getCheckpointDir().isPresent() && failedCuts < MOST_FAILED_CUTS) {
-                next.checkpoint();
+            if (isCutOnDisk()) {
+                DirectedCheckpoint.mark(next.rdd(), checkpointOf(next));
             } else {
                 next.rdd().localCheckpoint();
             }
@@ -104,7 +113,16 @@ final class Lineage {
         }
     }
 
+    private boolean isCutOnDisk() {
+        return directory.isPresent() && failedCuts < MOST_FAILED_CUTS;
+    }
+
+    private String checkpointOf(JavaRDD<PlacedResult> generation) {
+        return directory.orElseThrow() + "/rdd-" + generation.id();
+    }
+
     private void cutAt(JavaRDD<PlacedResult> computed) {
+        String written = isCutOnDisk() ? checkpointOf(computed) : "";
         base.unpersist(false);
         base = computed;
         // The cut generation still serializes its own function, so its signal lives until the next cut.
@@ -118,24 +136,23 @@ final class Lineage {
             LOG.info("{} agents move to executors with fewer", moved);
         }
         delete(checkpointFile);
-        checkpointFile = computed.getCheckpointFile().orElse("");
+        checkpointFile = written;
     }
 
     private void keepUncut(JavaRDD<PlacedResult> computed) {
         sinceCut.add(computed);
         failedCuts++;
-        String directory = context.getCheckpointDir().orElse("");
-        boolean onDisk = !directory.isEmpty();
+
         LOG.warn(
                 "No checkpoint of the agents in {} after {} rounds, failure {} in a row; {}",
-                onDisk ? directory : "memory",
+                directory.orElse("memory"),
                 roundsSinceCut,
                 failedCuts,
                 failedCuts < MOST_FAILED_CUTS
                         ? "a lost executor replays the rounds since the one before"
                         : "the next is kept in the executors' memory, and losing one of them would end the run");
-        if (onDisk) { // where Spark has begun to write
-            delete(directory + "/rdd-" + computed.id());
+        if (directory.isPresent()) { // where Spark has begun to write
+            delete(checkpointOf(computed));
         }
     }
 

@@ -153,6 +153,6 @@ public final class SparkAsynchronousEnsemble implements AsynchronousEnsemble {
     }
 
     private void describe(String what) {
-        context.setJobGroup(labels.runId(), labels.job(what), true);
+        labels.describe(context, what);
     }
 }

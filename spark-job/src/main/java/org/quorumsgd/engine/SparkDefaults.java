@@ -35,6 +35,13 @@ public final class SparkDefaults {
     /** Above this share of the heap, by default 45 %, each new vector makes G1 mark all of it; slices may fill 57 %. */
     private static final String MARKS_LATE = "-XX:InitiatingHeapOccupancyPercent=80 -XX:-G1UseAdaptiveIHOP";
 
+    /**
+     * The SQL settings with which tables are read. A time without a zone is the same number on every machine, and the 31st of February
+     * is a missing value on Spark 4 as it is on 3.5.
+     */
+    public static final Map<String, String> TABLES =
+            Map.of("spark.sql.session.timeZone", "UTC", "spark.sql.ansi.enabled", "false");
+
     private SparkDefaults() {}
 
     /** Fills the gaps of a configuration before the context is made. */
@@ -84,10 +91,7 @@ public final class SparkDefaults {
 
     /** What tables need, in every context that reads some. */
     public static SparkConf forTables(SparkConf conf) {
-        // A time without a zone is the same number on every machine.
-        conf.setIfMissing("spark.sql.session.timeZone", "UTC");
-        // The 31st of February is a missing value on Spark 4 too, and a query gives the rows that it gives on 3.5.
-        conf.setIfMissing("spark.sql.ansi.enabled", "false");
+        TABLES.forEach(conf::setIfMissing);
         // Where there is a metastore its tables are meant, as in Spark's own shells.
         if (ClassLoader.getSystemResource("hive-site.xml") != null && SparkLine.hasHive()) {
             conf.setIfMissing("spark.sql.catalogImplementation", "hive");

@@ -1,6 +1,7 @@
 package org.quorumsgd.engine;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.apache.spark.api.java.JavaRDD;
@@ -47,10 +48,35 @@ public final class SparkEnsemble implements Ensemble {
 
     private boolean placed;
 
+    /** Prepares agents whose lineage is cut in the context's checkpoint directory, or in memory if it has none. */
+    public SparkEnsemble(
+            JavaSparkContext context,
+            JobLabels labels,
+            Problem problem,
+            int agents,
+            AgentRules rules,
+            Coupled coupled,
+            int cutEveryRounds,
+            NextGradient nextGradient,
+            DeadlineRule deadline) {
+        this(
+                context,
+                labels,
+                problem,
+                agents,
+                rules,
+                coupled,
+                cutEveryRounds,
+                Optional.ofNullable(context.getCheckpointDir().orNull()),
+                nextGradient,
+                deadline);
+    }
+
     /**
      * Prepares the agents; nothing runs yet.
      *
      * @param cutEveryRounds K: a checkpoint cuts the lineage every K rounds
+     * @param cutDirectory where these checkpoints are written; without one, they stay in memory
      * @param deadline what to do with a round that does not end
      */
     public SparkEnsemble(
@@ -61,6 +87,7 @@ public final class SparkEnsemble implements Ensemble {
             AgentRules rules,
             Coupled coupled,
             int cutEveryRounds,
+            Optional<String> cutDirectory,
             NextGradient nextGradient,
             DeadlineRule deadline) {
         this.context = context;
@@ -81,7 +108,11 @@ public final class SparkEnsemble implements Ensemble {
         // What is cut after every round has no round that could end without an agent.
         boolean partial = deadline.action() == DeadlineAction.QUORUM_FRACTION;
         this.lineage = new Lineage(
-                context, start, placement, partial ? cutEveryRounds : Lineage.period(context, cutEveryRounds));
+                context,
+                start,
+                placement,
+                partial ? cutEveryRounds : Lineage.period(context, cutEveryRounds, cutDirectory),
+                cutDirectory);
     }
 
     @Override
@@ -134,7 +165,7 @@ public final class SparkEnsemble implements Ensemble {
             RoundPlan plan, JavaRDD<PlacedResult> next, AgentJob<R> job, Function<R, AgentReport> report) {
         watch.round(plan.round() + 1L, job, DeadlineWatch.ALL);
         if (lineage.cutIsDue()) {
-            watch.await("checkpoint of the lineage", CheckpointWork.begin(context, labels.runId(), next, all));
+            watch.await("checkpoint of the lineage", CheckpointWork.begin(context, next, all));
         }
         PartialRounds late = partial;
         if (late != null) {
@@ -209,6 +240,6 @@ public final class SparkEnsemble implements Ensemble {
     }
 
     private void describe(String what) {
-        context.setJobGroup(labels.runId(), labels.job(what), true);
+        labels.describe(context, what);
     }
 }

@@ -83,7 +83,7 @@ final class StandingTasks implements AutoCloseable {
 
     /** An ordinary job, of a task for each agent. */
     <R> AgentJob<R> job(String what, Function<Integer, R> task) {
-        context.setJobGroup(labels.runId(), labels.job(what), true);
+        labels.describe(context, what);
         return AgentJob.submit(context, partitions, agents, task);
     }
 
@@ -91,7 +91,7 @@ final class StandingTasks implements AutoCloseable {
         Mailbox mailbox = new Mailbox();
         StandingTask task = mailboxes.add(mailbox);
         String members = team.agents().stream().map(String::valueOf).collect(Collectors.joining(", "));
-        context.setJobGroup(labels.runId(), labels.job("agents " + members), true);
+        labels.describe(context, "agents " + members);
         AgentJob<Integer> job =
                 AgentJob.submit(context, partitions, team.agents().subList(0, 1), task);
         return new Hired(task, mailbox, job, System.nanoTime());

@@ -6,32 +6,26 @@ import static org.apache.spark.sql.functions.lit;
 import static org.apache.spark.sql.functions.when;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
-import org.apache.spark.api.java.JavaSparkContext;
+import org.apache.spark.SparkContext;
 import org.apache.spark.ml.linalg.Vector;
 import org.apache.spark.ml.param.Params;
 import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
-import org.apache.spark.sql.SparkSession;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.driver.ExitCode;
-import org.quorumsgd.driver.Interruption;
-import org.quorumsgd.files.Scratch;
 import org.quorumsgd.score.RowScoring;
+import org.quorumsgd.session.GuestTraining;
 import org.quorumsgd.session.PlannedRun;
-import org.quorumsgd.session.RunConsole;
-import org.quorumsgd.session.RunLauncher;
 
 /** Trains on the rows of an estimator as {@code quorum train} does on a table: they are one, by a name that only this fit knows. */
 final class EstimatorFit {
@@ -44,8 +38,7 @@ final class EstimatorFit {
 
     /** @param defaults of keys, each {@code KEY=VALUE}, below those that the estimator has been told */
     static TrainedRun of(Params estimator, Dataset<?> rows, String features, String label, List<String> defaults) {
-        SparkSession session = rows.sparkSession();
-        SparkSession.setActiveSession(session);
+
         String name = estimator.uid() + "-" + UUID.randomUUID().toString().substring(0, 8);
         String view = name.replaceAll("\\W", "_");
         Optional<String> weight = column(estimator, KeyParams.WEIGHT_COL);
@@ -71,19 +64,17 @@ final class EstimatorFit {
         keys.addAll(KeyParams.assignments(estimator));
         Configuration configuration = ConfigurationLoader.fromText("", estimator.uid(), keys);
 
-        rows.toDF().select(columns.toArray(Column[]::new)).createOrReplaceTempView(view);
-        try {
-            return train(session, configuration, name, estimator.isSet(estimator.getParam(Keys.OUTPUT_DIR.name())));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        } finally {
-            session.catalog().dropTempView(view);
-        }
+        Dataset<Row> selected = rows.toDF().select(columns.toArray(Column[]::new));
+        boolean kept = estimator.isSet(estimator.getParam(Keys.OUTPUT_DIR.name()));
+        return GuestTraining.run(rows.sparkSession(), training -> {
+            training.register(selected, view);
+            return train(training, rows.sparkSession().sparkContext(), configuration, name, kept);
+        });
     }
 
-    private static TrainedRun train(SparkSession session, Configuration configuration, String id, boolean kept)
+    private static TrainedRun train(
+            GuestTraining training, SparkContext context, Configuration configuration, String id, boolean kept)
             throws IOException {
-        JavaSparkContext context = JavaSparkContext.fromSparkContext(session.sparkContext());
         // What a command keeps for its runs goes with its configuration.
         org.apache.hadoop.conf.Configuration hadoop =
                 new org.apache.hadoop.conf.Configuration(context.hadoopConfiguration());
@@ -94,11 +85,7 @@ final class EstimatorFit {
         try {
             PlannedRun run = PlannedRun.check(
                     configuration, hadoop, output.toString(), id, false, Optional.empty(), new Problems());
-            ExitCode end;
-            try (Scratch scratch = run.scratch()) {
-                end = new RunLauncher(context, Interruption.never(), RunConsole.silent(), scratch)
-                        .launch(run, Instant.now());
-            }
+            ExitCode end = training.launch(run);
             if (end != ExitCode.DONE) {
                 throw new IllegalStateException("Training has " + end + ": "
                         + run.existingDirectory().manifest().failure());

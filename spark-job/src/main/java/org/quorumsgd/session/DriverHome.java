@@ -3,6 +3,7 @@ package org.quorumsgd.session;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.scheduler.SparkListenerEvent;
@@ -27,10 +28,9 @@ record DriverHome(JavaSparkContext context) implements Home {
 
     @Override
     public Ensembles ensembles(JobLabels labels, Experiment experiment, Path lineage) {
-        if (!context.isLocal() && !context.getCheckpointDir().isPresent()) {
-            context.setCheckpointDir(lineage.toString());
-        }
-        return Ensembles.of(context, labels, experiment);
+        // A directory of its own for each attempt: the numbers of RDDs begin anew in each application.
+        String own = new Path(lineage, UUID.randomUUID().toString()).toString();
+        return Ensembles.of(context, labels, experiment, context.isLocal() ? Optional.empty() : Optional.of(own));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package org.quorumsgd.session;
 
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.quorumsgd.agent.AgentRules;
@@ -17,10 +18,17 @@ import org.quorumsgd.preflight.ChosenPlacement;
 public interface Ensembles {
     /** Those of an experiment in a Spark application: in its driver where that has the cores, otherwise in tasks. */
     static Ensembles of(JavaSparkContext context, JobLabels labels, Experiment experiment) {
+        return of(context, labels, experiment, Optional.empty());
+    }
+
+    /** @param lineage where the agents' lineage is cut if the context has no checkpoint directory */
+    static Ensembles of(JavaSparkContext context, JobLabels labels, Experiment experiment, Optional<String> lineage) {
+        Optional<String> cutDirectory =
+                Optional.ofNullable(context.getCheckpointDir().orNull()).or(() -> lineage);
         return switch (ChosenPlacement.of(experiment, context.getConf()).place()) {
             case DRIVER -> new PackedEnsembles(context.sc().listenerBus()::post, labels, experiment);
             case SHARDS -> new ShardedEnsembles(context, labels, experiment);
-            case TASKS, ONE_TASK -> new SparkEnsembles(context, labels, experiment);
+            case TASKS, ONE_TASK -> new SparkEnsembles(context, labels, experiment, cutDirectory);
         };
     }
 

@@ -6,6 +6,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.quorumsgd.driver.Computing;
+import org.quorumsgd.engine.LocalProperties;
 
 /** What {@link Computing} says where the agents of an application compute; asked once. */
 final class NativeSettings {
@@ -22,14 +23,12 @@ final class NativeSettings {
     private static Map<String, String> ask(JavaSparkContext context) {
         int places = Math.max(1, context.defaultParallelism());
         List<Integer> all = IntStream.range(0, places).boxed().toList();
-        context.setJobDescription("What the executors compute with");
-        try {
+        try (LocalProperties restored = LocalProperties.save(context)) {
+            context.setJobDescription("What the executors compute with");
             return Computing.together(context.parallelize(all, places)
                     .map(place -> Computing.here())
                     .distinct()
                     .collect());
-        } finally {
-            context.setJobDescription(null);
         }
     }
 }

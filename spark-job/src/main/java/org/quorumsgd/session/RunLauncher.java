@@ -12,6 +12,7 @@ import java.util.Set;
 import org.apache.spark.SparkConf;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.deploy.SparkHadoopUtil;
+import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.DeadlineAction;
 import org.quorumsgd.config.InvalidInputException;
@@ -67,7 +68,8 @@ public record RunLauncher(JavaSparkContext context, Interruption interruption, R
         return openContext(id, logs, new SparkConf());
     }
 
-    public static JavaSparkContext openContext(String id, EventLogs logs, SparkConf given) {
+    /** @param logs null if the application keeps no event log beside its runs */
+    public static JavaSparkContext openContext(String id, @Nullable EventLogs logs, SparkConf given) {
         SparkConf conf = SparkDefaults.apply(given);
         GrantedMemory.limitNative(conf);
         // Without --name spark-submit calls every application like the main class.
@@ -75,11 +77,14 @@ public record RunLauncher(JavaSparkContext context, Interruption interruption, R
             conf.setAppName("quorum " + id);
         }
         conf.setIfMissing("spark.master", "local[*]");
-        DriverHost.fit(logs.addTo(QuorumPlugin.addTo(conf)));
+        QuorumPlugin.addTo(conf);
+        DriverHost.fit(logs == null ? conf : logs.addTo(conf));
         RecordedCommand.mask();
         YarnDriver.registered();
         JavaSparkContext context = new JavaSparkContext(conf);
-        logs.writtenBy(context.sc(), id);
+        if (logs != null) {
+            logs.writtenBy(context.sc(), id);
+        }
         return context;
     }
 

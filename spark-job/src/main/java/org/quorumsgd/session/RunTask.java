@@ -15,6 +15,8 @@ import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.driver.ExitCode;
 import org.quorumsgd.driver.Interruption;
 import org.quorumsgd.engine.DriverLink;
+import org.quorumsgd.engine.JobLabels;
+import org.quorumsgd.engine.LocalProperties;
 import org.quorumsgd.engine.TaskHadoop;
 import org.quorumsgd.experiment.Experiment;
 import org.quorumsgd.files.RunDirectory;
@@ -61,8 +63,9 @@ record RunTask(
                 start,
                 new DriverHome(context).cluster(),
                 !console.isSilent());
-        context.setJobGroup(run.id(), "quorum " + run.id() + " · the whole run");
-        try {
+        try (LocalProperties restored = LocalProperties.save(context)) {
+            new JobLabels(run.id(), run.id(), run.experiment().plannedRounds()).describe(context, "the whole run");
+            context.setInterruptOnCancel(false);
             End end = context.parallelize(List.of(0), 1).map(task).collect().get(0);
             if (end.lines.isEmpty()) {
                 return end.code;
@@ -71,8 +74,6 @@ record RunTask(
                 throw new InvalidInputException(end.lines);
             }
             throw new UnwrittenException(String.join("\n", end.lines));
-        } finally {
-            context.clearJobGroup();
         }
     }
 

@@ -1,5 +1,6 @@
 package org.quorumsgd.session;
 
+import java.util.Optional;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.quorumsgd.agent.AgentRules;
 import org.quorumsgd.agent.Problem;
@@ -13,7 +14,8 @@ import org.quorumsgd.ensemble.Ensemble;
 import org.quorumsgd.experiment.Experiment;
 
 /** Agents that live in the tasks of Spark jobs, as an experiment wants them. */
-record SparkEnsembles(JavaSparkContext context, JobLabels labels, Experiment experiment) implements Ensembles {
+record SparkEnsembles(JavaSparkContext context, JobLabels labels, Experiment experiment, Optional<String> cutDirectory)
+        implements Ensembles {
     @Override
     public Ensemble together(Problem problem, AgentRules rules, Coupled coupled) {
         return new SparkEnsemble(
@@ -24,6 +26,7 @@ record SparkEnsembles(JavaSparkContext context, JobLabels labels, Experiment exp
                 rules,
                 coupled,
                 experiment.configuration().value(Keys.LINEAGE_CUT_EVERY_ROUNDS),
+                cutDirectory,
                 experiment.nextGradient(),
                 experiment.deadline());
     }

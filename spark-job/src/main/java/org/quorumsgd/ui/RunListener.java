@@ -70,7 +70,7 @@ final class RunListener extends SparkListener {
     @Override
     public void onJobStart(SparkListenerJobStart start) {
         Properties properties = start.properties();
-        Known known = properties == null ? null : runs.get(properties.getProperty("spark.jobGroup.id"));
+        Known known = properties == null ? null : runs.get(runOf(properties));
         if (known == null) {
             return;
         }
@@ -86,6 +86,11 @@ final class RunListener extends SparkListener {
             return;
         }
         jobs.put(start.jobId(), known);
+    }
+
+    /** Event logs of earlier versions name the run only in the job group. */
+    private static @Nullable String runOf(Properties job) {
+        return job.getProperty("quorum.run", job.getProperty("spark.jobGroup.id"));
     }
 
     @Override

@@ -17,6 +17,7 @@ import org.quorumsgd.dl4j.StepCounts;
 import org.quorumsgd.dl4j.TrainableNetwork;
 import org.quorumsgd.engine.DeadlineRule;
 import org.quorumsgd.engine.JobLabels;
+import org.quorumsgd.engine.LocalProperties;
 import org.quorumsgd.engine.NextGradient;
 import org.quorumsgd.engine.SparkEnsemble;
 import org.quorumsgd.ensemble.QuorumLoop;
@@ -106,16 +107,17 @@ final class Fit {
             List<Broadcast<AgentState>> states = new ArrayList<>(sent);
             problem = new StartedProblem(problem, agent -> states.get(agent).value());
         }
-        try (SparkEnsemble ensemble = new SparkEnsemble(
-                context,
-                new JobLabels(context.sc().applicationId() + "-" + name, name, rounds),
-                problem,
-                dealt.agents(),
-                agentRules,
-                quorumRules.coupled(),
-                CUT_EVERY_ROUNDS,
-                NextGradient.EARLY,
-                DeadlineRule.WAIT)) {
+        try (LocalProperties restored = LocalProperties.save(context);
+                SparkEnsemble ensemble = new SparkEnsemble(
+                        context,
+                        new JobLabels(context.sc().applicationId() + "-" + name, name, rounds),
+                        problem,
+                        dealt.agents(),
+                        agentRules,
+                        quorumRules.coupled(),
+                        CUT_EVERY_ROUNDS,
+                        NextGradient.EARLY,
+                        DeadlineRule.WAIT)) {
             QuorumLoop loop = from == null
                     ? new QuorumLoop(ensemble, agentRules, quorumRules, settings.tau)
                     : QuorumLoop.resume(ensemble, agentRules, quorumRules, Period.of(settings.tau), from.loop());
@@ -132,7 +134,6 @@ final class Fit {
                     loop.state());
         } finally {
             sent.forEach(Broadcast::destroy);
-            context.clearJobGroup();
         }
     }
 

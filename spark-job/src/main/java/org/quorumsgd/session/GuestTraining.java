@@ -1,0 +1,165 @@
+package org.quorumsgd.session;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Instant;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.apache.spark.api.java.JavaSparkContext;
+import org.apache.spark.rdd.RDD;
+import org.apache.spark.scheduler.SparkListener;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Row;
+import org.apache.spark.sql.SparkSession;
+import org.apache.spark.sql.catalyst.InternalRow;
+import org.quorumsgd.compat.SparkLine;
+import org.quorumsgd.driver.ExitCode;
+import org.quorumsgd.driver.Interruption;
+import org.quorumsgd.engine.SparkDefaults;
+import org.quorumsgd.engine.StandInJob;
+import org.quorumsgd.files.Scratch;
+import org.quorumsgd.preflight.ChosenPlacement;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Training inside the Spark application of a caller, such as the program that calls {@code fit}.
+ *
+ * <p>It runs on a thread and in a SQL session of its own. The thread inherits the caller's job group, tags and scheduler pool, and
+ * nothing that it changes is seen by the caller. Training stops if the caller's thread is interrupted or its jobs are cancelled.
+ */
+public final class GuestTraining {
+    private static final Logger LOG = LoggerFactory.getLogger(GuestTraining.class);
+    private static final long POLL_MILLIS = 100;
+
+    /** How long training may take to stop after its round before it is stopped in the middle of it. */
+    private static final long GRACE_NANOS = 2_000_000_000;
+
+    private static final String SHUFFLE_PARTITIONS = "spark.sql.shuffle.partitions";
+
+    /** What is done on the thread of the training. */
+    @FunctionalInterface
+    public interface Work<T> {
+        T in(GuestTraining training) throws IOException;
+    }
+
+    private final JavaSparkContext context;
+    private final SparkSession session;
+    private final String tag = "quorum-" + UUID.randomUUID();
+    private volatile boolean stopping;
+
+    private GuestTraining(SparkSession caller) {
+        this.context = JavaSparkContext.fromSparkContext(caller.sparkContext());
+        this.session = caller.newSession();
+        SparkDefaults.TABLES.forEach(session.conf()::set);
+        session.conf().set(SHUFFLE_PARTITIONS, caller.conf().get(SHUFFLE_PARTITIONS));
+    }
+
+    /**
+     * Does the work and waits until it has ended and cleaned up.
+     *
+     * @throws CancellationException if it was stopped; a thread that was interrupted stays interrupted
+     */
+    public static <T> T run(SparkSession caller, Work<T> work) {
+        GuestTraining training = new GuestTraining(caller);
+        FutureTask<T> task = new FutureTask<>(() -> {
+            SparkSession.setActiveSession(training.session);
+            training.context.addJobTag(training.tag);
+            return work.in(training);
+        });
+        SparkListener cancellations = new CancelledJobs(training.tag, training::stop);
+        caller.sparkContext().addSparkListener(cancellations);
+        try {
+            Thread thread = new Thread(task, "quorum-fit");
+            thread.start();
+            return training.await(task, thread);
+        } finally {
+            caller.sparkContext().removeSparkListener(cancellations);
+        }
+    }
+
+    /** Makes rows of the caller a table of this training. They are computed with the settings of the caller's session. */
+    public void register(Dataset<Row> rows, String name) {
+        SparkSession.setActiveSession(rows.sparkSession());
+        RDD<InternalRow> computed = rows.queryExecution().toRdd();
+        SparkSession.setActiveSession(session);
+        SparkLine.table(session, computed, rows.schema()).createOrReplaceTempView(name);
+    }
+
+    /** Does one run. Its warnings go to the log. */
+    public ExitCode launch(PlannedRun run) throws IOException {
+        RunLauncher.warnings(run.experiment()).forEach(warning -> LOG.warn("{}: {}", run.id(), warning));
+        boolean inDriver = run.placement().place() == ChosenPlacement.Place.DRIVER;
+        try (Scratch scratch = run.scratch();
+                StandInJob job = inDriver ? new StandInJob(context, run.id(), this::stop) : null) {
+            try {
+                return new RunLauncher(context, Interruption.when(() -> stopping), RunConsole.silent(), scratch)
+                        .launch(run, Instant.now());
+            } finally {
+                Thread.interrupted(); // files cannot be deleted by an interrupted thread
+            }
+        }
+    }
+
+    private void stop() {
+        stopping = true;
+    }
+
+    private <T> T await(FutureTask<T> task, Thread thread) {
+        boolean interrupted = false;
+        boolean forced = false;
+        long calmUntil = System.nanoTime() + GRACE_NANOS;
+        try {
+            while (true) {
+                try {
+                    return task.get(POLL_MILLIS, TimeUnit.MILLISECONDS);
+                } catch (InterruptedException e) {
+                    interrupted = true;
+                    stop();
+                } catch (ExecutionException e) {
+                    throw failure(Objects.requireNonNullElse(e.getCause(), e));
+                } catch (TimeoutException e) {
+                    if (!stopping) {
+                        calmUntil = System.nanoTime() + GRACE_NANOS;
+                    } else if (System.nanoTime() - calmUntil > 0) {
+                        cancelJobs();
+                        if (!forced) {
+                            thread.interrupt();
+                        }
+                        forced = true;
+                        calmUntil = System.nanoTime() + GRACE_NANOS;
+                    }
+                }
+            }
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    /** Cancels the jobs of this training only; others of the caller's group go on. */
+    private void cancelJobs() {
+        if (!context.sc().isStopped()) {
+            context.cancelJobsWithTag(tag);
+        }
+    }
+
+    private RuntimeException failure(Throwable cause) {
+        if (stopping || CancelledJobs.isCancellation(cause)) {
+            return (RuntimeException) new CancellationException("Training was cancelled").initCause(cause);
+        }
+        return cause instanceof IOException e ? new UncheckedIOException(e) : rethrow(cause);
+    }
+
+    /** Spark's exceptions are checked but not declared, and callers catch them by their class. */
+    @SuppressWarnings("unchecked")
+    private static <E extends Throwable> RuntimeException rethrow(Throwable cause) throws E {
+        throw (E) cause;
+    }
+}

@@ -1,0 +1,102 @@
+package org.quorumsgd.session;
+
+import java.io.IOException;
+import java.util.Optional;
+import org.apache.spark.SparkConf;
+import org.apache.spark.api.java.JavaSparkContext;
+import org.jspecify.annotations.Nullable;
+import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.driver.EventLogs;
+import org.quorumsgd.driver.ExitCode;
+import org.quorumsgd.driver.Interruption;
+import org.quorumsgd.experiment.TableSession;
+import org.quorumsgd.files.Scratch;
+
+/**
+ * The one Spark context of a command. It is started when it is first needed, which is while the input is checked if the input is a
+ * table. A command must not start a second one: YARN's cluster mode does not allow it, and elsewhere it would wait for executors
+ * twice. A command that trains nothing leaves no event log.
+ */
+public final class SparkApplication implements AutoCloseable {
+    /** Runs training in the context. */
+    @FunctionalInterface
+    public interface Training<E extends Exception> {
+        ExitCode run(RunLauncher launcher) throws IOException, E;
+    }
+
+    private final String id;
+    private final org.apache.hadoop.conf.Configuration hadoop;
+    private final Optional<String> output;
+    private final TableSession.Scope tables;
+    private @Nullable EventLogs logs;
+    private @Nullable JavaSparkContext context;
+    private @Nullable Interruption interruption;
+    private boolean trained;
+
+    private SparkApplication(String id, org.apache.hadoop.conf.Configuration hadoop, Optional<String> output) {
+        this.id = id;
+        this.hadoop = hadoop;
+        this.output = output;
+        this.tables = TableSession.startedBy(this::context);
+    }
+
+    /** Returns the application of the run or batch that writes to {@code output/id}. */
+    public static SparkApplication ofTraining(String id, org.apache.hadoop.conf.Configuration hadoop, String output) {
+        return new SparkApplication(id, hadoop, Optional.of(output));
+    }
+
+    /** Returns the application of a command that only reads data. */
+    public static SparkApplication ofReading(String command) {
+        return new SparkApplication(command, RunLauncher.hadoop(), Optional.empty());
+    }
+
+    /** Trains in the context. From now on, a signal stops training after the current round instead of ending the process. */
+    public <E extends Exception> ExitCode train(RunConsole console, Training<E> training) throws IOException, E {
+        Interruption signals = new Interruption();
+        interruption = signals;
+        JavaSparkContext started = context();
+        trained = true;
+        try (Scratch scratch = Scratch.of(hadoop, output.orElseThrow(), id)) {
+            return training.run(new RunLauncher(started, signals, console, scratch));
+        } catch (InvalidInputException e) {
+            trained = false;
+            throw e;
+        }
+    }
+
+    private JavaSparkContext context() {
+        if (context == null) {
+            if (logs == null) {
+                logs = output.flatMap(this::eventLogs).orElse(null);
+            }
+            SparkConf conf = new SparkConf();
+            if (output.isEmpty()) {
+                conf.setIfMissing("spark.ui.enabled", "false");
+            }
+            context = RunLauncher.openContext(id, logs, conf);
+        }
+        return context;
+    }
+
+    /** An output directory that cannot be used has no logs; the plan of the run reports what is wrong with it. */
+    private Optional<EventLogs> eventLogs(String directory) {
+        try {
+            return Optional.of(new EventLogs(hadoop, directory));
+        } catch (IOException | IllegalArgumentException e) {
+            return Optional.empty();
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        tables.close();
+        if (logs != null && !trained) {
+            logs.discard();
+        }
+        try (Interruption last = interruption;
+                EventLogs afterTheContext = logs;
+                JavaSparkContext first = context) {
+            context = null;
+        }
+    }
+}

@@ -134,7 +134,10 @@ final class CrossChecks {
                 || look.is(Keys.LEARNING_RATE_SCHEDULE, ScheduleName.PLATEAU)
                 || look.value(Keys.EVALUATION_EACH_AGENT);
         look.refuse(
-                judged && look.is(Keys.PROBLEM, ProblemName.IMAGES) && look.value(Keys.DATA_VALIDATION_FRACTION) == 0,
+                judged
+                        && look.is(Keys.PROBLEM, ProblemName.IMAGES)
+                        && look.value(Keys.DATA_VALIDATION_FRACTION) == 0
+                        && look.value(Keys.DATA_SPLIT_COLUMN).isEmpty(),
                 Keys.DATA_VALIDATION_FRACTION,
                 "> 0 where agents are judged: sd-qsgd, plateau, evaluation.each-agent");
     }

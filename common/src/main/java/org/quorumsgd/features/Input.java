@@ -10,6 +10,9 @@ public sealed interface Input extends Serializable {
 
     String name();
 
+    /** Returns the number of features in one example. */
+    int size();
+
     /** Returns the dense one among the inputs. */
     static Floats dense(List<Input> inputs) {
         return inputs.stream()
@@ -29,15 +32,25 @@ public sealed interface Input extends Serializable {
             shape = List.copyOf(shape);
         }
 
-        /** Returns the number of values in one example. */
+        @Override
         public int size() {
             return shape.stream().reduce(1, Math::multiplyExact);
         }
     }
 
     /** One index from 0 to {@code cardinality - 1}, or none. A batch holds it as {@link SparseRows} whose values are 1. */
-    record Indices(String name, int cardinality) implements Input {}
+    record Indices(String name, int cardinality) implements Input {
+        @Override
+        public int size() {
+            return cardinality;
+        }
+    }
 
     /** A vector of {@code dimension} values, most of which are 0. A batch holds it as {@link SparseRows}. */
-    record Sparse(String name, int dimension) implements Input {}
+    record Sparse(String name, int dimension) implements Input {
+        @Override
+        public int size() {
+            return dimension;
+        }
+    }
 }

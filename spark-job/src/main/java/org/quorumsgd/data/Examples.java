@@ -1,13 +1,14 @@
 package org.quorumsgd.data;
 
+import java.util.List;
 import org.quorumsgd.features.InputBatch;
 
 /** Labelled examples that one agent holds, positions 0 to size - 1, as its network takes them. */
 public interface Examples {
     int size();
 
-    /** Writes the inputs of the example at a position as the next example of a batch, which is number {@code example} there. */
-    void write(int position, InputBatch batch, int example);
+    /** Writes the inputs and the targets of the examples at these positions, in their order, into an empty batch. */
+    void write(int[] positions, InputBatch batch, float[] targets);
 
     /** What the network is to give: a class from 0 on, or a number. */
     float target(int position);
@@ -19,4 +20,14 @@ public interface Examples {
 
     /** The examples at the given positions, in that order; nothing is copied. */
     Examples select(int[] positions);
+
+    /** Returns the names of the columns that the features come from; images have none. */
+    default List<String> columns() {
+        return List.of();
+    }
+
+    /** Returns a view in which the example at position i has one of the {@link #columns} from the example at {@code donors[i]}. */
+    default Examples permuted(int column, int[] donors) {
+        throw new IndexOutOfBoundsException(column);
+    }
 }

@@ -21,9 +21,9 @@ import org.deeplearning4j.nn.conf.layers.SubsamplingLayer;
 import org.nd4j.linalg.activations.impl.ActivationIdentity;
 import org.nd4j.linalg.activations.impl.ActivationReLU;
 import org.nd4j.linalg.activations.impl.ActivationSoftmax;
-import org.quorumsgd.data.TablePreparation;
 import org.quorumsgd.data.image.ImageShape;
 import org.quorumsgd.data.image.Normalisation;
+import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.run.Safetensors.Tensor;
 import org.quorumsgd.vector.Vector;
 
@@ -82,11 +82,11 @@ public final class OnnxModel {
     }
 
     /**
-     * Writes a model for rows of a table. Its input are the numbers that {@link TablePreparation#copyFeatures} takes: NaN where one is
+     * Writes a model for rows of a table. Its input are the numbers that {@link Preprocessing} takes: NaN where one is
      * missing, of a text its place among the column's categories.
      */
     public static void write(
-            OutputStream out, String network, TablePreparation preparation, Vector parameters, Vector statistics)
+            OutputStream out, String network, Preprocessing preparation, Vector parameters, Vector statistics)
             throws IOException {
         OnnxModel model = new OnnxModel(network, parameters, statistics);
         model.last = OnnxColumns.features(model.graph, model.graph.input(preparation.numbers()), preparation);

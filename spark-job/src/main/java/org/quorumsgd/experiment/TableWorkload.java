@@ -13,10 +13,10 @@ import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.data.PerCommand;
-import org.quorumsgd.data.TablePreparation;
 import org.quorumsgd.data.image.ImageShape;
 import org.quorumsgd.data.io.HadoopFiles;
 import org.quorumsgd.dl4j.OnnxModel;
+import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.learning.LearningProblem;
 import org.quorumsgd.run.ModelCard;
 import org.quorumsgd.table.TableData;
@@ -138,20 +138,20 @@ record TableWorkload(
         Map<String, String> sha256 = new LinkedHashMap<>();
         sha256.put(name(), dealt.sha256());
         sha256.putAll(network.sha256());
-        byte[] preparation = dealt.table().preparation().toJson().getBytes(StandardCharsets.UTF_8);
+        byte[] preparation = dealt.table().preprocessing().toJson().getBytes(StandardCharsets.UTF_8);
         Map<String, LoadedWorkload.ModelWriter> files = new LinkedHashMap<>(network.modelFiles(Map.of()));
-        files.put(TablePreparation.NAME, (out, parameters, statistics) -> out.write(preparation));
-        TablePreparation prepared = dealt.table().preparation();
+        files.put(Preprocessing.FILE, (out, parameters, statistics) -> out.write(preparation));
+        Preprocessing prepared = dealt.table().preprocessing();
         String json = network.json();
         files.putAll(network.onnxFiles(
                 (out, parameters, statistics) -> OnnxModel.write(out, json, prepared, parameters, statistics)));
         byte[] card = ModelCard.ofTable(
                         network.modelFile(),
                         table.features(),
-                        dealt.table().preparation().classes())
+                        dealt.table().preprocessing().classes())
                 .toJson();
         files.put(ModelCard.NAME, (out, parameters, statistics) -> out.write(card));
-        double unit = dealt.table().preparation().targetDeviation();
+        double unit = dealt.table().preprocessing().targetDeviation();
         return new LoadedWorkload(problem, sha256, files, Optional.empty(), sums -> measures(sums, unit));
     }
 

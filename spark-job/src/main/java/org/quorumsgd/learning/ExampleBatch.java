@@ -43,10 +43,7 @@ public record ExampleBatch(InputBatch inputs, float[] targets, float[] weights) 
 
     static ExampleBatch of(Examples examples, List<Input> inputs, int[] positions) {
         ExampleBatch batch = new ExampleBatch(InputBatch.empty(inputs, positions.length), new float[positions.length]);
-        for (int b = 0; b < positions.length; b++) {
-            examples.write(positions[b], batch.inputs, b);
-            batch.targets[b] = examples.target(positions[b]);
-        }
+        examples.write(positions, batch.inputs, batch.targets);
         return batch;
     }
 

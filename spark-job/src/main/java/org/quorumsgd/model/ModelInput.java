@@ -1,19 +1,20 @@
 package org.quorumsgd.model;
 
 import java.io.Serializable;
-import org.quorumsgd.data.TablePreparation;
+import java.util.List;
+import java.util.Map;
 import org.quorumsgd.data.image.Normalisation;
+import org.quorumsgd.features.FeatureWriter;
+import org.quorumsgd.features.InputBatch;
+import org.quorumsgd.features.Preprocessing;
 
 /** How the numbers of a row become what a network takes, and its output what is predicted. */
 public sealed interface ModelInput extends Serializable {
     /** Numbers in a row. */
     int numbers();
 
-    /** Numbers that the network takes for it. */
-    int features();
-
-    /** Writes the features of one row into target from offset on. */
-    void copy(float[] row, float[] target, int offset);
+    /** Turns rows into the inputs of the network. The rows of a table are its records. */
+    InputBatch batch(List<float[]> rows);
 
     /** What the first output of a network for numbers says. */
     double prediction(float output);
@@ -24,13 +25,12 @@ public sealed interface ModelInput extends Serializable {
     /** Pixels of images. */
     record Pixels(Normalisation normalisation, int numbers) implements ModelInput {
         @Override
-        public int features() {
-            return numbers;
-        }
-
-        @Override
-        public void copy(float[] row, float[] target, int offset) {
-            normalisation.apply(row, target, offset);
+        public InputBatch batch(List<float[]> rows) {
+            float[] pixels = new float[rows.size() * numbers];
+            for (int b = 0; b < rows.size(); b++) {
+                normalisation.apply(rows.get(b), pixels, b * numbers);
+            }
+            return new InputBatch(pixels, Map.of());
         }
 
         @Override
@@ -45,8 +45,7 @@ public sealed interface ModelInput extends Serializable {
     }
 
     /** Columns of a table, one after another. */
-    record Columns(TablePreparation preparation) implements ModelInput {
-        private static final String POISSON = "poisson";
+    record Columns(Preprocessing preparation) implements ModelInput {
 
         @Override
         public int numbers() {
@@ -54,24 +53,21 @@ public sealed interface ModelInput extends Serializable {
         }
 
         @Override
-        public int features() {
-            return preparation.features();
-        }
-
-        @Override
-        public void copy(float[] row, float[] target, int offset) {
-            preparation.copyFeatures(row, 0, target, offset);
+        public InputBatch batch(List<float[]> rows) {
+            InputBatch batch = InputBatch.empty(preparation.inputs(), rows.size());
+            FeatureWriter writer = preparation.layout().writer(batch);
+            rows.forEach(row -> writer.write(row, 0));
+            return batch;
         }
 
         @Override
         public double prediction(float output) {
-            double number = preparation.loss().equals(POISSON) ? Math.exp(output) : output;
-            return preparation.targetMean() + preparation.targetDeviation() * number;
+            return preparation.prediction(output);
         }
 
         @Override
         public float target(float label) {
-            return (label - preparation.targetMean()) / preparation.targetDeviation();
+            return preparation.target(label);
         }
     }
 }

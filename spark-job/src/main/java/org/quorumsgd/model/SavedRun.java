@@ -14,12 +14,12 @@ import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.StartPoint;
-import org.quorumsgd.data.TablePreparation;
 import org.quorumsgd.data.image.DataSettings;
 import org.quorumsgd.data.image.ImageShape;
 import org.quorumsgd.data.image.Normalisation;
 import org.quorumsgd.dl4j.Dl4jNetwork;
 import org.quorumsgd.dl4j.SavedNetwork;
+import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.files.HadoopDirectory;
 import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.learning.Losses;
@@ -43,7 +43,7 @@ public record SavedRun(
         org.apache.hadoop.conf.Configuration hadoop,
         Configuration configuration,
         ModelCard card,
-        @Nullable TablePreparation preparation) {
+        @Nullable Preprocessing preparation) {
     private static final String MANIFEST = "manifest.json";
     private static final String DL4J = "model.zip";
     private static final int TRIAL_BATCH = 2;
@@ -65,10 +65,10 @@ public record SavedRun(
         Manifest manifest = Manifest.fromJson(MANIFEST, bytes(directory, MANIFEST));
         String json = new ObjectMapper().writeValueAsString(manifest.configuration());
         Configuration configuration = ConfigurationLoader.fromText(json, path + "/" + MANIFEST, overrides);
-        TablePreparation preparation = directory.has(TablePreparation.NAME)
-                ? TablePreparation.fromJson(
-                        new String(bytes(directory, TablePreparation.NAME), StandardCharsets.UTF_8),
-                        path + "/" + TablePreparation.NAME)
+        Preprocessing preparation = directory.has(Preprocessing.FILE)
+                ? Preprocessing.fromJson(
+                        new String(bytes(directory, Preprocessing.FILE), StandardCharsets.UTF_8),
+                        path + "/" + Preprocessing.FILE)
                 : null;
         ModelCard card = card(directory, path, manifest, configuration);
         if (!directory.has(card.file())) {

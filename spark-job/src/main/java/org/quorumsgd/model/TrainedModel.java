@@ -60,8 +60,7 @@ public record TrainedModel(
 
     /** What the network gives for one row; for many see {@code RowScoring}. */
     public float[] outputs(float[] row) {
-        ExampleBatch batch = new ExampleBatch(new float[input.features()], new float[1]);
-        input.copy(row, batch.features(), 0);
+        ExampleBatch batch = new ExampleBatch(input.batch(List.of(row)), new float[1]);
         try (NetworkComputation computation = open()) {
             return computation.outputs(batch, 0);
         }

@@ -6,12 +6,12 @@ import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.Keys;
-import org.quorumsgd.data.TablePreparation;
 import org.quorumsgd.data.image.AgentImages;
 import org.quorumsgd.data.image.DataSettings;
 import org.quorumsgd.data.image.ImageDataSet;
 import org.quorumsgd.data.image.ImageDataSets;
 import org.quorumsgd.data.io.HadoopFiles;
+import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.model.SavedRun;
 import org.quorumsgd.reading.TableOpener;
 import org.quorumsgd.table.RowNumbers;
@@ -29,7 +29,10 @@ public record RunRows(SavedRun run) {
     public Rows testRows(SparkSession session) {
         Configuration configuration = run.configuration();
         if (run.preparation() != null) {
-            return new Rows(TableData.open(session, configuration).test(session), TableData.NUMBERS, TableData.LABEL);
+            return new Rows(
+                    TableData.open(session, configuration).test(session, run.preparation()),
+                    TableData.NUMBERS,
+                    TableData.LABEL);
         }
         ImageDataSet dataSet = ImageDataSets.open(DataSettings.of(configuration), HadoopFiles.of(run.hadoop()));
         String image = configuration.value(Keys.DATA_IMAGE_COLUMN);
@@ -45,7 +48,7 @@ public record RunRows(SavedRun run) {
     /** Any rows with the columns that the run was trained on; its label may be missing. */
     public Rows rows(Dataset<Row> table) {
         Configuration configuration = run.configuration();
-        TablePreparation preparation = run.preparation();
+        Preprocessing preparation = run.preparation();
         String label = configuration.value(Keys.DATA_LABEL_COLUMN);
         if (preparation == null) {
             return new Rows(table, configuration.value(Keys.DATA_IMAGE_COLUMN), label);

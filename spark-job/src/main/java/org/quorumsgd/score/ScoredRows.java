@@ -74,10 +74,11 @@ final class ScoredRows implements Iterator<Row> {
             taking.add(rows.next());
         }
         ModelInput input = model.input();
-        ExampleBatch batch = new ExampleBatch(new float[taking.size() * input.features()], new float[taking.size()]);
-        for (int b = 0; b < taking.size(); b++) {
-            input.copy(features.numbers(taking.get(b), input.numbers()), batch.features(), b * input.features());
-        }
+        ExampleBatch batch = new ExampleBatch(
+                input.batch(taking.stream()
+                        .map(row -> features.numbers(row, input.numbers()))
+                        .toList()),
+                new float[taking.size()]);
         float[] outputs = computation.outputs(batch, taken);
         taken += taking.size();
         int each = outputs.length / taking.size();

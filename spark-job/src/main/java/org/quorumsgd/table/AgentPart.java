@@ -1,6 +1,7 @@
 package org.quorumsgd.table;
 
 import java.io.BufferedOutputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.Serializable;
@@ -11,49 +12,65 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.Iterator;
 import org.apache.spark.sql.catalyst.InternalRow;
-import org.quorumsgd.data.DealtTable;
 import org.quorumsgd.data.io.HadoopFiles;
 
 /**
  * What one agent got.
  *
  * @param files where it is
- * @param moments of the label and then of each number, over the training rows
+ * @param moments of the first values of the training rows, which begin with label and weight
+ * @param checksum see {@link TableScan#checksum()}
  * @param sha256 of all its records, in their order
  */
-record AgentPart(DealtTable.Part files, long trainingRows, Moments moments, String sha256) implements Serializable {
-    /** Writes one agent's rows, which come in their order. */
-    static AgentPart write(Iterator<InternalRow> rows, int numbers, HadoopFiles files, String directory, String name)
+record AgentPart(DealtTable.Part files, Moments moments, long checksum, String sha256) implements Serializable {
+    /**
+     * Writes one agent's rows, which come in their order.
+     *
+     * @param numbers of how many values the moments are taken
+     * @param length see {@link RecordFile}
+     */
+    static AgentPart write(
+            Iterator<InternalRow> rows, int numbers, int length, HadoopFiles files, String directory, String name)
             throws IOException {
-        DealtTable.Part names = new DealtTable.Part(name + ".training", name + ".validation", name + ".test");
+        String[] names = {name + ".training", name + ".validation", name + ".test"};
         Moments moments = new Moments(numbers);
         long training = 0;
+        long checksum = 0;
         MessageDigest digest = newDigest();
-        try (OutputStream forTraining = open(files, directory, names.training());
-                OutputStream forValidation = open(files, directory, names.validation());
-                OutputStream forTest = open(files, directory, names.test())) {
+        try (OutputStream forTraining = open(files, directory, names[0]);
+                OutputStream forValidation = open(files, directory, names[1]);
+                OutputStream forTest = open(files, directory, names[2])) {
             while (rows.hasNext()) {
                 InternalRow row = rows.next();
                 RowSplit.Part part = RowSplit.Part.values()[row.getInt(TableDealer.PART)];
                 byte[] record = row.getBinary(TableDealer.RECORD);
                 digest.update((byte) part.ordinal());
                 digest.update(record);
-                switch (part) {
-                    case TRAINING -> {
-                        forTraining.write(record);
-                        training++;
-                        ByteBuffer values = ByteBuffer.wrap(record).order(ByteOrder.LITTLE_ENDIAN);
-                        for (int j = 0; j < numbers; j++) {
-                            moments.add(j, values.getFloat());
-                        }
+                checksum += TableScan.checksum(row.getLong(TableDealer.HASH), part.ordinal());
+                OutputStream out = switch (part) {
+                    case TRAINING -> forTraining;
+                    case VALIDATION -> forValidation;
+                    case TEST -> forTest;
+                    case UNKNOWN -> throw TableDealer.changedSource();
+                };
+                if (length == RecordFile.VARYING) {
+                    new DataOutputStream(out).writeInt(Integer.reverseBytes(record.length / Float.BYTES));
+                }
+                out.write(record);
+                if (part == RowSplit.Part.TRAINING) {
+                    training++;
+                    ByteBuffer values = ByteBuffer.wrap(record).order(ByteOrder.LITTLE_ENDIAN);
+                    for (int j = 0; j < numbers; j++) {
+                        moments.add(j, values.getFloat());
                     }
-                    case VALIDATION -> forValidation.write(record);
-                    case TEST -> forTest.write(record);
-                    case UNKNOWN -> throw new IllegalStateException("a row of no split");
                 }
             }
         }
-        return new AgentPart(names, training, moments, HexFormat.of().formatHex(digest.digest()));
+        return new AgentPart(
+                new DealtTable.Part(names[0], names[1], names[2], training),
+                moments,
+                checksum,
+                HexFormat.of().formatHex(digest.digest()));
     }
 
     private static OutputStream open(HadoopFiles files, String directory, String name) throws IOException {

@@ -3,14 +3,15 @@ package org.quorumsgd.table;
 import java.util.Comparator;
 
 /** Classes by the names that people give them: 1, 1.0 and "1" are one. */
-final class LabelName {
+public final class LabelName {
     /** Numbers by size and before text. */
     static final Comparator<String> ORDER =
             Comparator.<String>comparingDouble(LabelName::number).thenComparing(Comparator.naturalOrder());
 
     private LabelName() {}
 
-    static String of(Object label) {
+    /** Returns the name of a label, which is text or a Double. */
+    public static String of(Object label) {
         if (label instanceof Double number) {
             return number == Math.rint(number) && Math.abs(number) < 1e15
                     ? Long.toString(number.longValue())

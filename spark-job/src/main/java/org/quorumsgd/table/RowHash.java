@@ -26,6 +26,7 @@ record RowHash(long key, SelectedColumns columns) implements Serializable {
             hash = switch (columns.features().get(i).kind()) {
                 case NUMBER -> number(hash, row, place);
                 case NUMBERS -> row.isNullAt(place) ? missing(hash) : numbers(hash, row.getArray(place));
+                case SPARSE -> row.isNullAt(place) ? missing(hash) : entries(hash, SparseValue.at(row, place));
                 case TEXT -> row.isNullAt(place) ? missing(hash) : text(hash, row.getUTF8String(place));
             };
         }
@@ -44,6 +45,16 @@ record RowHash(long key, SelectedColumns columns) implements Serializable {
         long all = RandomStreams.absorb(hash, numbers.numElements());
         for (int j = 0; j < numbers.numElements(); j++) {
             all = numbers.isNullAt(j) ? missing(all) : RandomStreams.absorb(all, bits(numbers.getFloat(j)));
+        }
+        return all;
+    }
+
+    private static long entries(long hash, SparseValue vector) {
+        long all = RandomStreams.absorb(hash, vector.size());
+        for (int j = 0; j < vector.stored(); j++) {
+            if (vector.value(j) != 0) {
+                all = RandomStreams.absorb(RandomStreams.absorb(all, vector.index(j)), bits(vector.value(j)));
+            }
         }
         return all;
     }

@@ -1,8 +1,12 @@
 package org.quorumsgd.table;
 
 import java.io.Serializable;
+import java.util.List;
 import java.util.Locale;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Row;
 import org.apache.spark.sql.catalyst.InternalRow;
+import org.apache.spark.sql.functions;
 import org.apache.spark.unsafe.types.UTF8String;
 import org.quorumsgd.random.RandomStreams;
 
@@ -10,9 +14,11 @@ import org.quorumsgd.random.RandomStreams;
  * Which split a row belongs to: what its table or column says, else what its hash draws.
  *
  * @param testFraction of the rows of which nothing else is said
- * @param validationFraction of those that are not for test
+ * @param validationFraction of those that are not for test; 0 where the split column names validation rows
  */
 record RowSplit(double testFraction, double validationFraction) implements Serializable {
+    private static final List<String> FOR_VALIDATION = List.of("validation", "valid", "val", "dev");
+
     enum Part {
         TRAINING,
         VALIDATION,
@@ -28,10 +34,19 @@ record RowSplit(double testFraction, double validationFraction) implements Seria
         return switch (said(row)) {
             case "" -> uniform(hash, TEST) < testFraction ? Part.TEST : validated(hash);
             case "train", "training" -> validated(hash);
-            case "validation", "valid", "val", "dev" -> Part.VALIDATION;
+
             case "test", "testing" -> Part.TEST;
-            default -> Part.UNKNOWN;
+            default -> FOR_VALIDATION.contains(said(row)) ? Part.VALIDATION : Part.UNKNOWN;
         };
+    }
+
+    /** Returns whether the split column among the selected ones names any row for validation. */
+    static boolean namesValidationRows(Dataset<Row> selected) {
+        return !selected.select(functions
+                        .lower(functions.trim(functions.col("c" + SelectedColumns.SPLIT)))
+                        .as("said"))
+                .filter(functions.col("said").isInCollection(FOR_VALIDATION))
+                .isEmpty();
     }
 
     /** What the column says; nothing where there is none. */

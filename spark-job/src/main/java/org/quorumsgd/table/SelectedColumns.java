@@ -24,6 +24,7 @@ import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.api.java.UDF1;
 import org.apache.spark.sql.api.java.UDF2;
+import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.expressions.UserDefinedFunction;
 import org.apache.spark.sql.types.ArrayType;
 import org.apache.spark.sql.types.BooleanType;
@@ -44,6 +45,7 @@ import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.NearestName;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.data.ComposedText;
+import org.quorumsgd.features.Transform;
 
 /**
  * Which columns of a table are learnt from, as numbers or as text. Dates and times are days since 1970.
@@ -51,17 +53,37 @@ import org.quorumsgd.data.ComposedText;
  * @param label what is learnt
  * @param weight how much an example counts; empty for none
  * @param split which split a row belongs to; empty for none
+ * @param binned whether the table preset preprocesses the columns
  */
-record SelectedColumns(String label, boolean labelIsText, String weight, String split, List<Feature> features)
+record SelectedColumns(
+        String label, boolean labelIsText, String weight, String split, List<Feature> features, boolean binned)
         implements Serializable {
     /** One column. */
-    record Feature(String name, Kind kind) implements Serializable {}
+    record Feature(String name, Kind kind, boolean isDate) implements Serializable {
+        Feature(String name, Kind kind) {
+            this(name, kind, false);
+        }
+
+        /** Describes this column of numbers or dates for a model. */
+        org.quorumsgd.features.Column numeric(ColumnScan scan, Transform transform) {
+            org.quorumsgd.features.Column.Kind of = kind == Kind.NUMBERS
+                    ? org.quorumsgd.features.Column.Kind.NUMBERS
+                    : isDate ? org.quorumsgd.features.Column.Kind.DATE : org.quorumsgd.features.Column.Kind.NUMBER;
+            return new org.quorumsgd.features.Column(
+                    name, of, scan.length(), List.of(), 0, scan.minimum(), scan.maximum(), transform);
+        }
+    }
 
     enum Kind {
         NUMBER,
         NUMBERS,
-        TEXT
+        TEXT,
+        /** A Spark ML vector that is too long to be made dense. */
+        SPARSE
     }
+
+    /** The largest number of dense features. */
+    static final int MOST_DENSE = 4096;
 
     /** Places in a row of {@link #select}; features follow. */
     static final int LABEL = 0;
@@ -134,7 +156,7 @@ record SelectedColumns(String label, boolean labelIsText, String weight, String 
                         field.dataType().catalogString(),
                         "numbers, text, a date or a time; \"!" + name + "\" in data.features leaves it out");
             } else {
-                features.add(new Feature(name, kind));
+                features.add(new Feature(name, kind, isDate(field.dataType())));
             }
         }
         if (features.isEmpty() && problems.isEmpty()) {
@@ -142,12 +164,37 @@ record SelectedColumns(String label, boolean labelIsText, String weight, String 
         }
         problems.throwIfAny();
         return new SelectedColumns(
-                label, schema.apply(label).dataType() instanceof StringType, weight, split, features);
+                label, schema.apply(label).dataType() instanceof StringType, weight, split, features, false);
+    }
+
+    /** Returns the same columns for the table preset, which keeps long vectors sparse. It reads one value of each vector column. */
+    SelectedColumns binned(Dataset<Row> table) {
+        List<Feature> kept = features.stream()
+                .map(feature ->
+                        isLongVector(table, feature.name()) ? new Feature(feature.name(), Kind.SPARSE) : feature)
+                .toList();
+        return new SelectedColumns(label, labelIsText, weight, split, kept, true);
+    }
+
+    private static boolean isLongVector(Dataset<Row> table, String name) {
+        return isVector(table.schema().apply(name).dataType())
+                && table.select(quoted(name)).filter(quoted(name).isNotNull()).takeAsList(1).stream()
+                        .anyMatch(row -> ((org.apache.spark.ml.linalg.Vector) row.get(0)).size() > MOST_DENSE);
+    }
+
+    /** Returns the label in a row of {@link #select}, as text or as a Double. */
+    Object label(InternalRow row) {
+        return labelIsText ? row.getUTF8String(LABEL) : (Object) row.getDouble(LABEL);
+    }
+
+    private static boolean isDate(DataType type) {
+        return type instanceof DateType || type instanceof TimestampType || type instanceof TimestampNTZType;
     }
 
     /** These features of all rows, without weights and splits. */
     static SelectedColumns of(StructType schema, String label, List<Feature> features) {
-        return new SelectedColumns(label, schema.apply(label).dataType() instanceof StringType, "", "", features);
+        return new SelectedColumns(
+                label, schema.apply(label).dataType() instanceof StringType, "", "", features, false);
     }
 
     private static void isThere(List<String> names, String key, String name, Problems problems) {
@@ -188,11 +235,7 @@ record SelectedColumns(String label, boolean labelIsText, String weight, String 
                     ? Kind.NUMBERS
                     : null;
         }
-        boolean number = type instanceof NumericType
-                || type instanceof BooleanType
-                || type instanceof DateType
-                || type instanceof TimestampType
-                || type instanceof TimestampNTZType;
+        boolean number = type instanceof NumericType || type instanceof BooleanType || isDate(type);
         return number ? Kind.NUMBER : null;
     }
 
@@ -219,9 +262,10 @@ record SelectedColumns(String label, boolean labelIsText, String weight, String 
             case NUMBER -> number(schema, feature.name(), "float");
             case NUMBERS ->
                 isVector(schema.apply(feature.name()).dataType())
-                        ? vector_to_array(quoted(feature.name()), "float32")
+                        ? when(quoted(feature.name()).isNotNull(), vector_to_array(quoted(feature.name()), "float32"))
                         : quoted(feature.name()).cast("array<float>");
             case TEXT -> text(feature.name());
+            case SPARSE -> quoted(feature.name());
         };
     }
 
@@ -236,7 +280,7 @@ record SelectedColumns(String label, boolean labelIsText, String weight, String 
         features.forEach(feature -> kinds.put(feature.name(), feature.kind()));
         kinds.forEach((name, kind) -> fits(table.schema(), name, kind, problems));
         problems.throwIfAny();
-        return new SelectedColumns(label, labelIsText, weight, "", features).select(table);
+        return new SelectedColumns(label, labelIsText, weight, "", features, binned).select(table);
     }
 
     /** Whether a column is there, and can be learnt from as it was in training. */
@@ -249,6 +293,7 @@ record SelectedColumns(String label, boolean labelIsText, String weight, String 
         Kind found = kind(type);
         // In a text file codes may look like numbers, and gaps alone are text.
         boolean fits = found == kind
+                || kind == Kind.SPARSE && isVector(type)
                 || kind == Kind.TEXT && type instanceof IntegralType
                 || kind == Kind.NUMBER && found == Kind.TEXT;
         if (!fits) {

@@ -1,103 +1,114 @@
 package org.quorumsgd.table;
 
-import static org.apache.spark.sql.functions.col;
-import static org.apache.spark.sql.functions.lit;
-
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
+import org.apache.spark.sql.functions;
+import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.ClassWeights;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
-import org.quorumsgd.config.Problems;
 import org.quorumsgd.config.TrainingLoss;
-import org.quorumsgd.data.DealtTable;
-import org.quorumsgd.data.TableColumn;
-import org.quorumsgd.data.TablePreparation;
-import org.quorumsgd.data.image.AgentImages;
 import org.quorumsgd.data.io.HadoopFiles;
+import org.quorumsgd.features.Column;
+import org.quorumsgd.features.Input;
+import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.learning.Losses;
 import org.quorumsgd.learning.NetworkLoss;
 import org.quorumsgd.random.Purpose;
 import org.quorumsgd.random.RandomStreams;
 import org.quorumsgd.reading.TableOpener;
-import org.quorumsgd.reading.UntypedText;
 
-/** A table whose rows have been looked at once: what there is to learn, and how many rows are for what. The rows stay where they are. */
+/** A table after its statistics pass: its preprocessing, and how many rows each split has. The rows stay where they are. */
 public final class TableData {
-    private static final int MOST_FEATURES = 4096;
+    /** The names of the columns of {@link #test}. */
+    public static final String LABEL = "label";
+
+    public static final String NUMBERS = "numbers";
 
     private final Configuration configuration;
-    private final TableOpener reader;
-    private final SelectedColumns columns;
-    private final TableScan scan;
-    private final RowHash hash;
-    private final RowSplit split;
+    private final Source source;
+    private final Preprocessing preprocessing;
 
-    private TableData(
-            Configuration configuration,
+    /** The earlier model whose scaling is kept, if there is one. */
+    private final @Nullable Preprocessing earlier;
+
+    /**
+     * What the statistics pass has read and found.
+     *
+     * @param rows are kept for the second reading, which then has the same files and, in a query, the same random seeds
+     */
+    private record Source(
             TableOpener reader,
+            Dataset<Row> rows,
             SelectedColumns columns,
             TableScan scan,
             RowHash hash,
-            RowSplit split) {
+            RowSplit split) {}
+
+    private TableData(
+            Configuration configuration, Source source, Preprocessing preprocessing, @Nullable Preprocessing earlier) {
         this.configuration = configuration;
-        this.reader = reader;
-        this.columns = columns;
-        this.scan = scan;
-        this.hash = hash;
-        this.split = split;
+        this.source = source;
+        this.preprocessing = preprocessing;
+        this.earlier = earlier;
     }
 
     /**
-     * Looks at the table that a configuration names.
+     * Reads the table that a configuration names once.
      *
      * @throws InvalidInputException with every problem of the table
      */
     public static TableData open(SparkSession session, Configuration configuration) {
         TableOpener reader = new TableOpener(configuration);
         Dataset<Row> table = reader.open(session);
-        SelectedColumns columns = SelectedColumns.of(table.schema(), configuration);
+        SelectedColumns named = SelectedColumns.of(table.schema(), configuration);
+        SelectedColumns columns = isBinned(configuration) ? named.binned(table) : named;
+        Dataset<Row> rows = select(columns, table, reader.openTest(session));
         RowHash hash = new RowHash(new RandomStreams(0).key(Purpose.SPLIT, 0, 0), columns);
-        RowSplit split = new RowSplit(
-                configuration.value(Keys.DATA_TEST_FRACTION), configuration.value(Keys.DATA_VALIDATION_FRACTION));
-        boolean labelled = configuration.value(Keys.MODEL_LOSS).isOfClasses();
-        TableScan scan = TableScan.of(select(columns, table, reader.openTest(session)), columns, labelled, hash, split);
-        TableData data = new TableData(configuration, reader, columns, scan, hash, split);
-        data.check(reader.isText());
-        return data;
+        RowSplit split = split(configuration, rows);
+        TrainingLoss loss = configuration.value(Keys.MODEL_LOSS);
+        TableScan scan = TableScan.of(rows, columns, loss.isOfClasses(), hash, split);
+        new TableChecks(columns, scan, loss).run(reader.isText());
+        Source source = new Source(reader, rows, columns, scan, hash, split);
+        return new TableData(configuration, source, fit(source, loss, List.of()), null);
     }
 
-    /** What a look depends on, which the seed is not: of configurations that are equal in it, one look does for all. */
-    public static List<Object> lookOf(Configuration configuration) {
-        return Keys.all().stream()
-                .filter(key -> key.name().startsWith("data.") || key == Keys.MODEL_LOSS)
-                .map(key -> (Object) configuration.value(key))
-                .toList();
+    private static boolean isBinned(Configuration configuration) {
+        return configuration.value(Keys.MODEL_PRESET).label().equals("table");
     }
 
-    /** The same look for another run. */
-    public TableData with(Configuration other) {
-        return new TableData(other, reader, columns, scan, hash, split);
+    private static RowSplit split(Configuration configuration, Dataset<Row> rows) {
+        double validation = configuration.value(Keys.DATA_VALIDATION_FRACTION);
+        boolean named = validation > 0
+                && configuration.value(Keys.DATA_SPLIT_COLUMN).isPresent()
+                && RowSplit.namesValidationRows(rows);
+        return new RowSplit(configuration.value(Keys.DATA_TEST_FRACTION), named ? 0 : validation);
     }
 
-    private Dataset<Row> rows(SparkSession session) {
-        return select(columns, reader.open(session), reader.openTest(session))
-                .filter(col("c" + SelectedColumns.LABEL).isNotNull());
-    }
-
-    /** What is allowed but was hardly meant. */
-    public List<String> warnings() {
-        return scan.withoutLabel() == 0
-                ? List.of()
-                : List.of(String.format(
-                        Locale.ROOT, "%,d rows without %s are left out", scan.withoutLabel(), columns.label()));
+    private static Preprocessing fit(Source source, TrainingLoss loss, List<Column> earlier) {
+        List<Column> columns = source.columns.binned()
+                ? new ColumnFitter(
+                                source.columns,
+                                source.scan,
+                                new Vocabularies(source.rows, source.scan, source.hash, source.split))
+                        .columns(earlier)
+                : StandardColumns.of(source.columns, source.scan);
+        Preprocessing preprocessing = new Preprocessing(
+                loss, source.columns.label(), loss.isOfClasses() ? source.scan.labels() : List.of(), 0, 1, columns);
+        int dense = Input.dense(preprocessing.inputs()).size();
+        if (!source.columns.binned() && dense > SelectedColumns.MOST_DENSE) {
+            throw InvalidInputException.of("Invalid number of features: " + dense + " (expected at most "
+                    + SelectedColumns.MOST_DENSE + "; each text of a column is one, and each number of an array)");
+        }
+        return preprocessing;
     }
 
     private static Dataset<Row> select(SelectedColumns columns, Dataset<Row> table, Optional<Dataset<Row>> test) {
@@ -106,222 +117,191 @@ public final class TableData {
             return rows;
         }
         String place = "c" + SelectedColumns.SPLIT;
-        return rows.withColumn(place, lit("train"))
-                .unionByName(columns.ofTest(test.get()).withColumn(place, lit("test")));
+        Dataset<Row> forTraining = columns.split().isEmpty() ? rows.withColumn(place, functions.lit("train")) : rows;
+        return forTraining.unionByName(columns.ofTest(test.get()).withColumn(place, functions.lit("test")));
     }
 
-    private void check(boolean isText) {
-        Problems problems = new Problems();
-        String label = "label " + columns.label();
-        long training = scan.count(RowSplit.Part.TRAINING);
-        if (scan.badWeights() > 0) {
-            problems.invalid(
-                    "weight " + columns.weight(),
-                    "missing or below 0 in " + scan.badWeights() + " rows",
-                    "a number of at least 0 in every row");
-        }
-        if (scan.count(RowSplit.Part.UNKNOWN) > 0) {
-            problems.invalid("split " + columns.split(), scan.unknownSplit(), "train, validation or test");
-        }
-        if (training == 0 && problems.isEmpty()) {
-            problems.invalid("number of training rows", 0, "at least 1 with a value of " + columns.label());
-        }
-        problems.throwIfAny(); // what follows is about training rows
-        if (isText && columns.labelIsText()) {
-            UntypedText.check(label, scan.labels(), "a query in data.table can convert them", problems);
-        }
-        checkLabel(label, problems);
-        for (int i = 0; i < columns.features().size(); i++) {
-            SelectedColumns.Feature feature = columns.features().get(i);
-            String without = "\"!" + feature.name() + "\" in data.features leaves it out";
-            if (isText) {
-                UntypedText.check("column " + feature.name(), scan.categories(i), without, problems);
-            }
-            String why = scan.unfitness(i, feature.kind());
-            if (!why.isEmpty()) {
-                problems.invalid(
-                        "column " + feature.name(),
-                        why,
-                        (feature.kind() == SelectedColumns.Kind.TEXT
-                                        ? "at most " + TableScan.MOST_CATEGORIES + " categories; "
-                                        : "one length; ")
-                                + without);
-            }
-        }
-        if (problems.isEmpty() && features() > MOST_FEATURES) {
-            problems.invalid(
-                    "number of features",
-                    features(),
-                    "at most " + MOST_FEATURES + "; each text of a column is one, and each number of an array");
-        }
-        problems.throwIfAny();
+    /** Returns what the statistics pass depends on. One pass serves all configurations that are equal in it. */
+    public static List<Object> lookOf(Configuration configuration) {
+        Stream<Object> values = Keys.all().stream()
+                .filter(key -> key.name().startsWith("data.") || key == Keys.MODEL_LOSS)
+                .map(configuration::value);
+        return Stream.concat(values, Stream.of(isBinned(configuration))).toList();
     }
 
-    private void checkLabel(String label, Problems problems) {
-        if (!isOfClasses()) {
-            if (lossName() == TrainingLoss.POISSON && scan.negativeLabels() > 0) {
-                problems.invalid(
-                        label, "below 0 in " + scan.negativeLabels() + " rows", "counts with model.loss = poisson");
-            }
-            if (columns.labelIsText()) {
-                problems.invalid(
-                        label, "text", "numbers with model.loss = " + lossName().label());
-            }
-            return;
-        }
-        int classes = scan.labels().size();
-        if (classes == 1) {
-            problems.invalid(label, "only " + scan.labels().get(0), "at least 2 different values");
-        } else if (classes > TableScan.MOST_CATEGORIES) {
-            problems.invalid(
-                    label,
-                    "more than " + TableScan.MOST_CATEGORIES + " different values",
-                    "at most so many classes; numbers are learnt with model.loss = squared");
-        }
+    /** Returns the same table for another run. */
+    public TableData with(Configuration other) {
+        return new TableData(other, source, preprocessing, earlier);
     }
 
-    private TrainingLoss lossName() {
-        return configuration.value(Keys.MODEL_LOSS);
+    /** Returns the same table for a warm start of the table preset, which keeps the earlier bins and scaling and adds new categories. */
+    public TableData continuing(Preprocessing from) {
+        return source.columns.binned()
+                ? new TableData(configuration, source, fit(source, preprocessing.loss(), from.columns()), from)
+                : this;
     }
 
-    private boolean isOfClasses() {
-        return lossName().isOfClasses();
+    /** Returns what is allowed but probably not meant. */
+    public List<String> warnings() {
+        List<String> warnings = new ArrayList<>();
+        if (source.scan.withoutLabel() > 0) {
+            warnings.add(String.format(
+                    Locale.ROOT,
+                    "%,d rows without %s are left out",
+                    source.scan.withoutLabel(),
+                    source.columns.label()));
+        }
+        return warnings;
     }
 
     public NetworkLoss loss() {
-        return Losses.of(lossName(), scan.labels().size(), isWeighted());
+        return Losses.of(preprocessing.loss(), source.scan.labels().size(), isWeighted());
     }
 
     private boolean isWeighted() {
-        return !columns.weight().isEmpty() || isBalanced();
+        return !source.columns.weight().isEmpty() || isBalanced();
     }
 
     private boolean isBalanced() {
-        return isOfClasses() && configuration.value(Keys.DATA_CLASS_WEIGHTS) == ClassWeights.BALANCED;
+        return preprocessing.loss().isOfClasses()
+                && configuration.value(Keys.DATA_CLASS_WEIGHTS) == ClassWeights.BALANCED;
     }
 
-    /** Names of the label's values, in the order of the network's outputs; none where it is a number. */
+    /** Returns the label's values in the order of the network's outputs, or none for regression. */
     public List<String> classes() {
-        return isOfClasses() ? scan.labels() : List.of();
+        return preprocessing.classes();
     }
 
-    /** n / (k n_c) of each class. */
+    /** Returns n / (k n_c) for each class c. */
     private List<Double> classWeights() {
         return isBalanced()
-                ? scan.labels().stream()
-                        .map(label -> (double) trainingRows() / scan.labels().size() / Math.max(1, scan.rows(label)))
+                ? classes().stream()
+                        .map(label -> (double) trainingRows() / classes().size() / Math.max(1, source.scan.rows(label)))
                         .toList()
                 : List.of();
     }
 
-    /** Numbers that the network takes. */
+    /** Returns the preprocessing, whose means and deviations are not known before {@link #deal}. */
+    public Preprocessing preprocessing() {
+        return preprocessing;
+    }
+
+    /** Returns the network's inputs. */
+    public List<Input> inputs() {
+        return preprocessing.inputs();
+    }
+
+    /** Returns the number of features in all inputs. */
     public int features() {
-        return columns().stream().mapToInt(TableColumn::features).sum();
+        return preprocessing.features();
+    }
+
+    /** Estimates the bytes that a row takes in an agent's files. */
+    public long recordBytes() {
+        double floats = RecordCoder.HEADER + preprocessing.numbers();
+        for (int i = 0; i < preprocessing.columns().size(); i++) {
+            if (preprocessing.columns().get(i).kind().hasEntries()) {
+                floats +=
+                        4 + 2.0 * source.scan.column(i).words() / trainingRows(); // with its count, length and position
+            }
+        }
+        return Math.round(Float.BYTES * floats);
     }
 
     public long trainingRows() {
-        return scan.count(RowSplit.Part.TRAINING);
+        return source.scan.count(RowSplit.Part.TRAINING);
     }
 
     public long validationRows() {
-        return scan.count(RowSplit.Part.VALIDATION);
+        return source.scan.count(RowSplit.Part.VALIDATION);
     }
 
     public long testRows() {
-        return scan.count(RowSplit.Part.TEST);
-    }
-
-    /** Without means and deviations. */
-    private List<TableColumn> columns() {
-        List<TableColumn> made = new ArrayList<>();
-        for (int i = 0; i < columns.features().size(); i++) {
-            SelectedColumns.Feature feature = columns.features().get(i);
-            boolean text = feature.kind() == SelectedColumns.Kind.TEXT;
-            int numbers = feature.kind() == SelectedColumns.Kind.NUMBERS ? scan.length(i) : 1;
-            made.add(new TableColumn(
-                    feature.name(), numbers, text ? scan.categories(i) : List.of(), new float[0], new float[0]));
-        }
-        return made;
+        return source.scan.count(RowSplit.Part.TEST);
     }
 
     /**
      * Rows that agents can train on.
      *
-     * @param sha256 of all that was dealt
+     * @param sha256 of all their records
      */
     public record Dealt(DealtTable table, String sha256) {}
 
     /**
-     * Deals the rows to agents and writes each one's to files.
+     * Partitions the rows among the agents and writes each one's to files.
      *
      * @param directory that all machines see; the caller removes it after the training
-     * @throws InvalidInputException when an agent would have no training row
+     * @throws InvalidInputException if the rows are not those of the statistics pass
      */
     public Dealt deal(SparkSession session, HadoopFiles files, String directory) {
-        int agents = configuration.value(Keys.AGENTS);
-        List<String> classes = classes();
-        RecordCoder coder = new RecordCoder(columns, classes, classWeights(), columns());
-        List<AgentPart> parts = new TableDealer(coder, hash, split).deal(rows(session), agents, files, directory);
-        Moments moments = new Moments(coder.numbers());
+        int summed = RecordCoder.HEADER + (source.columns.binned() ? 0 : preprocessing.numbers());
+        List<AgentPart> parts = dealer(preprocessing, classWeights())
+                .deal(
+                        rows(session),
+                        configuration.value(Keys.AGENTS),
+                        summed,
+                        DealtTable.length(preprocessing),
+                        files,
+                        directory);
+        if (parts.stream().mapToLong(AgentPart::checksum).sum() != source.scan.checksum()) {
+            throw TableDealer.changedSource();
+        }
+        Moments moments = new Moments(summed);
         StringBuilder sha256 = new StringBuilder();
         for (AgentPart part : parts) {
             moments.add(part.moments());
             sha256.append(part.sha256());
-            if (part.trainingRows() == 0) {
-                throw InvalidInputException.of("Invalid " + Keys.AGENTS.name() + ": " + agents + " (expected fewer for "
-                        + trainingRows() + " training rows: one agent has none)");
-            }
         }
-        DealtTable table = new DealtTable(
+        DealtTable table = DealtTable.of(
                 files,
                 directory,
-                preparation(classes, moments),
+                scaled(moments),
                 isWeighted(),
                 moments.mean(1),
                 parts.stream().map(AgentPart::files).toList(),
-                configuration.value(Keys.DATA_ASSIGNMENT),
-                AgentImages.batchSizes(configuration),
-                new RandomStreams(configuration.value(Keys.SEED)));
+                configuration);
         return new Dealt(table, AgentPart.sha256(sha256.toString().getBytes(StandardCharsets.US_ASCII)));
     }
 
-    /** Names of the columns of {@link #test}. */
-    public static final String LABEL = "label";
-
-    public static final String NUMBERS = "numbers";
-
     /**
-     * The rows for test: label, as a class by its name or as a number, and numbers as {@link TablePreparation#copyFeatures} takes them. A
-     * partition is what an agent judges models by, in its order.
+     * Returns the test rows: the label, as the name of a class or as a number, and the record. Each partition holds the rows of one agent, in
+     * their order.
+     *
+     * @param saved the preprocessing of a finished run
      */
-    public Dataset<Row> test(SparkSession session) {
-        List<String> classes = classes();
-        RecordCoder coder = new RecordCoder(columns, classes, List.of(), columns());
-        return new TableDealer(coder, hash, split).test(rows(session), configuration.value(Keys.AGENTS), classes);
+    public Dataset<Row> test(SparkSession session, Preprocessing saved) {
+        Preprocessing ofThisLabel =
+                new Preprocessing(preprocessing.loss(), preprocessing.label(), classes(), 0, 1, saved.columns());
+        return dealer(ofThisLabel, List.of()).test(rows(session), configuration.value(Keys.AGENTS), classes());
     }
 
-    private TablePreparation preparation(List<String> classes, Moments moments) {
-        List<TableColumn> made = new ArrayList<>();
-        int at = 2;
-        for (TableColumn column : columns()) {
-            int numbers = column.isCategory() ? 0 : column.numbers();
-            float[] mean = new float[numbers];
-            float[] deviation = new float[numbers];
-            for (int j = 0; j < numbers; j++) {
-                mean[j] = moments.mean(at + j);
-                deviation[j] = moments.deviation(at + j);
-            }
-            made.add(new TableColumn(column.name(), column.numbers(), column.categories(), mean, deviation));
-            at += column.numbers();
+    private TableDealer dealer(Preprocessing by, List<Double> classWeights) {
+        return new TableDealer(new RecordCoder(source.columns, by, classWeights), source.hash, source.split);
+    }
+
+    private Dataset<Row> rows(SparkSession session) {
+        Dataset<Row> rows = source.rows.sparkSession().sparkContext().isStopped()
+                ? select(source.columns, source.reader.open(session), source.reader.openTest(session))
+                : source.rows;
+        return rows.filter(functions.col("c" + SelectedColumns.LABEL).isNotNull());
+    }
+
+    private Preprocessing scaled(Moments moments) {
+        TrainingLoss loss = preprocessing.loss();
+        float mean = loss.isOfClasses() || loss == TrainingLoss.POISSON ? 0 : moments.mean(0);
+        float deviation = loss.isOfClasses()
+                ? 1
+                : loss == TrainingLoss.POISSON ? Math.max(moments.mean(0), Float.MIN_NORMAL) : moments.deviation(0);
+        if (earlier != null && earlier.loss() == loss) {
+            mean = earlier.targetMean();
+            deviation = earlier.targetDeviation();
         }
-        boolean counts = lossName() == TrainingLoss.POISSON;
-        return new TablePreparation(
-                TablePreparation.FORMAT,
-                lossName().label(),
-                columns.label(),
-                classes,
-                isOfClasses() || counts ? 0 : moments.mean(0),
-                isOfClasses() ? 1 : counts ? Math.max(moments.mean(0), Float.MIN_NORMAL) : moments.deviation(0),
-                made);
+        return new Preprocessing(
+                loss,
+                preprocessing.label(),
+                classes(),
+                mean,
+                deviation,
+                StandardColumns.scaled(preprocessing.columns(), moments));
     }
 }

@@ -20,10 +20,12 @@ import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructType;
 import org.quorumsgd.compat.Seqs;
 import org.quorumsgd.compat.SparkLine;
+import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.data.io.HadoopFiles;
 
 /** Sends every row to its agent, by its hash, and has the agents' rows written in the order of their hashes: one shuffle of the table. */
 record TableDealer(RecordCoder coder, RowHash hash, RowSplit split) implements java.io.Serializable {
+    static final int HASH = 0;
     static final int PART = 1;
     static final int RECORD = 2;
 
@@ -32,8 +34,19 @@ record TableDealer(RecordCoder coder, RowHash hash, RowSplit split) implements j
             .add("part", DataTypes.IntegerType)
             .add("record", DataTypes.BinaryType);
 
-    /** @param directory that all machines see */
-    List<AgentPart> deal(Dataset<Row> selected, int agents, HadoopFiles files, String directory) {
+    static InvalidInputException changedSource() {
+        return InvalidInputException.of(
+                "Invalid table: its rows changed between two readings (expected the same rows each time;"
+                        + " write the query's result to files, or wait until the table is complete)");
+    }
+
+    /**
+     * Writes each agent's rows; see {@link AgentPart#write}.
+     *
+     * @param directory that all machines see
+     */
+    List<AgentPart> deal(
+            Dataset<Row> selected, int agents, int numbers, int length, HadoopFiles files, String directory) {
         return inTurn(selected, agents)
                 .queryExecution()
                 .toRdd()
@@ -41,7 +54,8 @@ record TableDealer(RecordCoder coder, RowHash hash, RowSplit split) implements j
                 .mapPartitionsWithIndex(
                         (agent, rows) -> List.of(AgentPart.write(
                                         rows,
-                                        coder.numbers(),
+                                        numbers,
+                                        length,
                                         files,
                                         directory,
                                         "agent-" + agent + "-"
@@ -78,8 +92,8 @@ record TableDealer(RecordCoder coder, RowHash hash, RowSplit split) implements j
         FloatBuffer values =
                 ByteBuffer.wrap(record).order(ByteOrder.LITTLE_ENDIAN).asFloatBuffer();
         float label = values.get(0);
-        float[] numbers = new float[values.remaining() - 2]; // behind label and weight
-        values.position(2).get(numbers);
+        float[] numbers = new float[values.remaining() - RecordCoder.HEADER];
+        values.position(RecordCoder.HEADER).get(numbers);
         Object named = classes.isEmpty() ? (Object) label : classes.get((int) label);
         return RowFactory.create(named, Seqs.wrapping(numbers));
     }
@@ -96,7 +110,7 @@ record TableDealer(RecordCoder coder, RowHash hash, RowSplit split) implements j
                 InternalRow row = rows.next();
                 long at = hash.of(row);
                 return new GenericInternalRow(
-                        new Object[] {at, split.of(row, at).ordinal(), coder.record(row)});
+                        new Object[] {at, split.of(row, at).ordinal(), coder.bytes(row)});
             }
         };
     }

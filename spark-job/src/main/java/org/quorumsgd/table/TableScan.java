@@ -1,55 +1,55 @@
 package org.quorumsgd.table;
 
 import java.io.Serializable;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.unsafe.types.UTF8String;
+import org.quorumsgd.random.RandomStreams;
 import org.quorumsgd.reading.MalformedRow;
 
-/**
- * What one pass over the rows finds; scans of parts of a table are put together by {@link #plus}, in any order.
- */
+/** The statistics pass over a table. The scans of its partitions are combined by {@link #plus} in any order. */
 final class TableScan implements Serializable {
     private static final long serialVersionUID = 1L;
 
-    /** More values of a column than this are no categories. */
+    /** The largest number of classes, and of the categories that are one-hot encoded. */
     static final int MOST_CATEGORIES = 1000;
+
+    /** The table preset counts a column with more different texts than this in a pass of its own, which shuffles them. */
+    private static final int MOST_COUNTED = 50_000;
 
     private static final int FEWEST_NAMES = 20;
 
     private final long[] counts = new long[RowSplit.Part.values().length];
-    /** Training rows of each class, and classes that only other rows have. */
+
+    /** The training rows of each class, including classes that only other rows have. */
     private final TreeMap<String, Long> labels = new TreeMap<>();
 
-    private final List<TreeSet<String>> categories = new ArrayList<>();
-    private final int[] lengths;
-    private final boolean[] uneven;
-    private final long[] texts;
+    private final ColumnScan[] columns;
+    private final RowSample sample = new RowSample();
     private long withoutLabel;
     private long badWeights;
+    private long weightless;
     private long negativeLabels;
+    private long checksum;
     private String unknownSplit = "";
 
-    TableScan(int features) {
-        lengths = new int[features];
-        uneven = new boolean[features];
-        texts = new long[features];
-        for (int i = 0; i < features; i++) {
-            categories.add(new TreeSet<>());
-        }
+    private TableScan(SelectedColumns selected) {
+        columns = selected.features().stream()
+                .map(feature -> new ColumnScan(feature.kind(), selected.binned() ? MOST_COUNTED : MOST_CATEGORIES))
+                .toArray(ColumnScan[]::new);
     }
 
-    /** One pass over a table. */
+    /**
+     * Reads a table once.
+     *
+     * @param labelled whether the label's values are counted, as classes are
+     */
     static TableScan of(
             Dataset<Row> selected, SelectedColumns columns, boolean labelled, RowHash hash, RowSplit split) {
         return MalformedRow.told(() -> selected.queryExecution()
@@ -57,79 +57,69 @@ final class TableScan implements Serializable {
                 .toJavaRDD()
                 .mapPartitions((Iterator<InternalRow> part) ->
                         List.of(of(part, columns, labelled, hash, split)).iterator())
-                .treeReduce(TableScan::plus));
+                .treeAggregate(new TableScan(columns), TableScan::plus, TableScan::plus));
     }
 
-    /** @param labelled whether the values of the label count, as classes do */
     private static TableScan of(
             Iterator<InternalRow> rows, SelectedColumns columns, boolean labelled, RowHash hash, RowSplit split) {
-        TableScan scan = new TableScan(columns.features().size());
+        TableScan scan = new TableScan(columns);
         Map<Object, long[]> classes = new HashMap<>();
-        List<Set<UTF8String>> seen = columns.features().stream()
-                .<Set<UTF8String>>map(feature -> new HashSet<>())
-                .toList();
         while (rows.hasNext()) {
             InternalRow row = rows.next();
             if (row.isNullAt(SelectedColumns.LABEL)) {
                 scan.withoutLabel++;
                 continue;
             }
-            RowSplit.Part part = split.of(row, hash.of(row));
-            scan.counts[part.ordinal()]++;
-            boolean weighs = !row.isNullAt(SelectedColumns.WEIGHT) && row.getFloat(SelectedColumns.WEIGHT) >= 0;
-            scan.badWeights += weighs ? 0 : 1;
-            if (part == RowSplit.Part.UNKNOWN) {
-                scan.unknownSplit = RowSplit.said(row);
-            }
-            if (!columns.labelIsText() && row.getDouble(SelectedColumns.LABEL) < 0) {
-                scan.negativeLabels++;
-            }
+            long rowHash = hash.of(row);
+            RowSplit.Part part = split.of(row, rowHash);
+            boolean training = part == RowSplit.Part.TRAINING;
+            scan.count(row, part, columns);
+            scan.checksum += checksum(rowHash, part.ordinal());
             if (labelled) {
-                Object label = columns.labelIsText()
-                        ? row.getUTF8String(SelectedColumns.LABEL)
-                        : (Object) row.getDouble(SelectedColumns.LABEL);
-                long[] count = classes.get(label);
-                if (count == null && classes.size() <= MOST_CATEGORIES) {
-                    count = new long[1];
-                    classes.put(label instanceof UTF8String text ? text.copy() : label, count);
-                }
-                if (count != null && part == RowSplit.Part.TRAINING) {
-                    count[0]++;
+                countClass(row, columns, training, classes);
+            }
+            for (int i = 0; i < scan.columns.length; i++) {
+                if (!row.isNullAt(SelectedColumns.FIRST_FEATURE + i)) {
+                    scan.columns[i].add(row, SelectedColumns.FIRST_FEATURE + i, training);
                 }
             }
-            for (int i = 0; i < seen.size(); i++) {
-                scan.feature(row, i, columns.features().get(i).kind(), part, seen.get(i));
+            if (training && columns.binned() && scan.sample.wants(rowHash)) {
+                scan.sample.add(rowHash, row, columns);
             }
         }
         classes.forEach((label, count) -> scan.label(LabelName.of(label), count[0]));
-        for (int i = 0; i < seen.size(); i++) {
-            for (UTF8String text : seen.get(i)) {
-                add(scan.categories.get(i), text.toString());
-            }
-        }
         return scan;
     }
 
-    private void feature(
-            InternalRow row, int feature, SelectedColumns.Kind kind, RowSplit.Part part, Set<UTF8String> seen) {
-        int place = SelectedColumns.FIRST_FEATURE + feature;
-        if (kind == SelectedColumns.Kind.NUMBER || row.isNullAt(place)) {
-            return;
+    /** Returns a row's term of {@link #checksum()}. */
+    static long checksum(long rowHash, int part) {
+        return RandomStreams.absorb(rowHash, -1 - part);
+    }
+
+    private void count(InternalRow row, RowSplit.Part part, SelectedColumns selected) {
+        counts[part.ordinal()]++;
+        float weight = row.isNullAt(SelectedColumns.WEIGHT) ? Float.NaN : row.getFloat(SelectedColumns.WEIGHT);
+        badWeights += weight >= 0 && Float.isFinite(weight) ? 0 : 1;
+        weightless += part == RowSplit.Part.TRAINING && weight == 0 ? 1 : 0;
+        if (part == RowSplit.Part.UNKNOWN) {
+            unknownSplit = RowSplit.said(row);
         }
-        if (kind == SelectedColumns.Kind.NUMBERS) {
-            length(feature, row.getArray(place).numElements());
-        } else if (part == RowSplit.Part.TRAINING) {
-            UTF8String text = row.getUTF8String(place);
-            texts[feature]++;
-            if (seen.size() <= MOST_CATEGORIES && !seen.contains(text)) {
-                seen.add(text.copy());
-            }
+        if (!selected.labelIsText() && row.getDouble(SelectedColumns.LABEL) < 0) {
+            negativeLabels++;
         }
     }
 
-    private void length(int feature, int length) {
-        uneven[feature] |= lengths[feature] != 0 && length != 0 && lengths[feature] != length;
-        lengths[feature] = Math.max(lengths[feature], length);
+    private static void countClass(
+            InternalRow row, SelectedColumns columns, boolean training, Map<Object, long[]> classes) {
+        Object label = columns.label(row);
+        long[] count = classes.get(label);
+        if (count == null && classes.size() <= MOST_CATEGORIES) {
+            count = new long[1];
+            classes.put(label instanceof UTF8String text ? text.copy() : label, count);
+        }
+        if (count != null && training) {
+            count[0]++;
+        }
     }
 
     private void label(String name, long rows) {
@@ -138,27 +128,20 @@ final class TableScan implements Serializable {
         }
     }
 
-    private static void add(TreeSet<String> values, String value) {
-        if (values.size() <= MOST_CATEGORIES) {
-            values.add(value);
-        }
-    }
-
-    TableScan plus(TableScan other) {
+    private TableScan plus(TableScan other) {
         for (int i = 0; i < counts.length; i++) {
             counts[i] += other.counts[i];
         }
         other.labels.forEach(this::label);
-        for (int i = 0; i < categories.size(); i++) {
-            TreeSet<String> mine = categories.get(i);
-            other.categories.get(i).forEach(value -> add(mine, value));
-            length(i, other.lengths[i]);
-            uneven[i] |= other.uneven[i];
-            texts[i] += other.texts[i];
+        for (int i = 0; i < columns.length; i++) {
+            columns[i].add(other.columns[i]);
         }
+        sample.add(other.sample);
         withoutLabel += other.withoutLabel;
         badWeights += other.badWeights;
+        weightless += other.weightless;
         negativeLabels += other.negativeLabels;
+        checksum += other.checksum;
         unknownSplit = unknownSplit.isEmpty() ? other.unknownSplit : unknownSplit;
         return this;
     }
@@ -167,62 +150,71 @@ final class TableScan implements Serializable {
         return counts[part.ordinal()];
     }
 
-    /** Rows whose label is missing or no finite number; they are in no split. */
+    /** Returns the number of rows whose label is missing or not finite. They are in no split. */
     long withoutLabel() {
         return withoutLabel;
     }
 
-    /** Rows whose label is a number below 0. */
     long negativeLabels() {
         return negativeLabels;
     }
 
-    /** Rows whose weight is missing or below 0. */
+    /** Returns the number of rows whose weight is missing, infinite or below 0. */
     long badWeights() {
         return badWeights;
     }
 
-    /** Why a column cannot be learnt from; empty where it can. */
+    /** Returns the number of training rows whose weight is 0. */
+    long weightless() {
+        return weightless;
+    }
+
+    /** Returns a sum over all rows that changes with any of their values or splits, but not with their order. */
+    long checksum() {
+        return checksum;
+    }
+
+    /** Returns why a column cannot be standardized or one-hot encoded, or an empty text if it can. */
     String unfitness(int feature, SelectedColumns.Kind kind) {
-        int values = categories.get(feature).size();
-        return switch (kind) {
-            case NUMBER -> "";
-            case NUMBERS -> uneven[feature] ? "arrays of several lengths" : "";
-            case TEXT ->
-                isName(feature)
-                        ? "another text in each row"
-                        : values > MOST_CATEGORIES
-                                ? "more than " + MOST_CATEGORIES + " different texts"
-                                : values == 0 ? "no text in any training row" : "";
-        };
+        ColumnScan column = columns[feature];
+        if (kind != SelectedColumns.Kind.TEXT) {
+            return column.isUneven() ? "arrays of several lengths" : "";
+        }
+        int values = column.counts().size();
+        if (column.present() >= FEWEST_NAMES && values == column.present()) {
+            return "another text in each row";
+        }
+        if (values > MOST_CATEGORIES) {
+            return "more than " + MOST_CATEGORIES + " different texts";
+        }
+        return values == 0 ? "no text in any training row" : "";
     }
 
-    /** Whether each training row has a text of its own, as names and numbers of customers are. */
-    private boolean isName(int feature) {
-        return texts[feature] >= FEWEST_NAMES && categories.get(feature).size() == texts[feature];
-    }
-
+    /** Returns a value of the split column that names no split, if there is one. */
     String unknownSplit() {
         return unknownSplit;
     }
 
-    /** Names of the classes; more than {@link #MOST_CATEGORIES} when there are too many. */
+    /** Returns the names of the classes; there are more than {@link #MOST_CATEGORIES} if the label has too many. */
     List<String> labels() {
         return labels.keySet().stream().sorted(LabelName.ORDER).toList();
     }
 
-    /** Training rows of a class. */
+    /** Returns the number of training rows of a class. */
     long rows(String label) {
         return labels.getOrDefault(label, 0L);
     }
 
-    /** Text of a column in training rows; more than {@link #MOST_CATEGORIES} when there is too much. */
+    /** Returns the texts of a column in the training rows, as far as they were counted. */
     List<String> categories(int feature) {
-        return List.copyOf(categories.get(feature));
+        return List.copyOf(columns[feature].counts().keySet());
     }
 
-    /** Numbers in the arrays of a column. */
-    int length(int feature) {
-        return lengths[feature];
+    ColumnScan column(int feature) {
+        return columns[feature];
+    }
+
+    RowSample sample() {
+        return sample;
     }
 }

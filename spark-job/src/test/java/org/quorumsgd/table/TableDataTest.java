@@ -27,9 +27,9 @@ import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.TrainingLoss;
 import org.quorumsgd.data.AgentExamples;
-import org.quorumsgd.data.TablePreparation;
 import org.quorumsgd.data.io.HadoopFiles;
 import org.quorumsgd.features.InputBatch;
+import org.quorumsgd.features.Preprocessing;
 
 final class TableDataTest {
     private static final int ROWS = 500;
@@ -102,8 +102,7 @@ final class TableDataTest {
                         HadoopFiles.ofClassPath(),
                         directory.resolve("rows").toString())
                 .table();
-        TablePreparation preparation =
-                TablePreparation.fromJson(dealt.preparation().toJson(), "preparation.json");
+        Preprocessing preparation = Preprocessing.fromJson(dealt.preprocessing().toJson(), "preparation.json");
         assertThat(preparation.classes()).containsExactly("no", "yes");
         assertThat(preparation.features()).isEqualTo(data.features()).isEqualTo(4 + 3 + 3 + 4 + 1 + 9 + 1);
         List<List<Float>> again =
@@ -118,7 +117,7 @@ final class TableDataTest {
             for (var split : List.of(examples.training(), examples.validation(), examples.test())) {
                 for (int i = 0; i < split.size(); i++) {
                     float[] features = new float[width];
-                    split.write(i, new InputBatch(features, Map.of()), 0);
+                    split.write(new int[] {i}, new InputBatch(features, Map.of()), new float[1]);
                     List<Float> boxed = new ArrayList<>();
                     for (float feature : features) {
                         boxed.add(feature);
@@ -129,7 +128,7 @@ final class TableDataTest {
             }
             for (int i = 0; i < examples.training().size(); i++) {
                 float[] features = new float[width];
-                examples.training().write(i, new InputBatch(features, Map.of()), 0);
+                examples.training().write(new int[] {i}, new InputBatch(features, Map.of()), new float[1]);
                 sum += features[MONTHLY];
             }
         }
@@ -144,7 +143,7 @@ final class TableDataTest {
         assertThat(data.trainingRows() + data.validationRows() + data.testRows())
                 .isEqualTo(ROWS - missing);
         assertThat(data.warnings()).containsExactly(missing + " rows without use_1 are left out");
-        assertThat(data.test(session).count()).isEqualTo(data.testRows());
+        assertThat(data.test(session, data.preprocessing()).count()).isEqualTo(data.testRows());
     }
 
     /** As an array, and as Spark ML's vector, which stores a row densely or sparsely, whichever is smaller. */
@@ -183,13 +182,13 @@ final class TableDataTest {
                 .isEqualTo(TrainingLoss.SQUARED);
     }
 
-    private static List<Float> features(List<Float> numbers, TablePreparation preparation) {
+    private static List<Float> features(List<Float> numbers, Preprocessing preparation) {
         float[] row = new float[numbers.size()];
         for (int i = 0; i < row.length; i++) {
             row[i] = numbers.get(i);
         }
         float[] features = new float[preparation.features()];
-        preparation.copyFeatures(row, 0, features, 0);
+        preparation.layout().writer(new InputBatch(features, Map.of())).write(row, 0);
         return IntStream.range(0, features.length).mapToObj(i -> features[i]).toList();
     }
 }

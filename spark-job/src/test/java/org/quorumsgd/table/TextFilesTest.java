@@ -22,9 +22,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.InvalidInputException;
-import org.quorumsgd.data.TablePreparation;
 import org.quorumsgd.data.io.HadoopFiles;
 import org.quorumsgd.engine.SparkDefaults;
+import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.reading.MalformedRow;
 import org.quorumsgd.reading.TableOpener;
 
@@ -200,14 +200,14 @@ final class TextFilesTest {
                 "postcode,rooms,rent\n01234,1,5\n80331,2,6\n",
                 "model.loss = squared, data.label-column = rent, data.test-path = \"" + test + "\"");
         assertThat(data.testRows()).isEqualTo(1);
-        TablePreparation preparation = data.deal(
+        Preprocessing preparation = data.deal(
                         session,
                         HadoopFiles.ofClassPath(),
                         directory.resolve("rows").toString())
                 .table()
-                .preparation();
-        for (Dataset<Row> rows :
-                List.of(data.test(session).select(TableData.NUMBERS), scored(test.toString(), preparation))) {
+                .preprocessing();
+        for (Dataset<Row> rows : List.of(
+                data.test(session, preparation).select(TableData.NUMBERS), scored(test.toString(), preparation))) {
             assertThat(rows.first().getList(0)).isEqualTo(List.of(1f, Float.NaN));
         }
         Files.writeString(test, "postcode,rooms,rent\n80331,two,7\n");
@@ -216,7 +216,7 @@ final class TextFilesTest {
                 .hasMessage("Invalid value of column rooms: two (expected a number, as in training)");
     }
 
-    private static Dataset<Row> scored(String path, TablePreparation preparation) {
+    private static Dataset<Row> scored(String path, Preprocessing preparation) {
         Dataset<Row> table = TableOpener.read(session, path, "csv", Map.of());
         return table.select(RowNumbers.of(table.schema(), preparation));
     }

@@ -1,5 +1,6 @@
 package org.quorumsgd.score;
 
+import java.util.Collections;
 import org.quorumsgd.learning.ExampleBatch;
 import org.quorumsgd.learning.NetworkComputation;
 import org.quorumsgd.model.TrainedModel;
@@ -11,8 +12,9 @@ public final class ForwardLoop {
 
     public ForwardLoop(TrainedModel model) {
         this.computation = model.open();
-        this.batch =
-                new ExampleBatch(new float[model.batchSize() * model.input().features()], new float[model.batchSize()]);
+        this.batch = new ExampleBatch(
+                model.input().batch(Collections.nCopies(model.batchSize(), new float[model.width()])),
+                new float[model.batchSize()]);
     }
 
     public void run(int batches) {

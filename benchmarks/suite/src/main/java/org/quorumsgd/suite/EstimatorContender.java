@@ -108,7 +108,7 @@ public final class EstimatorContender implements Contender {
         float[] image = new float[pixels];
         List<Row> rows = shares.flatMap(share -> IntStream.range(0, share.size())
                         .mapToObj(i -> {
-                            share.write(i, new InputBatch(image, Map.of()), 0);
+                            share.write(new int[] {i}, new InputBatch(image, Map.of()), new float[1]);
                             return RowFactory.create(
                                     Vectors.dense(IntStream.range(0, pixels)
                                             .mapToDouble(j -> image[j])

@@ -58,12 +58,15 @@ public record DealtImages(AgentImages images, Normalisation normalisation, Augme
         }
 
         @Override
-        public void write(int position, InputBatch batch, int example) {
-            samples.copyNormalised(
-                    position,
-                    normalisation,
-                    batch.dense(),
-                    example * samples.shape().pixels());
+        public void write(int[] positions, InputBatch batch, float[] targets) {
+            for (int b = 0; b < positions.length; b++) {
+                samples.copyNormalised(
+                        positions[b],
+                        normalisation,
+                        batch.dense(),
+                        b * samples.shape().pixels());
+                targets[b] = samples.label(positions[b]);
+            }
         }
 
         @Override

@@ -1,0 +1,70 @@
+package org.quorumsgd.features;
+
+import java.io.Serializable;
+import java.util.Arrays;
+
+/**
+ * The features of one number x.
+ *
+ * <ul>
+ *   <li>The dense feature is {@code softClip((x - median) / scale)}.
+ *   <li>Bin j has the piecewise-linear feature clamp((x - e_j) / (e_(j+1) - e_j), 0, 1) - [j &lt; origin] (Gorishniy, Rubachev &amp;
+ *       Babenko 2022). The last term makes all of them 0 at the edge e_origin, so only the bins between that edge and x are looked up.
+ *   <li>Each point has a feature that is 1 where x equals it.
+ *   <li>A missing x makes all these 0. It has a feature of its own if training had gaps.
+ * </ul>
+ *
+ * @param index which of the column's numbers x is derived from
+ * @param scale positive, in the unit of x
+ * @param edges e_0 to e_B in increasing order; none for no bins
+ * @param origin from 0 to B
+ * @param points frequent values in increasing order
+ */
+@SuppressWarnings("ArrayRecordComponent") // no one compares transforms
+public record BinnedNumber(
+        int index,
+        CalendarPart part,
+        float median,
+        float scale,
+        float[] edges,
+        int origin,
+        float[] points,
+        boolean gaps)
+        implements Serializable {
+
+    public int bins() {
+        return Math.max(0, edges.length - 1);
+    }
+
+    /** Returns the number of sparse features: the bins, then the points, then the one for a missing value. */
+    public int lookups() {
+        return bins() + points.length + (gaps ? 1 : 0);
+    }
+
+    /** Writes the features of x, whose sparse ones begin at {@code first} among those of the column. */
+    void write(float x, int first, FeatureWriter to) {
+        if (!Float.isFinite(x)) {
+            to.dense(0);
+            if (gaps) {
+                to.lookup(first + lookups() - 1, 1);
+            }
+            return;
+        }
+        to.dense(Transform.softClip(((double) x - median) / scale));
+        int bins = bins();
+        for (int j = origin; j < bins && x > edges[j]; j++) {
+            to.lookup(first + j, x >= edges[j + 1] ? 1 : share(x, j));
+        }
+        for (int j = origin - 1; j >= 0 && x < edges[j + 1]; j--) {
+            to.lookup(first + j, x <= edges[j] ? -1 : share(x, j) - 1);
+        }
+        int point = points.length == 0 ? -1 : Arrays.binarySearch(points, x + 0f);
+        if (point >= 0) {
+            to.lookup(first + bins + point, 1);
+        }
+    }
+
+    private float share(float x, int bin) {
+        return (float) (((double) x - edges[bin]) / ((double) edges[bin + 1] - edges[bin]));
+    }
+}

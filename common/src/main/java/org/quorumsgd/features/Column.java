@@ -1,0 +1,91 @@
+package org.quorumsgd.features;
+
+import java.io.Serializable;
+import java.util.List;
+
+/**
+ * A column of a table as training saw it, with the transform that turns it into features.
+ *
+ * <p>A row reaches the transforms as a <em>record</em> of floats. It begins with {@link #numbers} values for each column: numbers as they
+ * are, dates as days since 1970, a category as its index or {@link #UNSEEN}, and NaN for whatever is missing. Then each column of kind
+ * {@code TEXT} or {@code SPARSE} follows with its number of entries and an index and a value for each of them.
+ *
+ * @param numbers how many values the column has in the first part of a record
+ * @param categories the values that have an index, in the order of the indices
+ * @param pooledShare the share of the training rows whose category is too rare to have an index, from 0 to 1
+ * @param minimum the smallest finite training value of each number; empty where it is not known, above the maximum where there was none
+ * @param maximum the largest one
+ */
+@SuppressWarnings("ArrayRecordComponent") // no one compares columns
+public record Column(
+        String name,
+        Kind kind,
+        int numbers,
+        List<String> categories,
+        double pooledShare,
+        float[] minimum,
+        float[] maximum,
+        Transform transform)
+        implements Serializable {
+
+    /** Stands in a record for a category that has no index. */
+    public static final float UNSEEN = -1;
+
+    /** What a column holds. */
+    public enum Kind {
+        NUMBER,
+        /** An array or a vector of a fixed length. */
+        NUMBERS,
+        /** A date or a timestamp. */
+        DATE,
+        CATEGORY,
+        /** Free text, whose words are hashed. */
+        TEXT,
+        /** A long vector, of which only the values other than 0 are kept. */
+        SPARSE;
+
+        /** Returns whether such a column stands in the second part of a record. */
+        public boolean hasEntries() {
+            return this == TEXT || this == SPARSE;
+        }
+    }
+
+    /** How a value compares with the training rows. */
+    public enum Status {
+        KNOWN,
+        MISSING,
+        /** A category that training has not seen, or has pooled with other rare ones. */
+        UNSEEN,
+        /** A number below or above all training values. */
+        OUT_OF_RANGE
+    }
+
+    public Column {
+        categories = List.copyOf(categories);
+    }
+
+    public Column with(Transform other) {
+        return new Column(name, kind, numbers, categories, pooledShare, minimum, maximum, other);
+    }
+
+    /**
+     * Compares a value with the training rows. An array is out of range if one of its numbers is, and otherwise missing if one is.
+     *
+     * @param from where the column's values begin in the record
+     */
+    Status status(float[] record, int from) {
+        if (kind.hasEntries()) {
+            return record[from] == 0 ? Status.MISSING : Status.KNOWN;
+        }
+        Status status = kind == Kind.CATEGORY && record[from] == UNSEEN ? Status.UNSEEN : Status.KNOWN;
+        for (int j = 0; j < numbers; j++) {
+            float x = record[from + j];
+            if (!Float.isFinite(x)) {
+                status = Status.MISSING;
+            } else if (j < minimum.length && (x < minimum[j] || x > maximum[j])) {
+                return Status.OUT_OF_RANGE;
+            }
+        }
+        return status;
+    }
+}

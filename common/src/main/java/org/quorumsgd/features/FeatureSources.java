@@ -1,0 +1,103 @@
+package org.quorumsgd.features;
+
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.IntUnaryOperator;
+import java.util.stream.IntStream;
+
+/** Matches the features of two preprocessings by column and category name, for a warm start. */
+public final class FeatureSources {
+    /** Stands for a feature of which the earlier model knows nothing. */
+    public static final int NONE = -1;
+
+    private FeatureSources() {}
+
+    /** Returns the input of the earlier preprocessing that corresponds to an input of the later one, if there is one. */
+    public static Optional<String> input(Preprocessing later, String input, Preprocessing earlier) {
+        String name = input;
+        for (int i = 0; i < later.columns().size(); i++) {
+            if (Preprocessing.ownInput(i).equals(input)) {
+                name = Preprocessing.ownInput(indexOf(earlier, later.columns().get(i)));
+            }
+        }
+        return earlier.inputs().stream().map(Input::name).filter(name::equals).findFirst();
+    }
+
+    /**
+     * Returns for each feature of an input the index of the feature that the same row would set in the corresponding earlier input, or
+     * {@link #NONE}. A new category has the source that the earlier model uses for unseen ones. Standardized numbers match although
+     * their scaling differs; bins match only if they were taken over.
+     */
+    public static int[] of(Preprocessing later, String input, Preprocessing earlier) {
+        int size = later.inputs().stream()
+                .filter(each -> each.name().equals(input))
+                .findFirst()
+                .orElseThrow()
+                .size();
+        int[] sources = new int[size];
+        Arrays.fill(sources, NONE);
+        int first = 0;
+        for (int i = 0; i < later.columns().size(); i++) {
+            Column column = later.columns().get(i);
+            int count = count(later, i, input);
+            int match = indexOf(earlier, column);
+            if (match >= 0 && count > 0) {
+                String earlierInput = input.equals(Preprocessing.ownInput(i)) ? Preprocessing.ownInput(match) : input;
+                int earlierFirst = IntStream.range(0, match)
+                        .map(j -> count(earlier, j, earlierInput))
+                        .sum();
+                int[] within = within(column, count, earlier.columns().get(match), count(earlier, match, earlierInput));
+                for (int j = 0; j < count; j++) {
+                    sources[first + j] = within[j] == NONE ? NONE : earlierFirst + within[j];
+                }
+            }
+            first += count;
+        }
+        return sources;
+    }
+
+    private static int indexOf(Preprocessing preprocessing, Column column) {
+        return preprocessing.columns().stream().map(Column::name).toList().indexOf(column.name());
+    }
+
+    /** Returns how many features a column has in an input. */
+    private static int count(Preprocessing preprocessing, int column, String input) {
+        Transform transform = preprocessing.columns().get(column).transform();
+        return switch (input) {
+            case Input.DENSE -> transform.denseFeatures();
+            case Preprocessing.LOOKUPS -> transform.lookups();
+            default ->
+                transform
+                        .ownInput(Preprocessing.ownInput(column))
+                        .filter(own -> own.name().equals(input))
+                        .map(Input::size)
+                        .orElse(0);
+        };
+    }
+
+    private static int[] within(Column column, int count, Column earlier, int earlierCount) {
+        Map<String, Integer> known = new HashMap<>();
+        earlier.categories().forEach(category -> known.put(category, known.size()));
+        IntUnaryOperator source;
+        if (earlierCount == 0
+                || column.transform().getClass() != earlier.transform().getClass()) {
+            source = j -> NONE;
+        } else if (column.transform() instanceof Transform.OneHot) {
+            source = j -> known.getOrDefault(column.categories().get(j), NONE);
+        } else if (earlier.transform() instanceof Transform.Lookup lookup) {
+            source = j -> lookup.index(
+                    switch (j) {
+                        case Transform.Lookup.OTHER -> Column.UNSEEN;
+                        case Transform.Lookup.MISSING -> Float.NaN;
+                        default ->
+                            known.getOrDefault(
+                                    column.categories().get(j - Transform.Lookup.FIRST), (int) Column.UNSEEN);
+                    });
+        } else {
+            source = j -> count == earlierCount ? j : NONE;
+        }
+        return IntStream.range(0, count).map(source).toArray();
+    }
+}

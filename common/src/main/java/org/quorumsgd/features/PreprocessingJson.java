@@ -1,0 +1,136 @@
+package org.quorumsgd.features;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.MapperFeature;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.config.TrainingLoss;
+
+/**
+ * The file {@code preparation.json}. A column's object holds the column's fields, the name of its transform and the transform's fields.
+ * Version 1 has no kinds, ranges and names of transforms: it one-hot encodes the columns with categories and standardizes the others.
+ */
+final class PreprocessingJson {
+    private static final int FORMAT = 2;
+
+    private static final Map<String, Class<? extends Transform>> TRANSFORMS = Map.of(
+            "standardize", Transform.Standardize.class,
+            "one-hot", Transform.OneHot.class,
+            "bins", Transform.Bins.class,
+            "lookup", Transform.Lookup.class,
+            "entries", Transform.Entries.class);
+
+    private static final JsonMapper MAPPER = JsonMapper.builder()
+            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+            .enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
+            .enable(MapperFeature.ACCEPT_CASE_INSENSITIVE_ENUMS)
+            .build();
+
+    private PreprocessingJson() {}
+
+    static String write(Preprocessing preprocessing) {
+        ObjectNode root = MAPPER.createObjectNode()
+                .put("format", FORMAT)
+                .put("loss", preprocessing.loss().label())
+                .put("label", preprocessing.label());
+        root.putPOJO("classes", preprocessing.classes());
+        root.put("targetMean", preprocessing.targetMean()).put("targetDeviation", preprocessing.targetDeviation());
+        ArrayNode columns = root.putArray("columns");
+        preprocessing.columns().forEach(column -> write(column, columns.addObject()));
+        try {
+            return MAPPER.writerWithDefaultPrettyPrinter().writeValueAsString(root);
+        } catch (JsonProcessingException e) {
+            throw new IllegalStateException("Preprocessing is plain data", e);
+        }
+    }
+
+    private static void write(Column column, ObjectNode node) {
+        node.put("name", column.name()).put("kind", column.kind().name().toLowerCase(Locale.ROOT));
+        node.put("numbers", column.numbers()).putPOJO("categories", column.categories());
+        node.put("pooledShare", column.pooledShare());
+        node.putPOJO("minimum", column.minimum()).putPOJO("maximum", column.maximum());
+        TRANSFORMS.forEach((name, type) -> {
+            if (type.isInstance(column.transform())) {
+                node.put("transform", name);
+            }
+        });
+        node.putArray("mean"); // every column of version 1 has these two
+        node.putArray("deviation");
+        node.setAll(MAPPER.<ObjectNode>valueToTree(column.transform()));
+    }
+
+    static Preprocessing read(String json, String source) {
+        try {
+            JsonNode root = MAPPER.readTree(json);
+            int format = root.required("format").asInt();
+            if (format < 1 || format > FORMAT) {
+                throw InvalidInputException.of(
+                        "Invalid format of " + source + ": " + format + " (expected at most " + FORMAT + ")");
+            }
+            List<Column> columns = new ArrayList<>();
+            for (JsonNode column : root.required("columns")) {
+                columns.add(column(format == 1 ? migrated(column) : column));
+            }
+            return new Preprocessing(
+                    TrainingLoss.valueOf(
+                            root.required("loss").asText().replace('-', '_').toUpperCase(Locale.ROOT)),
+                    root.required("label").asText(),
+                    texts(root.path("classes")),
+                    root.required("targetMean").floatValue(),
+                    root.required("targetDeviation").floatValue(),
+                    columns);
+        } catch (InvalidInputException e) {
+            throw e;
+        } catch (JsonProcessingException | IllegalArgumentException e) {
+            String why = String.valueOf(e.getMessage()).lines().findFirst().orElse("");
+            throw InvalidInputException.of(
+                    "Invalid preprocessing " + source + ": " + why + " (expected the JSON that a run writes)");
+        }
+    }
+
+    private static JsonNode migrated(JsonNode column) {
+        int categories = column.path("categories").size();
+        Column.Kind kind = categories > 0
+                ? Column.Kind.CATEGORY
+                : column.required("numbers").asInt() == 1 ? Column.Kind.NUMBER : Column.Kind.NUMBERS;
+        return ((ObjectNode) column)
+                .put("kind", kind.name())
+                .put("transform", categories > 0 ? "one-hot" : "standardize")
+                .put("size", categories);
+    }
+
+    private static Column column(JsonNode node) throws JsonProcessingException {
+        Class<? extends Transform> transform =
+                TRANSFORMS.get(node.required("transform").asText());
+        if (transform == null) {
+            throw new IllegalArgumentException("the transform " + node.get("transform"));
+        }
+        return new Column(
+                node.required("name").asText(),
+                MAPPER.treeToValue(node.required("kind"), Column.Kind.class),
+                node.required("numbers").asInt(),
+                texts(node.path("categories")),
+                node.path("pooledShare").asDouble(),
+                floats(node.path("minimum")),
+                floats(node.path("maximum")),
+                MAPPER.treeToValue(node, transform));
+    }
+
+    private static List<String> texts(JsonNode array) {
+        List<String> texts = new ArrayList<>();
+        array.forEach(text -> texts.add(text.asText()));
+        return texts;
+    }
+
+    private static float[] floats(JsonNode array) throws JsonProcessingException {
+        return array.isArray() ? MAPPER.treeToValue(array, float[].class) : new float[0];
+    }
+}

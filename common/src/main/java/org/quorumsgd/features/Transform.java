@@ -1,0 +1,160 @@
+package org.quorumsgd.features;
+
+import java.io.Serializable;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What turns the values of one column into features. A feature goes to the dense input, to the sparse input {@link Preprocessing#LOOKUPS}
+ * that all columns share, or to an input that the column has to itself. Infinite numbers count as missing.
+ */
+public sealed interface Transform extends Serializable {
+
+    /** Returns how many features of the dense input it makes. */
+    default int denseFeatures() {
+        return 0;
+    }
+
+    /** Returns how many features of the shared sparse input it makes. */
+    default int lookups() {
+        return 0;
+    }
+
+    /** Returns the input that the column has to itself, if any, under the given name. */
+    default Optional<Input> ownInput(String name) {
+        return Optional.empty();
+    }
+
+    /**
+     * Writes the features of one row.
+     *
+     * @param from where the column's values begin in the record
+     */
+    void write(float[] record, int from, FeatureWriter to);
+
+    /** Limits a value smoothly to the interval (-3, 3): z / sqrt(1 + (z / 3)^2) (Holzm&uuml;ller, Grinsztajn &amp; Steinwart 2024). */
+    static float softClip(double z) {
+        return (float) (z / Math.sqrt(1 + z * z / 9));
+    }
+
+    /**
+     * Each number x becomes the dense feature (x - mean) / deviation, and a missing one becomes 0.
+     *
+     * @param mean of each number over the training rows that have it
+     * @param deviation the population standard deviation, or 1 for a constant; 0 for a number that no training row has, whose feature is always 0
+     */
+    @SuppressWarnings("ArrayRecordComponent") // no one compares transforms
+    record Standardize(float[] mean, float[] deviation) implements Transform {
+        @Override
+        public int denseFeatures() {
+            return mean.length;
+        }
+
+        @Override
+        public void write(float[] record, int from, FeatureWriter to) {
+            for (int j = 0; j < mean.length; j++) {
+                float x = record[from + j];
+                to.dense(Float.isFinite(x) && deviation[j] != 0 ? (x - mean[j]) / deviation[j] : 0);
+            }
+        }
+    }
+
+    /** One-hot encodes a category as dense features. An unseen or missing one leaves them all 0. */
+    record OneHot(int size) implements Transform {
+        @Override
+        public int denseFeatures() {
+            return size;
+        }
+
+        @Override
+        public void write(float[] record, int from, FeatureWriter to) {
+            for (int c = 0; c < size; c++) {
+                to.dense(record[from] == c ? 1 : 0);
+            }
+        }
+    }
+
+    /** Scales and bins the numbers or calendar parts of a column. Those that were constant in training are not among them. */
+    record Bins(List<BinnedNumber> binned) implements Transform {
+        public Bins {
+            binned = List.copyOf(binned);
+        }
+
+        @Override
+        public int denseFeatures() {
+            return binned.size();
+        }
+
+        @Override
+        public int lookups() {
+            return binned.stream().mapToInt(BinnedNumber::lookups).sum();
+        }
+
+        @Override
+        public void write(float[] record, int from, FeatureWriter to) {
+            int first = 0;
+            for (int i = 0; i < binned.size(); i++) {
+                BinnedNumber number = binned.get(i);
+                number.write(number.part().of(record[from + number.index()]), first, to);
+                first += number.lookups();
+            }
+        }
+    }
+
+    /**
+     * Turns a category into an index: {@link #OTHER}, {@link #MISSING}, or {@link #FIRST} plus the category's own index.
+     *
+     * @param size the number of categories
+     * @param pooled whether training had rare categories; if not, an unseen one gives no index
+     * @param gaps whether training had missing values; if not, a missing one gives no index
+     * @param embedded whether the index is an input of its own, which a narrow embedding takes, or one of the shared lookups
+     */
+    record Lookup(int size, boolean pooled, boolean gaps, boolean embedded) implements Transform {
+        public static final int OTHER = 0;
+        public static final int MISSING = 1;
+        public static final int FIRST = 2;
+
+        @Override
+        public int lookups() {
+            return embedded ? 0 : FIRST + size;
+        }
+
+        @Override
+        public Optional<Input> ownInput(String name) {
+            return embedded ? Optional.of(new Input.Indices(name, FIRST + size)) : Optional.empty();
+        }
+
+        @Override
+        public void write(float[] record, int from, FeatureWriter to) {
+            int index = index(record[from]);
+            if (index >= 0 && embedded) {
+                to.own(index, 1);
+            } else if (index >= 0) {
+                to.lookup(index, 1);
+            }
+        }
+
+        /** Returns the index of a record's value, or -1 if it has none. */
+        int index(float value) {
+            if (Float.isNaN(value)) {
+                return gaps ? MISSING : -1;
+            }
+            return value >= 0 ? FIRST + (int) value : pooled ? OTHER : -1;
+        }
+    }
+
+    /** Passes hashed words or a sparse vector on to an input of their own. Each value x becomes {@code softClip(x / scale)}. */
+    record Entries(int dimension, float scale) implements Transform {
+        @Override
+        public Optional<Input> ownInput(String name) {
+            return Optional.of(new Input.Sparse(name, dimension));
+        }
+
+        @Override
+        public void write(float[] record, int from, FeatureWriter to) {
+            for (int entry = 0; entry < record[from]; entry++) {
+                to.own((int) record[from + 1 + 2 * entry], softClip((double) record[from + 2 + 2 * entry] / scale));
+            }
+        }
+    }
+}

@@ -1,0 +1,131 @@
+package org.quorumsgd.table;
+
+import java.util.List;
+import java.util.stream.IntStream;
+import org.apache.commons.rng.sampling.PermutationSampler;
+import org.apache.hadoop.fs.Path;
+import org.quorumsgd.config.Assignment;
+import org.quorumsgd.config.Configuration;
+import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.config.Keys;
+import org.quorumsgd.data.AgentExamples;
+import org.quorumsgd.data.BatchSampler;
+import org.quorumsgd.data.DealtExamples;
+import org.quorumsgd.data.Examples;
+import org.quorumsgd.data.image.AgentImages;
+import org.quorumsgd.data.io.HadoopFiles;
+import org.quorumsgd.features.Input;
+import org.quorumsgd.features.Preprocessing;
+import org.quorumsgd.random.Purpose;
+import org.quorumsgd.random.RandomStreams;
+
+/**
+ * A table's rows in files, some for each agent.
+ *
+ * @param directory of the files, on a file system that all machines see
+ * @param weighted whether rows count differently in training
+ * @param meanWeight of the training rows
+ * @param parts each agent's files
+ * @param shared how many consecutive parts an agent draws its minibatches from, so that the agents of a group have all rows among them
+ * @param batchSizes rows in a minibatch of each agent
+ */
+public record DealtTable(
+        HadoopFiles files,
+        String directory,
+        Preprocessing preprocessing,
+        boolean weighted,
+        float meanWeight,
+        List<Part> parts,
+        int shared,
+        List<Integer> batchSizes,
+        RandomStreams streams)
+        implements DealtExamples {
+    /** Names of an agent's files. */
+    public record Part(String training, String validation, String test, long trainingRows)
+            implements java.io.Serializable {}
+
+    public DealtTable {
+        parts = List.copyOf(parts);
+        batchSizes = List.copyOf(batchSizes);
+    }
+
+    /**
+     * Assigns the parts to the agents of a run.
+     *
+     * @throws InvalidInputException if an agent would have no training row
+     */
+    static DealtTable of(
+            HadoopFiles files,
+            String directory,
+            Preprocessing preprocessing,
+            boolean weighted,
+            float meanWeight,
+            List<Part> parts,
+            Configuration run) {
+        int shared = run.value(Keys.DATA_ASSIGNMENT) == Assignment.REPLICATE ? parts.size() : run.value(Keys.GROUPS);
+        for (int first = 0; first < parts.size(); first += shared) {
+            if (trainingRows(parts.subList(first, first + shared)) == 0) {
+                throw InvalidInputException.of("Invalid " + Keys.AGENTS.name() + ": " + parts.size()
+                        + " (expected fewer for " + trainingRows(parts) + " training rows: one agent has none)");
+            }
+        }
+        return new DealtTable(
+                files,
+                directory,
+                preprocessing,
+                weighted,
+                meanWeight,
+                parts,
+                shared,
+                AgentImages.batchSizes(run),
+                new RandomStreams(run.value(Keys.SEED)));
+    }
+
+    private static long trainingRows(List<Part> parts) {
+        return parts.stream().mapToLong(Part::trainingRows).sum();
+    }
+
+    /** Returns the same rows for another run. */
+    public DealtTable with(Configuration run) {
+        return of(files, directory, preprocessing, weighted, meanWeight, parts, run);
+    }
+
+    /** Returns the length of the records in the files; see {@link RecordFile}. */
+    static int length(Preprocessing preprocessing) {
+        return preprocessing.hasEntries() ? RecordFile.VARYING : RecordCoder.HEADER + preprocessing.numbers();
+    }
+
+    @Override
+    public List<Input> inputs() {
+        return preprocessing.inputs();
+    }
+
+    @Override
+    public AgentExamples read(int agent, int probeSize) {
+        RecordFile own = file(parts.get(agent).training());
+        int first = agent - agent % shared;
+        Examples training = rows(IntStream.range(first, first + shared)
+                .mapToObj(part -> part == agent ? own : file(parts.get(part).training()))
+                .toList());
+        int part = (int) Math.min(training.size(), ((long) probeSize + parts.size() - 1) / parts.size());
+        return new AgentExamples(
+                training,
+                rows(List.of(own)),
+                training.select(new PermutationSampler(streams.stream(Purpose.PROBE, agent, 0), training.size(), part)
+                        .sample()),
+                rows(List.of(file(parts.get(agent).validation()))),
+                rows(List.of(file(parts.get(agent).test()))),
+                new BatchSampler(
+                        training.size(),
+                        batchSizes.get(agent),
+                        epoch -> streams.stream(Purpose.SAMPLING, agent, epoch)));
+    }
+
+    private Examples rows(List<RecordFile> held) {
+        return TableRows.of(preprocessing, meanWeight, held);
+    }
+
+    private RecordFile file(String name) {
+        return RecordFile.copyOf(files.file(new Path(directory, name)), length(preprocessing));
+    }
+}

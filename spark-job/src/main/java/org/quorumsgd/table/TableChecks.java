@@ -1,0 +1,93 @@
+package org.quorumsgd.table;
+
+import org.quorumsgd.config.Problems;
+import org.quorumsgd.config.TrainingLoss;
+import org.quorumsgd.reading.UntypedText;
+
+/** Finds what is wrong with a table after its statistics pass. */
+record TableChecks(SelectedColumns columns, TableScan scan, TrainingLoss loss) {
+
+    /**
+     * Checks the rows, the label and the features.
+     *
+     * @param isText whether the table is a text file, whose types were inferred
+     * @throws InvalidInputException with every problem
+     */
+    void run(boolean isText) {
+        Problems problems = new Problems();
+        checkRows(problems);
+        problems.throwIfAny(); // what follows is about training rows
+        String label = "label " + columns.label();
+        if (isText && columns.labelIsText()) {
+            UntypedText.check(label, scan.labels(), "a query in data.table can convert them", problems);
+        }
+        checkLabel(label, problems);
+        for (int i = 0; i < columns.features().size(); i++) {
+            checkFeature(i, isText, problems);
+        }
+        problems.throwIfAny();
+    }
+
+    private void checkRows(Problems problems) {
+        long training = scan.count(RowSplit.Part.TRAINING);
+        if (scan.badWeights() > 0) {
+            problems.invalid(
+                    "weight " + columns.weight(),
+                    "missing or below 0 in " + scan.badWeights() + " rows",
+                    "a number of at least 0 in every row");
+        } else if (training > 0 && scan.weightless() == training) {
+            problems.invalid(
+                    "weight " + columns.weight(),
+                    "0 in all " + training + " training rows",
+                    "a number above 0 in some");
+        }
+        if (scan.count(RowSplit.Part.UNKNOWN) > 0) {
+            problems.invalid("split " + columns.split(), scan.unknownSplit(), "train, validation or test");
+        }
+        if (training == 0 && problems.isEmpty()) {
+            problems.invalid("number of training rows", 0, "at least 1 with a value of " + columns.label());
+        }
+    }
+
+    private void checkLabel(String label, Problems problems) {
+        if (!loss.isOfClasses()) {
+            if (loss == TrainingLoss.POISSON && scan.negativeLabels() > 0) {
+                problems.invalid(
+                        label, "below 0 in " + scan.negativeLabels() + " rows", "counts with model.loss = poisson");
+            }
+            if (columns.labelIsText()) {
+                problems.invalid(label, "text", "numbers with model.loss = " + loss.label());
+            }
+            return;
+        }
+        int classes = scan.labels().size();
+        if (classes == 1) {
+            problems.invalid(label, "only " + scan.labels().get(0), "at least 2 different values");
+        } else if (classes > TableScan.MOST_CATEGORIES) {
+            problems.invalid(
+                    label,
+                    "more than " + TableScan.MOST_CATEGORIES + " different values",
+                    "at most so many classes; numbers are learnt with model.loss = squared");
+        }
+    }
+
+    private void checkFeature(int i, boolean isText, Problems problems) {
+        SelectedColumns.Feature feature = columns.features().get(i);
+        String column = "column " + feature.name();
+        String without = "\"!" + feature.name() + "\" in data.features leaves it out";
+        if (isText) {
+            UntypedText.check(column, scan.categories(i), without, problems);
+        }
+        boolean isCategory = feature.kind() == SelectedColumns.Kind.TEXT;
+        String why = isCategory && columns.binned() ? "" : scan.unfitness(i, feature.kind());
+        if (!why.isEmpty()) {
+            problems.invalid(
+                    column,
+                    why,
+                    (isCategory ? "at most " + TableScan.MOST_CATEGORIES + " categories; " : "one length; ") + without);
+        }
+        if (feature.kind() == SelectedColumns.Kind.SPARSE && scan.column(i).length() > SparseValue.LONGEST) {
+            problems.invalid(column, "vectors of length " + scan.column(i).length(), "at most " + SparseValue.LONGEST);
+        }
+    }
+}

@@ -38,6 +38,11 @@ public record Initializer(Distribution distribution, double scale) implements Se
         return normal(Math.sqrt(2 / (fanIn + fanOut)));
     }
 
+    /** Returns U(-1/sqrt(fanIn), 1/sqrt(fanIn)), from which PyTorch's {@code Linear} starts. */
+    public static Initializer fanInUniform(double fanIn) {
+        return uniform(1 / Math.sqrt(fanIn));
+    }
+
     /** Draws the values from {@code from} to {@code to - 1}. */
     void fill(float[] values, int from, int to, UniformRandomProvider random) {
         switch (distribution) {

@@ -1,11 +1,23 @@
 package org.quorumsgd.network;
 
 import java.util.List;
+import java.util.stream.Collectors;
 import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.features.Input;
 
 /** Checks and arithmetic on the shapes of one example. */
-final class Shapes {
+public final class Shapes {
     private Shapes() {}
+
+    /** Returns the three extents with which networks from a file get an input. A table's row has [features, 1, 1]. */
+    public static List<Integer> asImage(Input.Floats input) {
+        return input.shape().size() == 3 ? input.shape() : List.of(input.size(), 1, 1);
+    }
+
+    /** Returns those extents for a message, such as {@code 3 x 32 x 32}. */
+    public static String text(Input.Floats input) {
+        return asImage(input).stream().map(String::valueOf).collect(Collectors.joining(" x "));
+    }
 
     /** Returns the number of values as a double, because a description may claim more than a long holds. */
     static double size(List<Integer> shape) {

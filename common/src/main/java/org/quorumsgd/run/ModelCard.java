@@ -1,11 +1,15 @@
 package org.quorumsgd.run;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Problems;
 
@@ -19,16 +23,23 @@ import org.quorumsgd.config.Problems;
  *     file of its own
  * @param standardDeviation of each channel's pixels, positive; none of a table
  * @param classes names of what the outputs are probabilities of, in their order; none where outputs are numbers
+ * @param family who reads the file: {@code preset}, {@code deeplearning4j} or {@code torchscript}; absent in version 1
+ * @param members how many networks the model has, whose predictions are averaged; absent in version 1, where it is 1
+ * @param architecture the description of a preset's network, or of one member, as {@code network.ArchitectureJson} writes it
  */
+@JsonInclude(JsonInclude.Include.NON_NULL)
 public record ModelCard(
         int version,
         String file,
         List<Integer> input,
         List<Float> mean,
         List<Float> standardDeviation,
-        List<String> classes) {
+        List<String> classes,
+        @JsonProperty @Nullable String family,
+        @JsonProperty @Nullable Integer members,
+        @JsonProperty @Nullable JsonNode architecture) {
     /** The format that this version writes. */
-    public static final int VERSION = 1;
+    public static final int VERSION = 2;
 
     /** Of the file in a run's directory. */
     public static final String NAME = "model.json";
@@ -40,10 +51,26 @@ public record ModelCard(
         classes = List.copyOf(classes);
     }
 
-    /** The card of a classifier of images. */
+    /** Makes a card with the components of version 1. */
+    public ModelCard(
+            int version,
+            String file,
+            List<Integer> input,
+            List<Float> mean,
+            List<Float> standardDeviation,
+            List<String> classes) {
+        this(version, file, input, mean, standardDeviation, classes, null, null, null);
+    }
+
+    /** Returns this card in the current version, with what version 1 lacks. */
+    public ModelCard describing(String family, int members, @Nullable JsonNode architecture) {
+        return new ModelCard(VERSION, file, input, mean, standardDeviation, classes, family, members, architecture);
+    }
+
+    /** Returns the card of a classifier of images, in version 1. */
     public static ModelCard ofImages(
             String file, List<Integer> input, List<Float> mean, List<Float> standardDeviation, List<String> classes) {
-        return new ModelCard(VERSION, file, input, mean, standardDeviation, classes);
+        return new ModelCard(1, file, input, mean, standardDeviation, classes);
     }
 
     /** Names of classes that are known by their numbers. */
@@ -51,9 +78,9 @@ public record ModelCard(
         return IntStream.range(0, classes).mapToObj(Integer::toString).toList();
     }
 
-    /** The card of a model for rows of a table. */
+    /** Returns the card of a model for rows of a table, in version 1. */
     public static ModelCard ofTable(String file, int features, List<String> classes) {
-        return new ModelCard(VERSION, file, List.of(features, 1, 1), List.of(), List.of(), classes);
+        return new ModelCard(1, file, List.of(features, 1, 1), List.of(), List.of(), classes);
     }
 
     public byte[] toJson() {
@@ -98,8 +125,12 @@ public record ModelCard(
     private void check(String source) {
         Problems problems = new Problems();
         if (version < 1 || version > VERSION) {
-            problems.invalid("version of " + source, version, VERSION + "; a later Quorum reads it");
+            problems.invalid("version of " + source, version, "1 to " + VERSION + "; a later Quorum reads it");
         }
+        if (members != null && members < 1) {
+            problems.invalid("members in " + source, members, "at least 1");
+        }
+        
         if (file.isEmpty() || file.contains("/") || file.startsWith(".")) {
             problems.invalid("file in " + source, file, "the name of a file beside it");
         }

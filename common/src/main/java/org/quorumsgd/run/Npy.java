@@ -70,7 +70,11 @@ public final class Npy {
      * @throws InvalidInputException for any other version, type, order or shape, and for missing or surplus bytes
      */
     public static float[] read(String file, InputStream in) throws IOException {
-        return readData(file, in, readLength(file, in));
+        float[] vector = readFloats(file, in, readLength(file, in));
+        if (in.read() >= 0) {
+            throw invalid(file, "bytes after the data", "none after shape (" + vector.length + ",)");
+        }
+        return vector;
     }
 
     /** Reads the header alone, with the same refusals, and tells n. */
@@ -99,7 +103,8 @@ public final class Npy {
         return (int) length;
     }
 
-    private static float[] readData(String file, InputStream in, int length) throws IOException {
+    /** Reads so many numbers without a header. */
+    static float[] readFloats(String file, InputStream in, int length) throws IOException {
         float[] vector = new float[Math.min(length, CHUNK_FLOATS)];
         int done = 0;
         while (done < length) {
@@ -120,9 +125,7 @@ public final class Npy {
                     .get(vector, done, count);
             done += count;
         }
-        if (in.read() >= 0) {
-            throw invalid(file, "bytes after the data", "none after shape (" + length + ",)");
-        }
+
         return vector;
     }
 

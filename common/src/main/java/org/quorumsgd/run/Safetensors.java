@@ -1,14 +1,18 @@
 package org.quorumsgd.run;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.ToLongFunction;
 import org.quorumsgd.config.InvalidInputException;
 
 /**
@@ -68,6 +72,55 @@ public final class Safetensors {
      * @throws InvalidInputException when the header is not whole, or none
      */
     public static Map<String, String> metadata(String file, InputStream in) throws IOException {
+        Map<String, String> strings = new LinkedHashMap<>();
+        readHeader(file, in)
+                .path(METADATA)
+                .fields()
+                .forEachRemaining(
+                        entry -> strings.put(entry.getKey(), entry.getValue().asText()));
+        return strings;
+    }
+
+    /**
+     * Reads a file that holds exactly these float32 tensors, in any order.
+     *
+     * @param file the name that error messages give
+     * @return the numbers of each tensor by its name
+     * @throws InvalidInputException if the file has other tensors or is incomplete
+     */
+    public static Map<String, float[]> read(String file, InputStream in, List<Tensor> tensors) throws IOException {
+        JsonNode header = readHeader(file, in);
+        for (Tensor tensor : tensors) {
+            JsonNode entry = header.path(tensor.name());
+            String found =
+                    entry.isMissingNode() ? "missing" : entry.path("dtype").asText() + " " + entry.path("shape");
+            String expected = "F32 " + tensor.shape().toString().replace(" ", "");
+            if (!found.equals(expected)) {
+                throw InvalidInputException.of("Invalid tensor " + tensor.name() + " in " + file + ": " + found
+                        + " (expected " + expected + ")");
+            }
+        }
+        ToLongFunction<Tensor> begin = tensor ->
+                header.path(tensor.name()).path("data_offsets").path(0).asLong(-1);
+        Map<String, float[]> values = new LinkedHashMap<>();
+        long position = 0;
+        for (Tensor tensor :
+                tensors.stream().sorted(Comparator.comparingLong(begin)).toList()) {
+            if (begin.applyAsLong(tensor) != position) {
+                throw InvalidInputException.of("Invalid offset of " + tensor.name() + " in " + file + ": "
+                        + begin.applyAsLong(tensor) + " (expected " + position + ", with no other tensors in between)");
+            }
+            values.put(tensor.name(), Npy.readFloats(file, in, Math.toIntExact(tensor.length())));
+            position += Float.BYTES * tensor.length();
+        }
+        if (in.read() >= 0) {
+            throw InvalidInputException.of("Invalid " + file + ": more than " + position
+                    + " bytes of data (expected the model's tensors alone)");
+        }
+        return values;
+    }
+
+    private static JsonNode readHeader(String file, InputStream in) throws IOException {
         byte[] prefix = in.readNBytes(Long.BYTES);
         long length = prefix.length < Long.BYTES
                 ? -1
@@ -76,13 +129,7 @@ public final class Safetensors {
             throw InvalidInputException.of("Invalid " + file + ": a header of " + length
                     + " bytes (expected a safetensors file, with at most " + LONGEST_HEADER + ")");
         }
-        byte[] header = in.readNBytes((int) length);
-        Object metadata = Json.read(file, header, Map.class).get(METADATA);
-        Map<String, String> strings = new LinkedHashMap<>();
-        if (metadata instanceof Map<?, ?> entries) {
-            entries.forEach((name, value) -> strings.put(String.valueOf(name), String.valueOf(value)));
-        }
-        return strings;
+        return Json.read(file, in.readNBytes((int) length), ObjectNode.class);
     }
 
     private static Map<String, Object> header(List<Tensor> tensors, Map<String, String> metadata, int length) {

@@ -8,7 +8,7 @@ import org.deeplearning4j.nn.multilayer.MultiLayerNetwork;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.Model;
 import org.quorumsgd.config.BatchNormEvaluation;
-import org.quorumsgd.data.image.ImageShape;
+import org.quorumsgd.features.Input;
 import org.quorumsgd.learning.CrossEntropy;
 import org.quorumsgd.learning.ExampleBatch;
 import org.quorumsgd.learning.NetworkComputation;
@@ -18,7 +18,7 @@ import org.quorumsgd.vector.Vector;
 /** Gradients and outputs of a Deeplearning4j network. */
 final class Dl4jComputation implements NetworkComputation {
     private final MultiLayerConfiguration configuration;
-    private final ImageShape input;
+    private final Input.Floats input;
     private final NetworkLoss loss;
     /** None where the network's own loss function is the loss. */
     private final @Nullable OutputLoss outputLoss;
@@ -30,7 +30,10 @@ final class Dl4jComputation implements NetworkComputation {
     private final Map<Integer, Minibatch> minibatches = new HashMap<>();
 
     Dl4jComputation(
-            MultiLayerConfiguration configuration, ImageShape input, NetworkLoss loss, BatchNormEvaluation batchNorm) {
+            MultiLayerConfiguration configuration,
+            Input.Floats input,
+            NetworkLoss loss,
+            BatchNormEvaluation batchNorm) {
         this.configuration = configuration;
         this.input = input;
         this.loss = loss;

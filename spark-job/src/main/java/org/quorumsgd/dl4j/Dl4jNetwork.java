@@ -9,8 +9,10 @@ import org.deeplearning4j.util.ModelSerializer;
 import org.quorumsgd.agent.AgentState;
 import org.quorumsgd.agent.ParameterBlock;
 import org.quorumsgd.config.BatchNormEvaluation;
+import org.quorumsgd.config.Configuration;
+import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.StartPoint;
-import org.quorumsgd.data.image.ImageShape;
+import org.quorumsgd.features.Input;
 import org.quorumsgd.learning.Network;
 import org.quorumsgd.learning.NetworkComputation;
 import org.quorumsgd.learning.NetworkLoss;
@@ -30,11 +32,21 @@ import org.quorumsgd.vector.Vector;
 public record Dl4jNetwork(
         int dimension,
         String json,
-        ImageShape input,
+        Input.Floats input,
         RandomStreams streams,
         StartPoint start,
         BatchNormEvaluation batchNormEvaluation)
         implements Network {
+    /** Returns the network with the settings of a run. */
+    public static Dl4jNetwork of(Configuration configuration, int dimension, String json, Input.Floats input) {
+        return new Dl4jNetwork(
+                dimension,
+                json,
+                input,
+                new RandomStreams(configuration.value(Keys.SEED)),
+                configuration.value(Keys.START),
+                configuration.value(Keys.MODEL_BATCH_NORM_EVALUATION));
+    }
 
     @Override
     public List<ParameterBlock> blocks() {

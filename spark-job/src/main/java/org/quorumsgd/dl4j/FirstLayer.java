@@ -1,7 +1,9 @@
 package org.quorumsgd.dl4j;
 
+import java.util.List;
 import org.deeplearning4j.nn.conf.InputPreProcessor;
 import org.deeplearning4j.nn.conf.MultiLayerConfiguration;
+import org.deeplearning4j.nn.conf.inputs.InputType;
 import org.deeplearning4j.nn.conf.layers.BaseOutputLayer;
 import org.deeplearning4j.nn.conf.layers.ConvolutionLayer;
 import org.deeplearning4j.nn.conf.layers.DenseLayer;
@@ -9,6 +11,8 @@ import org.deeplearning4j.nn.conf.layers.Layer;
 import org.deeplearning4j.nn.conf.layers.SubsamplingLayer;
 import org.deeplearning4j.nn.conf.preprocessor.CnnToFeedForwardPreProcessor;
 import org.deeplearning4j.nn.conf.preprocessor.FeedForwardToCnnPreProcessor;
+import org.quorumsgd.features.Input;
+import org.quorumsgd.network.Shapes;
 
 /** What a network takes: {@code batch x channels x height x width}, or {@code batch x numbers}. */
 enum FirstLayer {
@@ -34,5 +38,23 @@ enum FirstLayer {
             }
         }
         return ROWS;
+    }
+
+    /** Returns the shape of the array that a network takes for {@code batch} examples. */
+    static long[] inputArrayShape(MultiLayerConfiguration configuration, Input.Floats input, int batch) {
+        List<Integer> image = Shapes.asImage(input);
+        return switch (of(configuration)) {
+            case IMAGES -> new long[] {batch, image.get(0), image.get(1), image.get(2)};
+            case ROWS -> new long[] {batch, input.size()};
+        };
+    }
+
+    /** Returns the same for one example, as Deeplearning4j describes it. */
+    InputType type(Input.Floats input) {
+        List<Integer> image = Shapes.asImage(input);
+        return switch (this) {
+            case IMAGES -> InputType.convolutional(image.get(1), image.get(2), image.get(0));
+            case ROWS -> InputType.feedForward(input.size());
+        };
     }
 }

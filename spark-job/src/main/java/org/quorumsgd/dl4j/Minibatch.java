@@ -4,7 +4,7 @@ import org.deeplearning4j.nn.conf.MultiLayerConfiguration;
 import org.nd4j.linalg.api.buffer.DataType;
 import org.nd4j.linalg.api.ndarray.INDArray;
 import org.nd4j.linalg.factory.Nd4j;
-import org.quorumsgd.data.image.ImageShape;
+import org.quorumsgd.features.Input;
 import org.quorumsgd.learning.ExampleBatch;
 
 /**
@@ -12,9 +12,9 @@ import org.quorumsgd.learning.ExampleBatch;
  * [b, channels, height, width] or [b, numbers]; labels [b, outputs], one-hot for classes.
  */
 record Minibatch(INDArray features, INDArray labels) implements AutoCloseable {
-    static Minibatch empty(MultiLayerConfiguration network, ImageShape input, int outputs, int size, DataType type) {
+    static Minibatch empty(MultiLayerConfiguration network, Input.Floats input, int outputs, int size, DataType type) {
         return new Minibatch(
-                Nd4j.create(type, Networks.inputArrayShape(network, input, size)), Nd4j.create(type, size, outputs));
+                Nd4j.create(type, FirstLayer.inputArrayShape(network, input, size)), Nd4j.create(type, size, outputs));
     }
 
     void fillLabels(ExampleBatch batch) {

@@ -7,10 +7,13 @@ import org.deeplearning4j.nn.conf.MultiLayerConfiguration;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
+import org.quorumsgd.config.ModelPreset;
 import org.quorumsgd.config.WholeFile;
-import org.quorumsgd.data.image.ImageShape;
 import org.quorumsgd.data.io.ModelFile;
+import org.quorumsgd.features.Input;
 import org.quorumsgd.learning.NetworkLoss;
+import org.quorumsgd.network.Architecture;
+import org.quorumsgd.network.Presets;
 
 /** The network that a configuration names. */
 public final class NetworkChoice {
@@ -26,28 +29,24 @@ public final class NetworkChoice {
      */
     public static String json(
             Configuration configuration,
-            ImageShape input,
+            Input.Floats input,
             NetworkLoss loss,
             org.apache.hadoop.conf.Configuration hadoop) {
         Dl4jAcceleration.enable();
-        NetworkSettings settings = new NetworkSettings(
-                input, loss, configuration.value(Keys.MODEL_DROPOUT), configuration.value(Keys.MODEL_L2));
-        return switch (configuration.value(Keys.MODEL_PRESET)) {
-            case MLP -> {
-                List<Integer> hidden = configuration.value(Keys.MODEL_HIDDEN);
-                yield json(List.of(settings, hidden), () -> Networks.mlp(settings, hidden));
-            }
-            case LENET -> json(List.of(settings), () -> Networks.lenet(settings));
-            case BOFFI_CNN -> {
-                BoffiCnn layers = boffiCnn(configuration);
-                yield json(List.of(settings, layers), () -> Networks.boffiCnn(settings, layers));
-            }
-            case FILE -> {
-                String file = configuration.value(Keys.MODEL_FILE).orElseThrow();
-                String text = read(file, hadoop);
-                yield json(List.of(settings, text), () -> Networks.fromJson(text, file, input, loss.outputs()));
-            }
-        };
+        if (configuration.value(Keys.MODEL_PRESET) == ModelPreset.FILE) {
+            String file = configuration.value(Keys.MODEL_FILE).orElseThrow();
+            String text = read(file, hadoop);
+            return json(
+                    List.of(text, input, loss.outputs()), () -> NetworkJson.read(text, file, input, loss.outputs()));
+        }
+        return json(
+                Presets.of(configuration, List.of(input), loss.outputs()), loss, configuration.value(Keys.MODEL_L2));
+    }
+
+    /** Returns {@link Dl4jLayers#of} as JSON. */
+    public static String json(Architecture preset, NetworkLoss loss, double l2) {
+        Dl4jAcceleration.enable();
+        return json(List.of(preset, loss, l2), () -> Dl4jLayers.of(preset, loss, l2));
     }
 
     /** @param arguments that make the network what it is */
@@ -66,15 +65,6 @@ public final class NetworkChoice {
         return PARAMETERS.of(
                 json,
                 () -> ParameterLayout.of(MultiLayerConfiguration.fromJson(json)).count(ParameterLayout.Kind.PARAMETER));
-    }
-
-    private static BoffiCnn boffiCnn(Configuration configuration) {
-        return new BoffiCnn(
-                configuration.value(Keys.MODEL_CHANNELS),
-                configuration.value(Keys.MODEL_FULLY_CONNECTED),
-                configuration.value(Keys.MODEL_BATCH_NORM)
-                        ? BoffiCnn.Normalization.BATCH
-                        : BoffiCnn.Normalization.NONE);
     }
 
     private static String read(String file, org.apache.hadoop.conf.Configuration hadoop) {

@@ -9,7 +9,7 @@ import org.nd4j.linalg.api.ndarray.INDArray;
 import org.nd4j.linalg.factory.Nd4j;
 import org.quorumsgd.agent.Model;
 import org.quorumsgd.config.BatchNormEvaluation;
-import org.quorumsgd.data.image.ImageShape;
+import org.quorumsgd.features.Input;
 import org.quorumsgd.learning.ExampleBatch;
 
 /**
@@ -21,10 +21,10 @@ import org.quorumsgd.learning.ExampleBatch;
 final class NetworkEvaluator implements AutoCloseable {
     private final MultiLayerNetwork network;
     private final ParameterLayout layout;
-    private final ImageShape input;
+    private final Input.Floats input;
     private final boolean batchStatistics;
 
-    NetworkEvaluator(MultiLayerConfiguration configuration, ImageShape input, BatchNormEvaluation batchNorm) {
+    NetworkEvaluator(MultiLayerConfiguration configuration, Input.Floats input, BatchNormEvaluation batchNorm) {
         this.network = new MultiLayerNetwork(withoutNoise(configuration));
         Temporaries.keptDuring(network::init);
 
@@ -75,7 +75,7 @@ final class NetworkEvaluator implements AutoCloseable {
     private INDArray features(ExampleBatch batch) {
         INDArray features = Nd4j.create(
                 network.params().dataType(),
-                Networks.inputArrayShape(network.getLayerWiseConfigurations(), input, batch.size()));
+                FirstLayer.inputArrayShape(network.getLayerWiseConfigurations(), input, batch.size()));
         HostTransfer.write(batch.features(), features);
         return features;
     }

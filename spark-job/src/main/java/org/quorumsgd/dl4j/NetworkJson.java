@@ -18,7 +18,8 @@ import org.nd4j.linalg.api.ndarray.INDArray;
 import org.nd4j.linalg.factory.Nd4j;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Problems;
-import org.quorumsgd.data.image.ImageShape;
+import org.quorumsgd.features.Input;
+import org.quorumsgd.network.Shapes;
 
 /** Reads a network configuration and finds what in it does not fit the data or Quorum's gradient. */
 final class NetworkJson {
@@ -27,18 +28,18 @@ final class NetworkJson {
 
     private final String source;
     private final MultiLayerConfiguration configuration;
-    private final ImageShape input;
+    private final Input.Floats input;
     private final int classes;
     private final Problems problems = new Problems();
 
-    private NetworkJson(String source, MultiLayerConfiguration configuration, ImageShape input, int classes) {
+    private NetworkJson(String source, MultiLayerConfiguration configuration, Input.Floats input, int classes) {
         this.source = source;
         this.configuration = configuration;
         this.input = input;
         this.classes = classes;
     }
 
-    static MultiLayerConfiguration read(String json, String source, ImageShape input, int classes) {
+    static MultiLayerConfiguration read(String json, String source, Input.Floats input, int classes) {
         MultiLayerConfiguration configuration = parse(json, source);
         NetworkJson check = new NetworkJson(source, configuration, input, classes);
         check.wholeNetwork();
@@ -91,10 +92,10 @@ final class NetworkJson {
         Layer first = configuration.getConf(0).getLayer();
         if (first instanceof FeedForwardLayer layer) {
             boolean convolution = layer instanceof ConvolutionLayer;
-            long expected = convolution ? input.channels() : input.pixels();
+            long expected = convolution ? Shapes.asImage(input).get(0) : input.size();
             if ((convolution || layer instanceof DenseLayer || layer instanceof OutputLayer)
                     && layer.getNIn() != expected) {
-                invalid("nIn " + layer.getNIn() + " of layer 0", expected + " for the data's " + input);
+                invalid("nIn " + layer.getNIn() + " of layer 0", expected + " for the data's " + Shapes.text(input));
             }
         }
     }
@@ -112,7 +113,7 @@ final class NetworkJson {
 
     /** Before memory is asked for, natively too. */
     private void sizes() {
-        String expected = "a network for input " + input + " with " + classes + " classes";
+        String expected = "a network for input " + Shapes.text(input) + " with " + classes + " classes";
         try {
             for (int i = 0; i < configuration.getConfs().size(); i++) {
                 double weights = NetworkMemory.weights(configuration.getConf(i));
@@ -143,11 +144,12 @@ final class NetworkJson {
 
     /** One pass there and back finds what no single setting shows: sizes of inner layers, missing preprocessors. */
     private void trial() {
-        String expected = "a network for input " + input + " with " + classes + " classes";
+        String expected = "a network for input " + Shapes.text(input) + " with " + classes + " classes";
         try {
             MultiLayerNetwork network = new MultiLayerNetwork(configuration.clone());
             Temporaries.keptDuring(network::init);
-            INDArray examples = Nd4j.zeros(DataType.FLOAT, Networks.inputArrayShape(configuration, input, TRIAL_BATCH));
+            INDArray examples =
+                    Nd4j.zeros(DataType.FLOAT, FirstLayer.inputArrayShape(configuration, input, TRIAL_BATCH));
             long[] made = Temporaries.keptFor(() -> network.output(examples)).shape();
             if (!Arrays.equals(made, new long[] {TRIAL_BATCH, classes})) {
                 invalid("output of shape " + Arrays.toString(made) + " for " + TRIAL_BATCH + " examples", expected);

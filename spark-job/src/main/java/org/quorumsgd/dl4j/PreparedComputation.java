@@ -42,7 +42,7 @@ final class PreparedComputation implements NetworkComputation {
         }
         return SHARED.of(List.of(network.json(), network.input()), () -> {
                     MultiLayerConfiguration layers = network.configuration();
-                    return Blueprint.of(layers, Networks.inputArrayShape(layers, network.input(), 1))
+                    return Blueprint.of(layers, FirstLayer.inputArrayShape(layers, network.input(), 1))
                             .map(PreparedNetworks::new);
                 })
                 .filter(prepared -> prepared.blueprint().trainsBy(loss))

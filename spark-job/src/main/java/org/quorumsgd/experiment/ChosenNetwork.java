@@ -2,120 +2,82 @@ package org.quorumsgd.experiment;
 
 import java.io.IOException;
 import java.io.Serializable;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.quorumsgd.config.Backend;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.DataFormat;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
-import org.quorumsgd.config.ModelPreset;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.data.image.AgentImages;
-import org.quorumsgd.data.image.ImageShape;
 import org.quorumsgd.dl4j.Dl4jAcceleration;
 import org.quorumsgd.dl4j.Dl4jNetwork;
-import org.quorumsgd.dl4j.NativeReport;
-import org.quorumsgd.dl4j.NetworkChoice;
-import org.quorumsgd.dl4j.NetworkMemory;
-import org.quorumsgd.dl4j.StateDict;
-import org.quorumsgd.files.RunDirectory;
+import org.quorumsgd.features.Input;
+import org.quorumsgd.learning.CrossEntropy;
 import org.quorumsgd.learning.Network;
 import org.quorumsgd.learning.NetworkLoss;
+import org.quorumsgd.model.ModelFamily;
+import org.quorumsgd.model.ModelFiles;
+import org.quorumsgd.model.ModelInput;
+import org.quorumsgd.model.ModelWriter;
+import org.quorumsgd.model.PlannedModel;
 import org.quorumsgd.model.SavedRun;
 import org.quorumsgd.model.WarmStart;
-import org.quorumsgd.random.RandomStreams;
 import org.quorumsgd.run.QuorumHash;
-import org.quorumsgd.torch.ScriptFile;
-import org.quorumsgd.torch.ScriptNetwork;
-import org.quorumsgd.torch.TorchLibrary;
-import org.quorumsgd.torch.TorchPreset;
 
 /**
- * The network that a configuration names, for examples of one shape.
+ * The model that a configuration names, for the inputs and the loss of one data set.
  *
- * @param json its configuration as Deeplearning4j has it; none of a script
- * @param script the network, where it is a TorchScript
- * @param parameters n
- * @param start of the agents, where they go on from a finished run
+ * @param start where the agents start, if they continue from a finished run
  */
 public record ChosenNetwork(
         Configuration configuration,
-        ImageShape input,
+        List<Input> inputs,
         NetworkLoss loss,
-        String json,
-        @Nullable ScriptNetwork script,
-        int parameters,
+        PlannedModel model,
         @Nullable WarmStart start)
         implements Serializable {
-    private static final String ONNX = "model.onnx";
-
-    /** What MLflow's loaders and servers look for in a directory. */
-    private static final String MLFLOW = """
-            flavors:
-              onnx:
-                data: model.onnx
-              python_function:
-                data: model.onnx
-                loader_module: mlflow.onnx
-            """;
-
     /** @throws InvalidInputException with every problem of the model */
     static ChosenNetwork of(
             Configuration configuration,
-            ImageShape input,
+            List<Input> inputs,
             NetworkLoss loss,
             org.apache.hadoop.conf.Configuration hadoop) {
         Problems problems = new Problems();
-        String json = "";
-        ScriptNetwork script = null;
-        List<Integer> batchSizes = AgentImages.batchSizes(configuration);
-        boolean torch = configuration.value(Keys.MODEL_BACKEND) == Backend.TORCH;
-        boolean isScript = torch && configuration.value(Keys.MODEL_PRESET) == ModelPreset.FILE;
-        try {
-            if (isScript) {
-                script = ScriptFile.read(
-                        configuration.value(Keys.MODEL_FILE).orElseThrow(),
-                        hadoop,
-                        input,
-                        loss.outputs(),
-                        Collections.min(batchSizes),
-                        configuration.value(Keys.MODEL_L2));
-            } else {
-                json = NetworkChoice.json(configuration, input, loss, hadoop);
-            }
-        } catch (InvalidInputException e) {
-            problems.addAll(e);
+        PlannedModel model = null;
+        if (loss instanceof CrossEntropy && loss.outputs() < 2) {
+            problems.invalid("classes", loss.outputs(), "at least 2");
+        } else {
+            model = problems.attempt(() -> ModelFamily.of(configuration).plan(configuration, inputs, loss, hadoop));
         }
-        if (torch && !isScript) {
-            problems.attempt(TorchLibrary::enable);
-        }
-        int batchSize = Collections.max(batchSizes);
-        if ((long) batchSize * input.pixels() > Integer.MAX_VALUE) {
+        int batchSize = largestBatch(configuration);
+        int size = Input.dense(inputs).size();
+        if ((long) batchSize * size > Integer.MAX_VALUE) {
             String examples = configuration.value(Keys.DATA_FORMAT) == DataFormat.TABLE
-                    ? "rows of " + input.pixels() + " features"
-                    : "images of " + input.pixels() + " pixels";
+                    ? "rows of " + size + " features"
+                    : "images of " + size + " pixels";
             problems.invalid(
-                    Keys.BATCH_SIZE.name(),
-                    batchSize,
-                    "at most " + Integer.MAX_VALUE / input.pixels() + " for " + examples);
+                    Keys.BATCH_SIZE.name(), batchSize, "at most " + Integer.MAX_VALUE / size + " for " + examples);
         }
         problems.throwIfAny();
-        int parameters = script == null ? NetworkChoice.parameters(json) : script.dimension();
-        return new ChosenNetwork(configuration, input, loss, json, script, parameters, null);
+        return new ChosenNetwork(configuration, inputs, loss, Objects.requireNonNull(model, "model"), null);
+    }
+
+    private static int largestBatch(Configuration configuration) {
+        return Collections.max(AgentImages.batchSizes(configuration));
     }
 
     /**
-     * The same, with agents that start where {@code start.from} says, if it does.
+     * Returns the same model with agents that start from the run in {@code start.from}, if that is set.
      *
-     * @param classes names of the outputs; none where they are numbers
-     * @throws InvalidInputException where that is no finished run
+     * @param classes the names of the outputs; none if the model predicts a number
+     * @throws InvalidInputException if that is no finished run
      */
     ChosenNetwork started(List<String> classes, org.apache.hadoop.conf.Configuration hadoop) {
         Optional<String> run = configuration.value(Keys.START_FROM);
@@ -125,81 +87,40 @@ public record ChosenNetwork(
         try {
             WarmStart from =
                     WarmStart.of(SavedRun.open(run.get(), hadoop, List.of()).model(), network(), classes);
-            return new ChosenNetwork(configuration, input, loss, json, script, parameters, from);
+            return new ChosenNetwork(configuration, inputs, loss, model, from);
         } catch (IOException e) {
             throw InvalidInputException.of("Invalid " + Keys.START_FROM.name() + ": " + run.get()
                     + " (expected the directory of a finished run: " + e.getMessage() + ")");
         }
     }
 
-    /** Whether its layers are known by name, and not those of a user's file. */
-    private boolean isPreset() {
-        return configuration.value(Keys.MODEL_PRESET) != ModelPreset.FILE;
-    }
-
-    private Backend backend() {
-        return configuration.value(Keys.MODEL_BACKEND);
-    }
-
     Network network() {
-        Network network = withoutStart();
-        return start == null ? network : start.of(network);
+        return start == null ? model.network() : start.of(model.network());
     }
 
-    private Network withoutStart() {
-        if (script != null) {
-            return script;
-        }
-        return switch (backend()) {
-            case DL4J -> dl4j();
-            case TORCH -> TorchPreset.of(configuration, dl4j(), input, loss.outputs());
-        };
+    /** Returns n, the number of trained parameters. */
+    public int parameters() {
+        return model.network().dimension();
     }
 
-    /** A network of Deeplearning4j, which draws where agents start and writes models for either backend. */
-    private Dl4jNetwork dl4j() {
-        return new Dl4jNetwork(
-                parameters,
-                json,
-                input,
-                new RandomStreams(configuration.value(Keys.SEED)),
-                configuration.value(Keys.START),
-                configuration.value(Keys.MODEL_BATCH_NORM_EVALUATION));
-    }
-
-    /** Bytes that an agent's network and its largest batches take beside the heap. */
+    /** Returns the bytes that an agent's network and its largest batches take beside the heap. */
     double nativeBytes() {
-        int batch = Collections.max(AgentImages.batchSizes(configuration));
-        int evaluationBatch = configuration.value(Keys.EVALUATION_BATCH_SIZE);
-        if (script != null) {
-            return script.nativeBytes(Math.max(batch, evaluationBatch));
-        }
-        NetworkMemory memory = NetworkMemory.of(json, input);
-        return memory.trainingBytes(batch) + memory.evaluationBytes(evaluationBatch);
+        return model.bytes(largestBatch(configuration), configuration.value(Keys.EVALUATION_BATCH_SIZE));
     }
 
-    /** Of one example's way through the network; NaN of a script, whose layers nobody knows. */
     double multiplyAdds() {
-        return script == null ? NetworkMemory.of(json, input).multiplyAdds() : Double.NaN;
+        return model.multiplyAdds();
     }
 
     String device() {
-        return switch (backend()) {
-            case DL4J -> Dl4jAcceleration.enable().device();
-            case TORCH -> script == null ? TorchLibrary.enable().device() : script.device();
-        };
+        return model.network().device();
     }
 
-    /** Makes ready what computes the gradients in this JVM and tells in lines what that is. */
+    /** Makes the backend ready in this JVM and returns lines that say what computes here and where the agents start. */
     List<String> enable() {
-        NativeReport report = Dl4jAcceleration.enable();
-        List<String> lines = new ArrayList<>();
-        switch (backend()) {
-            case DL4J -> {
-                lines.add(report.line());
-                report.warning().ifPresent(text -> lines.add("Warning: " + text));
-            }
-            case TORCH -> lines.add(TorchLibrary.enable().line());
+        List<String> lines = new ArrayList<>(List.of(model.network().enable()));
+        if (model.network() instanceof Dl4jNetwork) {
+            Dl4jAcceleration.enable().warning().ifPresent(text -> lines.add("Warning: " + text));
         }
         if (start != null) {
             lines.add(
@@ -209,12 +130,9 @@ public record ChosenNetwork(
         return lines;
     }
 
-    /** SHA-256 of the file that the network is in, where that is a script, and of the parameters of the run that agents start from. */
+    /** Returns the SHA-256 of the model's file, if it has one, and of the parameters that a warm start begins with. */
     Map<String, String> sha256() {
-        Map<String, String> sha256 = new LinkedHashMap<>();
-        if (script != null) {
-            sha256.put(configuration.value(Keys.MODEL_FILE).orElseThrow(), QuorumHash.sha256(script.bytes()));
-        }
+        Map<String, String> sha256 = new LinkedHashMap<>(model.sha256());
         if (start != null) {
             sha256.put(
                     configuration.value(Keys.START_FROM).orElseThrow(),
@@ -223,46 +141,8 @@ public record ChosenNetwork(
         return sha256;
     }
 
-    /** The file that other programs open the reported model from. */
-    String modelFile() {
-        return script != null ? "model.pt" : "model.zip";
-    }
-
-    /**
-     * A preset's model for any ONNX runtime and for MLflow; nothing of another network.
-     *
-     * @param onnx writes the graph
-     */
-    Map<String, LoadedWorkload.ModelWriter> onnxFiles(LoadedWorkload.ModelWriter onnx) {
-        byte[] mlflow = MLFLOW.getBytes(StandardCharsets.UTF_8);
-        return isPreset()
-                ? Map.of(ONNX, onnx, "MLmodel", (out, parameters, statistics) -> out.write(mlflow))
-                : Map.of();
-    }
-
-    /**
-     * What writes the reported model in formats of other programs. PyTorch's names are those of the layers that presets have; a file's
-     * network may have others.
-     *
-     * @param metadata what it takes to use the network elsewhere
-     */
-    Map<String, LoadedWorkload.ModelWriter> modelFiles(Map<String, String> metadata) {
-        if (script != null) {
-            return Map.of(modelFile(), script::writeModel);
-        }
-        Map<String, LoadedWorkload.ModelWriter> files = new LinkedHashMap<>();
-        files.put(modelFile(), dl4j()::writeModel);
-        if (isPreset()) {
-            Map<String, String> all = new LinkedHashMap<>();
-            all.put("format", "pt");
-            all.put("preset", configuration.value(Keys.MODEL_PRESET).label());
-            all.put("input", input.extents().toString());
-            all.putAll(metadata);
-            String layers = json;
-            files.put(
-                    RunDirectory.STATE_DICT,
-                    (out, parameters, statistics) -> StateDict.write(out, layers, all, parameters, statistics));
-        }
-        return files;
+    /** Returns what writes each of the model's files, given how the data were preprocessed. */
+    Map<String, ModelWriter> files(ModelInput input, List<String> classes) {
+        return ModelFiles.of(configuration, model, Input.dense(inputs), input, loss, classes);
     }
 }

@@ -21,11 +21,11 @@ import org.quorumsgd.data.image.ImageDataSet;
 import org.quorumsgd.data.image.ImageDataSets;
 import org.quorumsgd.data.image.ImageShape;
 import org.quorumsgd.data.image.Normalisation;
-import org.quorumsgd.dl4j.OnnxModel;
 import org.quorumsgd.learning.CrossEntropy;
 import org.quorumsgd.learning.LearningProblem;
 import org.quorumsgd.learning.NetworkLoss;
-import org.quorumsgd.run.ModelCard;
+import org.quorumsgd.model.ModelInput;
+import org.quorumsgd.model.ModelWriter;
 
 /** A network on labelled images. */
 public record ImageWorkload(Configuration configuration, AgentImages images, DataPlan plan, ChosenNetwork network)
@@ -50,8 +50,9 @@ public record ImageWorkload(Configuration configuration, AgentImages images, Dat
                     "more, so that at least one of " + plan.trainingSize() + " images is left to judge agents by");
         }
         ImageShape shape = images.dataSet().shape();
-        ChosenNetwork network = problems.attempt(() -> ChosenNetwork.of(configuration, shape, loss(images), hadoop)
-                .started(images.dataSet().train().labels().all(), hadoop));
+        ChosenNetwork network =
+                problems.attempt(() -> ChosenNetwork.of(configuration, List.of(shape.input()), loss(images), hadoop)
+                        .started(images.dataSet().train().labels().all(), hadoop));
         problems.attempt(() -> Augmentation.of(configuration, shape));
         problems.throwIfAny();
         return new ImageWorkload(
@@ -169,33 +170,11 @@ public record ImageWorkload(Configuration configuration, AgentImages images, Dat
     private LoadedWorkload loaded(DataScan scan) {
         Map<String, String> sha256 = new LinkedHashMap<>(scan.sha256());
         sha256.putAll(network.sha256());
-        Map<String, LoadedWorkload.ModelWriter> files =
-                new LinkedHashMap<>(network.modelFiles(metadata(scan.normalisation())));
-        String json = network.json();
-        ImageShape input = network.input();
-        Normalisation normalisation = scan.normalisation();
-        files.putAll(network.onnxFiles((out, parameters, statistics) ->
-                OnnxModel.write(out, json, input, normalisation, parameters, statistics)));
-        byte[] card = card(scan.normalisation()).toJson();
-        files.put(ModelCard.NAME, (out, parameters, statistics) -> out.write(card));
+        ModelInput input = new ModelInput.Pixels(
+                scan.normalisation(), images.dataSet().shape().pixels());
+        Map<String, ModelWriter> files =
+                network.files(input, images.dataSet().train().labels().all());
         return new LoadedWorkload(problem(scan.normalisation()), sha256, files, Optional.empty());
-    }
-
-    /** Pixels enter as (pixel - mean) / standard deviation of their channel. */
-    private static Map<String, String> metadata(Normalisation normalisation) {
-        Map<String, String> metadata = new LinkedHashMap<>();
-        metadata.put("mean", normalisation.means().toString());
-        metadata.put("standard_deviation", normalisation.standardDeviations().toString());
-        return metadata;
-    }
-
-    private ModelCard card(Normalisation normalisation) {
-        return ModelCard.ofImages(
-                network.modelFile(),
-                images.dataSet().shape().extents(),
-                normalisation.means(),
-                normalisation.standardDeviations(),
-                images.dataSet().train().labels().all());
     }
 
     /** What the agents train on, once the training split's statistics are known. */

@@ -1,8 +1,5 @@
 package org.quorumsgd.experiment;
 
-import java.io.IOException;
-import java.io.OutputStream;
-import java.io.Serializable;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -12,6 +9,7 @@ import java.util.function.Supplier;
 import org.quorumsgd.agent.EvaluationSums;
 import org.quorumsgd.agent.Problem;
 import org.quorumsgd.ensemble.RoundRecord;
+import org.quorumsgd.model.ModelWriter;
 import org.quorumsgd.vector.Vector;
 
 /**
@@ -40,12 +38,6 @@ public record LoadedWorkload(
     public LoadedWorkload {
         dataSha256 = Collections.unmodifiableMap(new LinkedHashMap<>(dataSha256));
         modelFiles = Collections.unmodifiableMap(new LinkedHashMap<>(modelFiles));
-    }
-
-    /** Writes parameters and running statistics as a model file. */
-    @FunctionalInterface
-    public interface ModelWriter extends Serializable {
-        void write(OutputStream out, Vector parameters, Vector statistics) throws IOException;
     }
 
     /** Watches one run and then tells theory and measurement side by side. */

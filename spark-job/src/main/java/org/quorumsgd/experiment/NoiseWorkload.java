@@ -10,6 +10,7 @@ import org.quorumsgd.data.image.ImageDataSet;
 import org.quorumsgd.data.image.ImageShape;
 import org.quorumsgd.data.image.NoiseImages;
 import org.quorumsgd.data.image.Normalisation;
+import org.quorumsgd.dl4j.NetworkChoice;
 import org.quorumsgd.learning.CrossEntropy;
 import org.quorumsgd.learning.Network;
 import org.quorumsgd.model.TrainedModel;
@@ -39,6 +40,12 @@ public final class NoiseWorkload {
                 new NoiseImages(SHAPE, CLASSES, TEST_IMAGES, streams));
         return ImageWorkload.of(
                 configuration, AgentImages.of(noise, configuration), new org.apache.hadoop.conf.Configuration());
+    }
+
+    /** Returns the configuration's network as Deeplearning4j's JSON. */
+    public static String networkJson(Configuration configuration) {
+        return NetworkChoice.json(
+                configuration, SHAPE.input(), new CrossEntropy(CLASSES), new org.apache.hadoop.conf.Configuration());
     }
 
     /** The network with which agents start, as a finished run has its model. */

@@ -13,12 +13,12 @@ import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.data.PerCommand;
-import org.quorumsgd.data.image.ImageShape;
 import org.quorumsgd.data.io.HadoopFiles;
-import org.quorumsgd.dl4j.OnnxModel;
 import org.quorumsgd.features.Preprocessing;
+import org.quorumsgd.features.Input;
 import org.quorumsgd.learning.LearningProblem;
-import org.quorumsgd.run.ModelCard;
+import org.quorumsgd.model.ModelInput;
+import org.quorumsgd.model.ModelWriter;
 import org.quorumsgd.table.TableData;
 
 /**
@@ -50,11 +50,11 @@ record TableWorkload(
                     + configuration.value(Keys.DATA_VALIDATION_FRACTION)
                     + " (expected more, so that at least one row is left to judge agents by)");
         }
-        ImageShape shape = new ImageShape(table.features(), 1, 1);
+        
         return new TableWorkload(
                 configuration,
                 table,
-                ChosenNetwork.of(configuration, shape, table.loss(), hadoop).started(table.classes(), hadoop),
+                ChosenNetwork.of(configuration, table.inputs(), table.loss(), hadoop).started(table.classes(), hadoop),
                 hadoop);
     }
 
@@ -139,18 +139,9 @@ record TableWorkload(
         sha256.put(name(), dealt.sha256());
         sha256.putAll(network.sha256());
         byte[] preparation = dealt.table().preprocessing().toJson().getBytes(StandardCharsets.UTF_8);
-        Map<String, LoadedWorkload.ModelWriter> files = new LinkedHashMap<>(network.modelFiles(Map.of()));
+        Map<String, ModelWriter> files = new LinkedHashMap<>();
         files.put(Preprocessing.FILE, (out, parameters, statistics) -> out.write(preparation));
-        Preprocessing prepared = dealt.table().preprocessing();
-        String json = network.json();
-        files.putAll(network.onnxFiles(
-                (out, parameters, statistics) -> OnnxModel.write(out, json, prepared, parameters, statistics)));
-        byte[] card = ModelCard.ofTable(
-                        network.modelFile(),
-                        table.features(),
-                        dealt.table().preprocessing().classes())
-                .toJson();
-        files.put(ModelCard.NAME, (out, parameters, statistics) -> out.write(card));
+        files.putAll(network.files(new ModelInput.Columns(dealt.table().preprocessing()), table.classes()));
         double unit = dealt.table().preprocessing().targetDeviation();
         return new LoadedWorkload(problem, sha256, files, Optional.empty(), sums -> measures(sums, unit));
     }
@@ -166,3 +157,4 @@ record TableWorkload(
         return measures;
     }
 }
+// auto-import

@@ -6,31 +6,20 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.quorumsgd.agent.AgentState;
-import org.quorumsgd.agent.Model;
-import org.quorumsgd.config.Backend;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
-import org.quorumsgd.config.StartPoint;
 import org.quorumsgd.data.image.DataSettings;
-import org.quorumsgd.data.image.ImageShape;
 import org.quorumsgd.data.image.Normalisation;
-import org.quorumsgd.dl4j.Dl4jNetwork;
-import org.quorumsgd.dl4j.SavedNetwork;
 import org.quorumsgd.features.Preprocessing;
+import org.quorumsgd.features.Input;
 import org.quorumsgd.files.HadoopDirectory;
 import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.learning.Losses;
-import org.quorumsgd.learning.Network;
 import org.quorumsgd.learning.NetworkLoss;
-import org.quorumsgd.random.RandomStreams;
 import org.quorumsgd.run.Manifest;
 import org.quorumsgd.run.ModelCard;
-import org.quorumsgd.torch.ScriptFile;
-import org.quorumsgd.torch.ScriptNetwork;
-import org.quorumsgd.torch.TorchPreset;
 
 /**
  * The directory of a finished run, to use its model.
@@ -45,8 +34,6 @@ public record SavedRun(
         ModelCard card,
         @Nullable Preprocessing preparation) {
     private static final String MANIFEST = "manifest.json";
-    private static final String DL4J = "model.zip";
-    private static final int TRIAL_BATCH = 2;
     /** Of runs without a card whose configuration does not say. */
     private static final int USUAL_CLASSES = 10;
 
@@ -85,10 +72,10 @@ public record SavedRun(
         if (directory.has(RunDirectory.STATE_DICT)) {
             try (InputStream in = directory.open(RunDirectory.STATE_DICT)) {
                 int classes = DataSettings.of(configuration).classes().orElse(USUAL_CLASSES);
-                return ModelCard.fromSafetensors(path + "/" + RunDirectory.STATE_DICT, in, DL4J, classes);
+                return ModelCard.fromSafetensors(path + "/" + RunDirectory.STATE_DICT, in, Dl4jFamily.FILE, classes);
             }
         }
-        if (directory.has(DL4J) || directory.has("model.pt")) {
+        if (directory.has(Dl4jFamily.FILE) || directory.has(ScriptFamily.FILE)) {
             throw invalid(
                     path,
                     "its " + ModelCard.NAME
@@ -100,45 +87,32 @@ public record SavedRun(
 
     /** The model, ready to travel. */
     public TrainedModel model() throws IOException {
-        ImageShape input = new ImageShape(
-                card.input().get(0), card.input().get(1), card.input().get(2));
         NetworkLoss loss =
                 Losses.of(configuration.value(Keys.MODEL_LOSS), card.classes().size(), false);
-        Network network;
-        Model model;
-        if (card.file().equals(DL4J)) {
-            SavedNetwork saved;
-            try (InputStream in = directory.open(DL4J)) {
-                saved = SavedNetwork.read(directory.path() + "/" + DL4J, in);
-            }
-            model = saved.model();
-            network = network(saved, input, loss.outputs());
-        } else {
-            ScriptNetwork script = ScriptFile.read(
-                    directory.path() + "/" + card.file(), hadoop, input, loss.outputs(), TRIAL_BATCH, 0);
-            AgentState start = script.start(0);
-            model = new Model(start.position(), start.statistics());
-            network = script;
-        }
+        ModelFamily.Loaded loaded = ModelFamily.of(this).load(this, loss);
         ModelInput rows = preparation == null
                 ? new ModelInput.Pixels(
-                        new Normalisation(floats(card.mean()), floats(card.standardDeviation())), input.pixels())
+                        new Normalisation(floats(card.mean()), floats(card.standardDeviation())),
+                        denseInput().size())
                 : new ModelInput.Columns(preparation);
         return new TrainedModel(
-                network, model, rows, loss, card.classes(), configuration.value(Keys.EVALUATION_BATCH_SIZE));
+                loaded.network(),
+                loaded.model(),
+                rows,
+                loss,
+                card.classes(),
+                configuration.value(Keys.EVALUATION_BATCH_SIZE));
     }
 
-    private Network network(SavedNetwork saved, ImageShape input, int outputs) {
-        Network network = new Dl4jNetwork(
-                saved.model().parameters().length(),
-                saved.json(),
-                input,
-                new RandomStreams(configuration.value(Keys.SEED)),
-                StartPoint.COMMON,
-                configuration.value(Keys.MODEL_BATCH_NORM_EVALUATION));
-        return configuration.value(Keys.MODEL_BACKEND) == Backend.TORCH
-                ? TorchPreset.of(configuration, network, input, outputs)
-                : network;
+    /** Returns the dense input of the network, as the card gives it. */
+    Input.Floats denseInput() {
+        return new Input.Floats(
+                Input.DENSE, preparation == null ? card.input() : card.input().subList(0, 1));
+    }
+
+    /** Returns the path of a file in the run's directory. */
+    String path(String file) {
+        return directory.path() + "/" + file;
     }
 
     private static float[] floats(List<Float> values) {

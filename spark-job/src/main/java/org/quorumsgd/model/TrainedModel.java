@@ -43,7 +43,7 @@ public record TrainedModel(
     /** Made ready here; belongs to one thread. */
     public NetworkComputation open() {
         network.enable();
-        NetworkComputation computation = network.open(loss);
+        NetworkComputation computation = AveragingComputation.of(network.open(loss), network.dimension(), loss);
         computation.load(model);
         return computation;
     }
@@ -66,3 +66,4 @@ public record TrainedModel(
         }
     }
 }
+// auto-import

@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.Model;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.engine.TaskHadoop;
-import org.quorumsgd.experiment.LoadedWorkload;
 import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.files.UnwrittenException;
+import org.quorumsgd.model.ModelWriter;
 import org.quorumsgd.run.QuorumHash;
 import org.quorumsgd.vector.HeapVector;
 import org.quorumsgd.vector.Vector;
@@ -28,10 +28,10 @@ final class SaveModel implements VectorStore.WholeWork<SaveModel.Saved> {
     private final transient @Nullable RunDirectory opened;
 
     private final String path;
-    private final Map<String, LoadedWorkload.ModelWriter> files;
+    private final Map<String, ModelWriter> files;
     private final Model model;
 
-    SaveModel(RunDirectory directory, Map<String, LoadedWorkload.ModelWriter> files, Model model) {
+    SaveModel(RunDirectory directory, Map<String, ModelWriter> files, Model model) {
         this.opened = directory;
         this.path = directory.path().toString();
         this.files = files;
@@ -44,7 +44,7 @@ final class SaveModel implements VectorStore.WholeWork<SaveModel.Saved> {
             RunDirectory directory = opened != null ? opened : inTask(path);
             Vector parameters = HeapVector.owning(model.parameters().hostValues());
             directory.write(parameters.hostValues());
-            for (Map.Entry<String, LoadedWorkload.ModelWriter> file : files.entrySet()) {
+            for (Map.Entry<String, ModelWriter> file : files.entrySet()) {
                 directory.write(file.getKey(), out -> file.getValue().write(out, parameters, model.statistics()));
             }
             return new Saved(QuorumHash.sha256(parameters.hostValues()), "");

@@ -5,9 +5,9 @@ import java.util.List;
 import org.quorumsgd.agent.ParameterBlock;
 
 /**
- * One array of a layer.
+ * One array of a TorchScript module.
  *
- * @param name as Deeplearning4j calls it, such as {@code W}
+ * @param name as the module calls it, such as {@code features.0.weight}
  * @param shape as libtorch has it, in row-major order
  */
 record BlockShape(String name, Kind kind, List<Long> shape) implements Serializable {

@@ -7,6 +7,8 @@ import java.util.List;
 import org.bytedeco.pytorch.Scalar;
 import org.bytedeco.pytorch.Tensor;
 import org.bytedeco.pytorch.global.torch.ScalarType;
+import org.quorumsgd.network.Architecture;
+import org.quorumsgd.network.ParameterSpec;
 
 /**
  * The penalty (c / 2) |w|^2 on a network's weights and its gradient c w.
@@ -17,11 +19,12 @@ record L2Penalty(float coefficient, List<Range> ranges) {
     /** Positions {@code begin .. end - 1}. */
     record Range(int begin, int end) {}
 
-    static L2Penalty of(TorchNetwork network) {
-        List<BlockShape> blocks = network.layers().stream()
-                .flatMap(layer -> layer.blocks().stream())
+    static L2Penalty of(Architecture network, double coefficient) {
+        List<Range> ranges = network.parameters().stream()
+                .filter(spec -> coefficient != 0 && spec.kind() == ParameterSpec.Kind.WEIGHT)
+                .map(spec -> new Range(spec.offset(), spec.offset() + spec.length()))
                 .toList();
-        return of(blocks, network.l2());
+        return new L2Penalty((float) coefficient, ranges);
     }
 
     /** @param blocks in the order of the flat vectors; those of the parameter vector count */

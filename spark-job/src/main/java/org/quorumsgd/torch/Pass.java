@@ -2,22 +2,24 @@ package org.quorumsgd.torch;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import org.bytedeco.pytorch.Scalar;
 import org.bytedeco.pytorch.Tensor;
 import org.bytedeco.pytorch.TensorVector;
 import org.bytedeco.pytorch.global.torch;
 import org.bytedeco.pytorch.global.torch.ScalarType;
 import org.jspecify.annotations.Nullable;
+import org.quorumsgd.network.Layer;
 
 /** How one batch goes through a network, and what batch norm finds on the way. */
 final class Pass {
     private final boolean byBatch;
-    private final @Nullable Tensor mask;
+    private final @Nullable Function<Layer, Tensor> masks;
     private final List<Tensor> moments = new ArrayList<>();
 
-    private Pass(boolean byBatch, @Nullable Tensor mask) {
+    private Pass(boolean byBatch, @Nullable Function<Layer, Tensor> masks) {
         this.byBatch = byBatch;
-        this.mask = mask;
+        this.masks = masks;
     }
 
     /** Batch norm takes the model's statistics; nothing is dropped. */
@@ -33,18 +35,18 @@ final class Pass {
     /**
      * Batch norm takes the batch's.
      *
-     * @param mask factors of the inputs of the last layer, [b, inputs]
+     * @param masks gives the factors of each dropout layer, which are asked for in the order of the layers
      */
-    static Pass dropping(Tensor mask) {
-        return new Pass(true, mask);
+    static Pass dropping(Function<Layer, Tensor> masks) {
+        return new Pass(true, masks);
     }
 
     boolean normalisesByBatch() {
         return byBatch;
     }
 
-    Tensor dropped(Tensor input) {
-        return mask == null ? input : input.mul(mask);
+    Tensor dropped(Layer dropout, Tensor input) {
+        return masks == null ? input : input.mul(masks.apply(dropout));
     }
 
     /**

@@ -18,10 +18,11 @@ import org.bytedeco.pytorch.NoGradGuard;
 import org.bytedeco.pytorch.global.torch.ScalarType;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Problems;
-import org.quorumsgd.data.image.ImageShape;
 import org.quorumsgd.data.io.ModelFile;
+import org.quorumsgd.features.Input;
 import org.quorumsgd.learning.CrossEntropy;
 import org.quorumsgd.learning.ExampleBatch;
+import org.quorumsgd.network.Shapes;
 import org.quorumsgd.random.Purpose;
 import org.quorumsgd.random.RandomStreams;
 import org.quorumsgd.vector.HeapVector;
@@ -33,11 +34,11 @@ public final class ScriptFile {
     private static final long LONGEST = Integer.MAX_VALUE - 8;
 
     private final String source;
-    private final ImageShape input;
+    private final Input.Floats input;
     private final int classes;
     private final Problems problems = new Problems();
 
-    private ScriptFile(String source, ImageShape input, int classes) {
+    private ScriptFile(String source, Input.Floats input, int classes) {
         this.source = source;
         this.input = input;
         this.classes = classes;
@@ -53,7 +54,7 @@ public final class ScriptFile {
     public static ScriptNetwork read(
             String file,
             org.apache.hadoop.conf.Configuration hadoop,
-            ImageShape input,
+            Input.Floats input,
             int classes,
             int smallestBatch,
             double l2) {
@@ -191,12 +192,12 @@ public final class ScriptFile {
 
     /** One pass there and back, and one in evaluation mode. */
     private void trial(ScriptModule module, ScriptNetwork network, int batch) {
-        String expected = "a function of images [" + batch + ", " + input.channels() + ", " + input.height() + ", "
-                + input.width() + "] to logits [" + batch + ", " + classes + "]";
+        String expected = "a function of images [" + batch + ", "
+                + Shapes.text(input).replace(" x ", ", ") + "] to logits [" + batch + ", " + classes + "]";
         Vector x = HeapVector.owning(ScriptModule.flat(ScriptModule.parameters(module.module()), network.dimension()));
         Vector statistics = HeapVector.owning(
                 ScriptModule.flat(ScriptModule.floatingBuffers(module.module()), network.statisticCount()));
-        float[] pixels = new float[batch * input.pixels()];
+        float[] pixels = new float[batch * input.size()];
         try (LossGradient gradient =
                 new ScriptGradient(network, new CrossEntropy(classes), new DeviceMemory(TorchDevice.CPU))) {
             UniformRandomProvider random = new RandomStreams(0).stream(Purpose.LAYERS, 0, 0);

@@ -8,7 +8,7 @@ import org.bytedeco.javacpp.PointerScope;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.AgentState;
 import org.quorumsgd.agent.ParameterBlock;
-import org.quorumsgd.data.image.ImageShape;
+import org.quorumsgd.features.Input;
 import org.quorumsgd.learning.Network;
 import org.quorumsgd.learning.NetworkComputation;
 import org.quorumsgd.learning.NetworkLoss;
@@ -20,7 +20,7 @@ public final class ScriptNetwork implements Network {
     private static final long serialVersionUID = 1L;
 
     private final byte[] bytes;
-    private final ImageShape input;
+    private final Input.Floats input;
     private final int classes;
     private final List<BlockShape> parameterBlocks;
     private final List<BlockShape> statisticBlocks;
@@ -37,7 +37,7 @@ public final class ScriptNetwork implements Network {
      */
     ScriptNetwork(
             byte[] bytes,
-            ImageShape input,
+            Input.Floats input,
             int classes,
             List<BlockShape> parameterBlocks,
             List<BlockShape> statisticBlocks,
@@ -57,7 +57,7 @@ public final class ScriptNetwork implements Network {
         return bytes;
     }
 
-    ImageShape input() {
+    Input.Floats input() {
         return input;
     }
 
@@ -111,7 +111,7 @@ public final class ScriptNetwork implements Network {
     public double nativeBytes(int largestBatch) {
         int arrays = 5; // two modules as the file has them, a copy of either, a gradient
         return Float.BYTES
-                * ((double) arrays * (dimension() + statisticCount()) + (double) largestBatch * input.pixels());
+                * ((double) arrays * (dimension() + statisticCount()) + (double) largestBatch * input.size());
     }
 
     /** All agents start at the parameters in the file. */

@@ -13,6 +13,7 @@ import org.bytedeco.pytorch.NoGradGuard;
 import org.bytedeco.pytorch.Tensor;
 import org.bytedeco.pytorch.TensorVector;
 import org.bytedeco.pytorch.global.torch;
+import org.quorumsgd.network.Shapes;
 
 /**
  * One batch's way through a TorchScript. It goes through a copy of the module as its file has it, so what a pass leaves behind, such as
@@ -53,12 +54,8 @@ final class ScriptPass {
      * @param seed of what the module draws
      */
     Tensor logits(float[] pixels, int batch, long seed) {
-        Tensor images = Tensor.create(
-                pixels,
-                batch,
-                network.input().channels(),
-                network.input().height(),
-                network.input().width());
+        List<Integer> image = Shapes.asImage(network.input());
+        Tensor images = Tensor.create(pixels, batch, image.get(0), image.get(1), image.get(2));
         Tensor logits = network.draws() ? GlobalGenerator.seeded(seed, () -> forward(images)) : forward(images);
         long[] shape = logits.shape();
         if (!Arrays.equals(shape, new long[] {batch, network.classes()})) {

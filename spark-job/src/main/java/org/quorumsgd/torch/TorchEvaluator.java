@@ -10,25 +10,26 @@ import org.quorumsgd.config.BatchNormEvaluation;
 import org.quorumsgd.learning.CrossEntropy;
 import org.quorumsgd.learning.ExampleBatch;
 import org.quorumsgd.learning.NetworkLoss;
+import org.quorumsgd.network.Architecture;
 
 /**
- * Of presets, without dropout. Batch norm uses the statistics of the model, running or recalibrated, or those of the evaluation
+ * Computes the outputs of a described network, without dropout. Batch norm uses the statistics of the model, running or recalibrated, or those of the evaluation
  * batch.
  */
 final class TorchEvaluator implements Judge {
-    private final TorchNetwork network;
+    private final int statistics;
     private final boolean probabilities;
     private final boolean batchStatistics;
     private final DeviceMemory memory;
     private final TorchModel model;
 
     TorchEvaluator(
-            TorchNetwork network,
+            Architecture network,
             NetworkLoss loss,
             BatchNormEvaluation batchNorm,
             Arithmetic arithmetic,
             TorchDevice device) {
-        this.network = network;
+        this.statistics = network.statisticCount();
         this.probabilities = loss instanceof CrossEntropy;
         this.batchStatistics = batchNorm == BatchNormEvaluation.BATCH;
         this.memory = new DeviceMemory(device);
@@ -58,7 +59,7 @@ final class TorchEvaluator implements Judge {
     @Override
     public float[] recalibratedStatistics(Iterable<ExampleBatch> batches) {
         TorchLibrary.oneThread();
-        double[] sums = new double[network.statisticCount()];
+        double[] sums = new double[statistics];
         int count = 0;
         for (ExampleBatch batch : batches) {
             float[] moments = moments(batch);
@@ -86,7 +87,7 @@ final class TorchEvaluator implements Judge {
     private Tensor logits(ExampleBatch batch, Pass pass) {
         return FirstPasses.alone(
                 model.shape(FirstPasses.Direction.FORWARD, batch.size()),
-                () -> model.logits(model.input(batch.features(), batch.size()), pass));
+                () -> model.logits(model.inputs(batch.inputs(), batch.size()), pass));
     }
 
     @Override

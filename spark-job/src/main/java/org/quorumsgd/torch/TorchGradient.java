@@ -8,14 +8,15 @@ import org.bytedeco.pytorch.Tensor;
 import org.bytedeco.pytorch.global.torch.ScalarType;
 import org.quorumsgd.learning.ExampleBatch;
 import org.quorumsgd.learning.NetworkLoss;
+import org.quorumsgd.network.Architecture;
 import org.quorumsgd.vector.Vector;
 
-/** Of a preset. */
+/** Computes the loss and gradient of a described network. */
 final class TorchGradient implements LossGradient {
     /** The share of a running statistic that a minibatch replaces, as Deeplearning4j does by default. */
     private static final double STATISTICS_RATE = 0.1;
 
-    private final TorchNetwork network;
+    private final int statisticCount;
     private final NetworkLoss loss;
     private final DeviceMemory memory;
     private final TorchModel model;
@@ -23,12 +24,12 @@ final class TorchGradient implements LossGradient {
     private final float[] mean;
 
     /** @param memory where the network is */
-    TorchGradient(TorchNetwork network, NetworkLoss loss, Arithmetic arithmetic, DeviceMemory memory) {
-        this.network = network;
+    TorchGradient(Architecture network, double l2, NetworkLoss loss, Arithmetic arithmetic, DeviceMemory memory) {
+        this.statisticCount = network.statisticCount();
         this.loss = loss;
         this.memory = memory;
         this.model = new TorchModel(network, arithmetic, memory);
-        this.penalty = L2Penalty.of(network);
+        this.penalty = L2Penalty.of(network, l2);
         this.mean = new float[network.parameterCount()];
     }
 
@@ -48,16 +49,16 @@ final class TorchGradient implements LossGradient {
             try (NoGradGuard plain = new NoGradGuard()) {
                 model.load(memory.tensor(parameters), before);
             }
-            Pass pass = pass(batch.size(), random);
+            Pass pass = Pass.dropping(dropout -> model.mask(dropout, batch.size(), random));
             TorchLoss at =
-                    TorchLoss.of(loss, model.logits(model.input(batch.features(), batch.size()), pass), batch, memory);
+                    TorchLoss.of(loss, model.logits(model.inputs(batch.inputs(), batch.size()), pass), batch, memory);
             double value = at.mean();
             Tensor found = model.gradient(at.differentiable());
             try (NoGradGuard plain = new NoGradGuard()) {
                 value += penalty.addTo(model.parameters(), found, memory);
                 assign(gradient, found, mean);
-                if (network.statisticCount() > 0) {
-                    assign(statistics, moved(before, pass.moments()), new float[network.statisticCount()]);
+                if (statisticCount > 0) {
+                    assign(statistics, moved(before, pass.moments()), new float[statisticCount]);
                 }
             }
             return value;
@@ -71,14 +72,6 @@ final class TorchGradient implements LossGradient {
             memory.download(values, onHost);
             vector.assign(onHost);
         }
-    }
-
-    private Pass pass(int batch, UniformRandomProvider random) {
-        if (network.dropout() == 0) {
-            return Pass.byBatch();
-        }
-        int inputs = network.lastInputs();
-        return Pass.dropping(model.tensor(DropoutMask.draw(network.dropout(), batch * inputs, random), batch, inputs));
     }
 
     /** As Java rounds {@code (float) (before - rate * (before - ofBatch))}. */

@@ -3,20 +3,33 @@ package org.quorumsgd.torch;
 import static org.bytedeco.pytorch.global.torch.zeros;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.apache.commons.rng.UniformRandomProvider;
 import org.bytedeco.javacpp.Pointer;
 import org.bytedeco.javacpp.PointerScope;
 import org.bytedeco.pytorch.Tensor;
 import org.bytedeco.pytorch.TensorOptions;
 import org.bytedeco.pytorch.TensorVector;
 import org.bytedeco.pytorch.global.torch.MemoryFormat;
+import org.quorumsgd.features.Input;
+import org.quorumsgd.features.InputBatch;
+import org.quorumsgd.network.Architecture;
+import org.quorumsgd.network.Layer;
+import org.quorumsgd.network.Op;
+import org.quorumsgd.network.ParameterSpec;
 
 /**
  * A network in native memory: flat tensors of parameters, (n,), their gradient, (n,), and running statistics, (m,), with the layers'
  * arrays as views of them. What its methods return belongs to the caller's {@code PointerScope}.
  */
 final class TorchModel implements AutoCloseable {
-    private final TorchNetwork network;
+    private final Architecture network;
+    private final List<Layer> layers;
+    private final Input.Floats dense;
     private final DeviceMemory memory;
     private final Arithmetic arithmetic;
     private final List<Pointer> kept = new ArrayList<>();
@@ -27,8 +40,10 @@ final class TorchModel implements AutoCloseable {
     private final List<Tensor> gradientBlocks = new ArrayList<>();
     private final TensorVector trained;
 
-    TorchModel(TorchNetwork network, Arithmetic arithmetic, DeviceMemory memory) {
+    TorchModel(Architecture network, Arithmetic arithmetic, DeviceMemory memory) {
         this.network = network;
+        this.layers = network.layers();
+        this.dense = Input.dense(network.inputs());
         this.memory = memory;
         this.arithmetic = arithmetic;
         try (PointerScope passing = new PointerScope()) {
@@ -42,29 +57,24 @@ final class TorchModel implements AutoCloseable {
     }
 
     private void cut() {
-        long parameter = 0;
-        long statistic = 0;
-        for (Layer layer : network.layers()) {
+        for (Layer layer : layers) {
             List<Tensor> ofLayer = new ArrayList<>();
-            for (BlockShape block : layer.blocks()) {
-                if (block.isStatistic()) {
-                    ofLayer.add(view(statistics, statistic, block));
-                    statistic += block.length();
-                } else {
-                    Tensor leaf = view(parameters, parameter, block);
-                    leaf.set_requires_grad(true);
-                    trained.push_back(leaf);
-                    ofLayer.add(leaf);
-                    gradientBlocks.add(view(gradient, parameter, block));
-                    parameter += block.length();
+            for (ParameterSpec spec : layer.parameters()) {
+                Tensor array = view(spec.isStatistic() ? statistics : parameters, spec);
+                ofLayer.add(array);
+                if (!spec.isStatistic()) {
+                    array.set_requires_grad(true);
+                    trained.push_back(array);
+                    gradientBlocks.add(view(gradient, spec));
                 }
             }
             blocks.add(ofLayer);
         }
     }
 
-    private Tensor view(Tensor flat, long offset, BlockShape block) {
-        return keep(flat.narrow(0, offset, block.length()).view(block.extents()));
+    private Tensor view(Tensor flat, ParameterSpec spec) {
+        long[] shape = spec.shape().stream().mapToLong(Integer::longValue).toArray();
+        return keep(flat.narrow(0, spec.offset(), spec.length()).view(shape));
     }
 
     private <P extends Pointer> P keep(P pointer) {
@@ -89,24 +99,45 @@ final class TorchModel implements AutoCloseable {
         return parameters;
     }
 
-    /** Images as the first layer takes them, from normalised pixels, image after image. */
-    Tensor input(float[] pixels, int batch) {
-        Tensor images = tensor(pixels, network.inputArrayShape(batch));
-        return network.takesImages() ? images.contiguous(MemoryFormat.ChannelsLast) : images;
+    /** Returns the inputs of a batch on the device. Images for a convolution have their channels last in memory, which is faster. */
+    TorchInputs inputs(InputBatch inputs, int batch) {
+        Tensor values = tensor(inputs.dense(), batch, dense.shape());
+        Map<String, TorchInputs.Bags> sparse = new HashMap<>();
+        inputs.sparse().forEach((name, rows) -> sparse.put(name, TorchInputs.Bags.of(rows, memory)));
+        boolean convolved = layers.get(0).op() instanceof Op.Conv2d;
+        return new TorchInputs(convolved ? values.contiguous(MemoryFormat.ChannelsLast) : values, sparse);
     }
 
-    /** A tensor for layers to compute with. */
-    Tensor tensor(float[] values, long... shape) {
+    /** Draws the factors of a dropout layer for a batch. */
+    Tensor mask(Layer dropout, int batch, UniformRandomProvider random) {
+        double probability = ((Op.Dropout) dropout.op()).probability();
+        return tensor(DropoutMask.draw(probability, batch * dropout.size(), random), batch, dropout.shape());
+    }
+
+    private Tensor tensor(float[] values, int batch, List<Integer> example) {
+        long[] shape = Stream.concat(Stream.of(batch), example.stream())
+                .mapToLong(Integer::longValue)
+                .toArray();
         return memory.upload(values, shape).to(arithmetic.activations);
     }
 
-    /** What softmax is to be taken of, [b, classes]. */
-    Tensor logits(Tensor input, Pass pass) {
-        Tensor activations = input;
-        for (int layer = 0; layer < blocks.size(); layer++) {
-            activations = network.layers().get(layer).forward(activations, blocks.get(layer), pass);
+    /** Returns the network's outputs before any softmax, [b, outputs]. */
+    Tensor logits(TorchInputs inputs, Pass pass) {
+        Map<String, Tensor> outputs = new HashMap<>(Map.of(dense.name(), inputs.dense()));
+        Tensor last = inputs.dense();
+        for (int i = 0; i < layers.size(); i++) {
+            Layer layer = layers.get(i);
+            if (layer.op() instanceof Op.Embedding) {
+                TorchInputs.Bags bags = Objects.requireNonNull(
+                        inputs.sparse().get(layer.inputs().get(0)));
+                last = TorchOps.embedding(bags, blocks.get(i).get(0)).to(arithmetic.activations);
+            } else {
+                last = TorchOps.apply(
+                        layer, layer.inputs().stream().map(outputs::get).toList(), blocks.get(i), pass);
+            }
+            outputs.put(layer.name(), last);
         }
-        return activations.to(arithmetic.parameters);
+        return last.to(arithmetic.parameters);
     }
 
     /** d loss / d parameters, [n]: the model's own tensor, until the next. */

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.nd4j.linalg.activations.Activation;
-import org.quorumsgd.dl4j.OnnxRuntime;
+import org.quorumsgd.model.OnnxRuntime;
 import org.quorumsgd.run.Summary;
 import org.quorumsgd.score.Table;
 import org.quorumsgd.table.Customers;

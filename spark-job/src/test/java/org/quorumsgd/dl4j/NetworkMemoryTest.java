@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.nd4j.linalg.api.buffer.DataType;
 import org.nd4j.linalg.factory.Nd4j;
 import org.quorumsgd.data.image.ImageShape;
+import org.quorumsgd.network.NetworkSize;
 
 class NetworkMemoryTest {
     private static final ImageShape DIGITS = new ImageShape(1, 8, 8);
@@ -34,9 +35,9 @@ class NetworkMemoryTest {
     /** Parameters 64 x 16 + 16 + 16 x 10 + 10; activations 64 in, 16, 10; no convolution. */
     @Test
     void sizesOfAPerceptronAreThoseOfItsLayers() {
-        NetworkMemory memory =
-                NetworkMemory.of(Networks.mlp(new NetworkSettings(DIGITS, 10, 0, 0), List.of(16)), DIGITS);
-        assertThat(memory).isEqualTo(new NetworkMemory(1210, 90, 0, 1184));
+        NetworkSize memory =
+                NetworkMemory.of(Networks.mlp(new NetworkSettings(DIGITS, 10, 0, 0), List.of(16)), DIGITS.input());
+        assertThat(memory).isEqualTo(new NetworkSize(1210, 90, 0, 1184));
         assertThat(memory.trainingBytes(5)).isEqualTo(4.0 * (2 * 1210 + 5 * 3 * 90));
     }
 
@@ -83,7 +84,7 @@ class NetworkMemoryTest {
         assertThat(process.waitFor()).as(output).isZero();
         double grown = Double.parseDouble(
                 output.lines().reduce((first, second) -> second).orElseThrow());
-        double estimate = NetworkMemory.of(network, CIFAR).trainingBytes(batch);
+        double estimate = NetworkMemory.of(network, CIFAR.input()).trainingBytes(batch);
         assertThat(estimate / grown)
                 .as("%s at batch %d: estimate %.0f, grown %.0f bytes", name, batch, estimate, grown)
                 .isBetween(0.5, 2.0);

@@ -33,7 +33,8 @@ public record NetworkProblem(
         implements Problem {
 
     public Dl4jNetwork built() {
-        return new Dl4jNetwork(dimension, network, images.dataSet().shape(), streams, start, batchNormEvaluation);
+        return new Dl4jNetwork(
+                dimension, network, images.dataSet().shape().input(), streams, start, batchNormEvaluation);
     }
 
     private Problem problem() {

@@ -218,7 +218,7 @@ class NetworkProblemTest {
         Configuration configuration = ConfigurationLoader.fromText("model.file = \"" + file + "\"", "test", List.of());
         MultiLayerConfiguration read = MultiLayerConfiguration.fromJson(NetworkChoice.json(
                 configuration,
-                images.dataSet().shape(),
+                images.dataSet().shape().input(),
                 new CrossEntropy(images.dataSet().classes()),
                 new org.apache.hadoop.conf.Configuration()));
         NetworkProblem problem = SmallProblems.of(read, SmallProblems.DIGIT);

@@ -29,7 +29,6 @@ import org.nd4j.linalg.api.buffer.DataType;
 import org.nd4j.linalg.api.ndarray.INDArray;
 import org.nd4j.linalg.factory.Nd4j;
 import org.nd4j.linalg.learning.regularization.L2Regularization;
-import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.data.image.ImageShape;
 
 class NetworksTest {
@@ -173,21 +172,10 @@ class NetworksTest {
     }
 
     @Test
-    void badSettingsAreAllNamedAtOnce() {
-        assertThatThrownBy(() -> new NetworkSettings(DIGITS, 1, Double.NaN, -1))
-                .isInstanceOfSatisfying(
-                        InvalidInputException.class,
-                        e -> assertThat(e.problems())
-                                .containsExactly(
-                                        "Invalid classes: 1 (expected at least 2)",
-                                        "Invalid dropout: NaN (expected a probability in [0, 1))",
-                                        "Invalid l2: -1.0 (expected a finite number of at least 0)"));
+    void shapesAndWidthsBelowOneAreRejected() {
         assertThatThrownBy(() -> new ImageShape(1, 0, -2)).hasMessageContaining("Invalid image shape: 1 x 0 x -2");
         assertThatThrownBy(() -> Networks.mlp(plain(DIGITS), Arrays.asList(3, 0)))
                 .hasMessage("Invalid hidden units: [3, 0] (expected each at least 1)");
-        assertThatThrownBy(() -> new BoffiCnn(List.of(1, 2), 0, BoffiCnn.Normalization.NONE))
-                .hasMessageContaining("Invalid channels: [1, 2] (expected three numbers, each at least 1)")
-                .hasMessageContaining("Invalid fully connected units: 0 (expected at least 1)");
     }
 
     @Test

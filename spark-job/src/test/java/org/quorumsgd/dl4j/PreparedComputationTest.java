@@ -78,7 +78,8 @@ final class PreparedComputationTest {
         }
 
         Dl4jNetwork network(BatchNormEvaluation batchNorm) {
-            return new Dl4jNetwork(0, layers.toJson(), input, new RandomStreams(3), StartPoint.COMMON, batchNorm);
+            return new Dl4jNetwork(
+                    0, layers.toJson(), input.input(), new RandomStreams(3), StartPoint.COMMON, batchNorm);
         }
 
         @Override

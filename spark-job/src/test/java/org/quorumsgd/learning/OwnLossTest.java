@@ -24,7 +24,8 @@ import org.quorumsgd.data.image.Normalisation;
 import org.quorumsgd.dl4j.Dl4jNetwork;
 import org.quorumsgd.dl4j.GaussianImages;
 import org.quorumsgd.dl4j.NetworkChoice;
-import org.quorumsgd.torch.TorchPreset;
+import org.quorumsgd.network.Presets;
+import org.quorumsgd.torch.TorchBackend;
 import org.quorumsgd.vector.Vector;
 
 /** A loss that no library has: one class, and both backends train by it. */
@@ -53,16 +54,22 @@ final class OwnLossTest {
         Configuration configuration = ConfigurationLoader.fromText(
                 "model { preset = mlp, hidden = [12, 8], l2 = 0.015625 }", "test", List.of());
         AgentImages images = GaussianImages.ofTwoAgents(SHAPE, 4, 100, 6);
-        String json = NetworkChoice.json(configuration, SHAPE, loss, new org.apache.hadoop.conf.Configuration(false));
+        String json =
+                NetworkChoice.json(configuration, SHAPE.input(), loss, new org.apache.hadoop.conf.Configuration(false));
         Dl4jNetwork dl4j = new Dl4jNetwork(
                 NetworkChoice.parameters(json),
                 json,
-                SHAPE,
+                SHAPE.input(),
                 images.streams(),
                 configuration.value(Keys.START),
                 configuration.value(Keys.MODEL_BATCH_NORM_EVALUATION));
         return new LearningProblem(
-                backend == Backend.DL4J ? dl4j : TorchPreset.of(configuration, dl4j, SHAPE, loss.outputs()),
+                backend == Backend.DL4J
+                        ? dl4j
+                        : new PortedNetwork(
+                                dl4j,
+                                Presets.of(configuration, List.of(SHAPE.input()), loss.outputs()),
+                                TorchBackend.of(configuration)),
                 new DealtImages(images, new Normalisation(new float[7], ones()), Augmentation.NONE),
                 loss,
                 7,

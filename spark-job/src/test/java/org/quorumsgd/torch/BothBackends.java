@@ -36,7 +36,7 @@ record BothBackends(NetworkProblem dl4j, TorchProblem torch) {
         Normalisation normalisation = new Normalisation(all(shape.channels(), 0.25f), all(shape.channels(), 1.5f));
         String json = NetworkChoice.json(
                 configuration,
-                images.dataSet().shape(),
+                images.dataSet().shape().input(),
                 new CrossEntropy(images.dataSet().classes()),
                 new org.apache.hadoop.conf.Configuration(false));
         NetworkProblem dl4j = new NetworkProblem(
@@ -72,6 +72,7 @@ record BothBackends(NetworkProblem dl4j, TorchProblem torch) {
         return new TorchProblem(
                 dl4j,
                 torch.network(),
+                torch.l2(),
                 torch.images(),
                 torch.normalisation(),
                 torch.augmentation(),

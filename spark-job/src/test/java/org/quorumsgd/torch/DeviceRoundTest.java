@@ -36,6 +36,8 @@ import org.quorumsgd.ensemble.QuorumLoop;
 import org.quorumsgd.ensemble.QuorumRules;
 import org.quorumsgd.ensemble.Reporting;
 import org.quorumsgd.ensemble.RoundRecord;
+import org.quorumsgd.features.Input;
+import org.quorumsgd.network.Architecture;
 import org.quorumsgd.optimise.Adam;
 import org.quorumsgd.optimise.GradientClip;
 import org.quorumsgd.optimise.HeavyBall;
@@ -155,7 +157,7 @@ final class DeviceRoundTest {
      * ends with three norms. The first round brings the start as well.
      */
     private static List<Long> formula(QuorumRules quorum, Optimiser optimiser, int localSteps) {
-        TorchNetwork network = NETWORK.torch().network();
+        Architecture network = NETWORK.torch().network();
         long n = network.parameterCount();
         long m = network.statisticCount();
         assertThat(m).isPositive();
@@ -163,8 +165,12 @@ final class DeviceRoundTest {
         boolean moves = coupled || optimiser.keepsVelocity();
         long exchange =
                 4 * n * (coupled ? 2 : 1) + 4 * n * (moves ? 2 : 1) + 4 * m + (optimiser.keepsSquares() ? 4 * n : 0);
-        long step =
-                4 * BATCH * network.input().pixels() + 8 * BATCH + 4 * BATCH * network.lastInputs() + 8 * BATCH + 8 + 8;
+        long step = 4 * BATCH * Input.dense(network.inputs()).size()
+                + 8 * BATCH
+                + 4 * BATCH * NETWORK.torch().lastInputs()
+                + 8 * BATCH
+                + 8
+                + 8;
         long round = AGENTS * (exchange + localSteps * step + 3 * 8);
         List<Long> rounds = new ArrayList<>();
         for (int r = 0; r < ROUNDS; r++) {

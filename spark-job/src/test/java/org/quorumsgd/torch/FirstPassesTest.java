@@ -126,6 +126,7 @@ final class FirstPassesTest {
         Vector gradient = HeapVector.zeros(point.length);
         try (LossGradient loss = new TorchGradient(
                 problem.network(),
+                problem.l2(),
                 new CrossEntropy(problem.images().dataSet().classes()),
                 problem.arithmetic(),
                 new DeviceMemory(TorchDevice.CPU))) {

@@ -27,7 +27,7 @@ final class ScriptFileTest {
     private Path directory;
 
     private static ScriptNetwork read(Path file) {
-        return ScriptFile.read(file.toString(), new Configuration(false), DIGIT, 10, 16, 0);
+        return ScriptFile.read(file.toString(), new Configuration(false), DIGIT.input(), 10, 16, 0);
     }
 
     private static void refuses(Path file, String... whatAndExpected) {
@@ -94,14 +94,14 @@ final class ScriptFileTest {
         ImageShape photo = new ImageShape(3, 32, 32);
         InvalidInputException refused = catchThrowableOfType(
                 InvalidInputException.class,
-                () -> ScriptFile.read(Scripts.mlp().toString(), new Configuration(false), photo, 10, 1, 0));
+                () -> ScriptFile.read(Scripts.mlp().toString(), new Configuration(false), photo.input(), 10, 1, 0));
         String start = "Invalid network " + Scripts.mlp()
                 + ": RuntimeError: mat1 and mat2 shapes cannot be multiplied (1x3072 and 64x32) in ";
         String end = " mode (expected a function of images [1, 3, 32, 32] to logits [1, 10])";
         assertThat(refused.problems()).containsExactly(start + "training" + end, start + "evaluation" + end);
         refused = catchThrowableOfType(
                 InvalidInputException.class,
-                () -> ScriptFile.read(Scripts.mlp().toString(), new Configuration(false), DIGIT, 12, 16, 0));
+                () -> ScriptFile.read(Scripts.mlp().toString(), new Configuration(false), DIGIT.input(), 12, 16, 0));
         assertThat(refused.problems())
                 .first()
                 .asString()

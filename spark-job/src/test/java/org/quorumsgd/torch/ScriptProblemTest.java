@@ -51,7 +51,7 @@ final class ScriptProblemTest {
         ScriptNetwork network = ScriptFile.read(
                 file.toString(),
                 new org.apache.hadoop.conf.Configuration(false),
-                BothBackends.DIGIT,
+                BothBackends.DIGIT.input(),
                 CLASSES,
                 BATCH,
                 l2);
@@ -84,7 +84,7 @@ final class ScriptProblemTest {
                 "model { preset = mlp, hidden = [32], l2 = " + l2 + " }", "test", List.of());
         String json = NetworkChoice.json(
                 configuration,
-                IMAGES.dataSet().shape(),
+                IMAGES.dataSet().shape().input(),
                 new CrossEntropy(IMAGES.dataSet().classes()),
                 new org.apache.hadoop.conf.Configuration(false));
         NetworkProblem dl4j = new NetworkProblem(

@@ -20,6 +20,8 @@ import org.quorumsgd.agent.AgentState;
 import org.quorumsgd.agent.Model;
 import org.quorumsgd.agent.Objective;
 import org.quorumsgd.agent.Split;
+import org.quorumsgd.network.Architecture;
+import org.quorumsgd.network.Op;
 import org.quorumsgd.random.Purpose;
 import org.quorumsgd.random.RandomStreams;
 import org.quorumsgd.vector.HeapVector;
@@ -109,23 +111,25 @@ final class TorchObjectiveTest {
     @Test
     void aDroppedInputGivesItsWeightsNoGradient() {
         BothBackends both = BothBackends.of("mlp", BothBackends.DIGIT, DROPOUT);
-        TorchNetwork network = both.torch().network();
+        Architecture network = both.torch().network();
         AgentState at = both.torch().start(AGENT);
         int batch = 6;
-        int inputs = network.lastInputs();
+        int inputs = both.torch().lastInputs();
         float[] mask = DropoutMask.draw(
-                network.dropout(), batch * inputs, both.torch().images().streams().stream(Purpose.LAYERS, AGENT, 2));
+                ((Op.Dropout) network.nodes().get(network.nodes().size() - 2).op()).probability(),
+                batch * inputs,
+                both.torch().images().streams().stream(Purpose.LAYERS, AGENT, 2));
         Vector gradient = at.position().zeros();
         try (Objective objective = both.torch().open(AGENT)) {
             objective.gradient(2, at.position(), at.statistics().copy(), gradient);
         }
-        int offset = gradient.length() - network.classes() * (inputs + 1);
+        int offset = gradient.length() - network.outputs() * (inputs + 1);
         for (int input = 0; input < inputs; input++) {
             int column = input;
             boolean droppedEverywhere =
                     Stream.iterate(0, b -> b < batch, b -> b + 1).allMatch(b -> mask[b * inputs + column] == 0);
             if (droppedEverywhere) {
-                for (int c = 0; c < network.classes(); c++) {
+                for (int c = 0; c < network.outputs(); c++) {
                     assertThat(gradient.hostValues()[offset + c * inputs + input])
                             .isZero();
                 }

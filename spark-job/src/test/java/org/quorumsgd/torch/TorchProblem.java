@@ -16,11 +16,15 @@ import org.quorumsgd.data.image.Normalisation;
 import org.quorumsgd.dl4j.NetworkProblem;
 import org.quorumsgd.learning.CrossEntropy;
 import org.quorumsgd.learning.LearningProblem;
+import org.quorumsgd.learning.PortedNetwork;
+import org.quorumsgd.network.Architecture;
+import org.quorumsgd.network.Presets;
 
 /** A preset in libtorch on images, put together as a run does it, with everything that it is made of at hand. */
 record TorchProblem(
         NetworkProblem counterpart,
-        TorchNetwork network,
+        Architecture network,
+        double l2,
         AgentImages images,
         Normalisation normalisation,
         Augmentation augmentation,
@@ -33,14 +37,14 @@ record TorchProblem(
         implements Problem {
     static TorchProblem of(
             Configuration configuration, NetworkProblem counterpart, AgentImages images, Normalisation normalisation) {
-        TorchPreset preset = TorchPreset.of(
-                configuration,
-                counterpart.built(),
-                images.dataSet().shape(),
-                images.dataSet().classes());
+        TorchBackend preset = TorchBackend.of(configuration);
         return new TorchProblem(
                 counterpart,
-                preset.network(),
+                Presets.of(
+                        configuration,
+                        List.of(images.dataSet().shape().input()),
+                        images.dataSet().classes()),
+                preset.l2(),
                 images,
                 normalisation,
                 Augmentation.of(configuration, images.dataSet().shape()),
@@ -52,9 +56,21 @@ record TorchProblem(
                 preset.processor());
     }
 
+    /** Returns the inputs of the last layer. */
+    int lastInputs() {
+        return network.layers()
+                .get(network.nodes().size() - 1)
+                .inputShapes()
+                .get(0)
+                .get(0);
+    }
+
     private Problem problem() {
         return new LearningProblem(
-                new TorchPreset(counterpart.built(), network, batchNormEvaluation, arithmetic, algorithms, processor),
+                new PortedNetwork(
+                        counterpart.built(),
+                        network,
+                        new TorchBackend(l2, batchNormEvaluation, arithmetic, algorithms, processor)),
                 new DealtImages(images, normalisation, augmentation),
                 new CrossEntropy(images.dataSet().classes()),
                 evaluationBatchSize,

@@ -5,14 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorumsgd.contender.Contender;
 import org.quorumsgd.data.image.ImageShape;
-import org.quorumsgd.dl4j.BoffiCnn;
-import org.quorumsgd.dl4j.NetworkSettings;
-import org.quorumsgd.dl4j.Networks;
+import org.quorumsgd.dl4j.Dl4jLayers;
+import org.quorumsgd.learning.CrossEntropy;
+import org.quorumsgd.network.Presets;
 
 final class ParameterAveragingTest {
     @TempDir
@@ -22,7 +23,16 @@ final class ParameterAveragingTest {
     void itIsTheNetworkOfThePresetAndItRuns() throws IOException {
         Path network = Files.writeString(
                 directory.resolve("network.json"),
-                Networks.boffiCnn(new NetworkSettings(new ImageShape(3, 32, 32), 10, 0.5, 0), BoffiCnn.LIKELY)
+                Dl4jLayers.of(
+                                Presets.boffiCnn(
+                                        List.of(new ImageShape(3, 32, 32).input()),
+                                        List.of(64, 128, 64),
+                                        true,
+                                        256,
+                                        0.5,
+                                        10),
+                                new CrossEntropy(10),
+                                0)
                         .toJson());
         Map<String, String> spark = Map.of("spark.master", "local[2]", "spark.ui.enabled", "false");
         spark.forEach(System::setProperty);

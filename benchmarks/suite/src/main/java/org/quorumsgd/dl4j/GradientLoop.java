@@ -4,7 +4,7 @@ import org.apache.commons.rng.UniformRandomProvider;
 import org.quorumsgd.agent.AgentState;
 import org.quorumsgd.config.BatchNormEvaluation;
 import org.quorumsgd.config.StartPoint;
-import org.quorumsgd.data.image.ImageShape;
+import org.quorumsgd.features.Input;
 import org.quorumsgd.learning.CrossEntropy;
 import org.quorumsgd.learning.ExampleBatch;
 import org.quorumsgd.learning.NetworkComputation;
@@ -22,7 +22,7 @@ public final class GradientLoop implements AutoCloseable {
     private final ExampleBatch batch;
 
     /** @param json the network's configuration */
-    public GradientLoop(String json, ImageShape shape, int classes, int batchSize) {
+    public GradientLoop(String json, Input.Floats shape, int classes, int batchSize) {
         Dl4jAcceleration.enable();
         RandomStreams streams = new RandomStreams(1);
         Dl4jNetwork network = new Dl4jNetwork(
@@ -34,7 +34,7 @@ public final class GradientLoop implements AutoCloseable {
                 BatchNormEvaluation.RUNNING);
         computation = network.open(new CrossEntropy(classes));
         start = network.start(0);
-        batch = new ExampleBatch(new float[batchSize * shape.pixels()], new float[batchSize]);
+        batch = new ExampleBatch(new float[batchSize * shape.size()], new float[batchSize]);
         UniformRandomProvider random = streams.stream(Purpose.LAYERS, 0, 0);
         for (int j = 0; j < batch.features().length; j++) {
             batch.features()[j] = random.nextFloat();

@@ -57,14 +57,15 @@ public final class ThreadsContender implements Contender {
                         + library,
                 workload.parameters(),
                 batchSize,
-                works(agents, () -> bareLoop(configuration, workload.network().json(), batchSize)));
+                works(agents, () -> bareLoop(configuration, NoiseWorkload.networkJson(configuration), batchSize)));
     }
 
     private static IntConsumer bareLoop(Configuration configuration, String network, int batchSize) {
         return switch (configuration.value(Keys.MODEL_BACKEND)) {
-            case DL4J -> new GradientLoop(network, NoiseWorkload.SHAPE, NoiseWorkload.CLASSES, batchSize)::run;
+            case DL4J -> new GradientLoop(network, NoiseWorkload.SHAPE.input(), NoiseWorkload.CLASSES, batchSize)::run;
             case TORCH ->
-                new TorchGradientLoop(configuration, NoiseWorkload.SHAPE, NoiseWorkload.CLASSES, batchSize)::run;
+                new TorchGradientLoop(configuration, NoiseWorkload.SHAPE.input(), NoiseWorkload.CLASSES, batchSize)
+                        ::run;
         };
     }
 

@@ -189,8 +189,7 @@ public final class TrainingComparison {
     private Path networkFile() {
         try {
             return Files.writeString(
-                    launcher.scratch().resolve("network.json"),
-                    NoiseWorkload.images(configuration).network().json());
+                    launcher.scratch().resolve("network.json"), NoiseWorkload.networkJson(configuration));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -1,12 +1,20 @@
 package org.quorumsgd.torch;
 
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.stream.LongStream;
 import org.apache.commons.rng.UniformRandomProvider;
 import org.bytedeco.javacpp.PointerScope;
 import org.bytedeco.pytorch.Tensor;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.Keys;
-import org.quorumsgd.data.image.ImageShape;
+import org.quorumsgd.features.Input;
+import org.quorumsgd.features.InputBatch;
+import org.quorumsgd.network.Architecture;
+import org.quorumsgd.network.Op;
+import org.quorumsgd.network.Presets;
 import org.quorumsgd.random.Purpose;
 import org.quorumsgd.random.RandomStreams;
 
@@ -15,13 +23,13 @@ import org.quorumsgd.random.RandomStreams;
  * dropout is drawn once. The speed that everything around it is measured against. Not thread-safe; one loop a thread.
  */
 public final class TorchGradientLoop implements AutoCloseable {
-    private final TorchNetwork network;
+    private final Architecture network;
     private final DeviceMemory memory = new DeviceMemory(TorchDevice.gpuOr(TorchDevice.CPU));
     private final TorchModel model;
     private final int batchSize;
 
-    public TorchGradientLoop(Configuration configuration, ImageShape shape, int classes, int batchSize) {
-        this.network = TorchNetworks.of(configuration, shape, classes);
+    public TorchGradientLoop(Configuration configuration, Input.Floats input, int classes, int batchSize) {
+        this.network = Presets.of(configuration, List.of(input), classes);
         this.model = new TorchModel(network, Arithmetic.of(configuration.value(Keys.MODEL_PRECISION)), memory);
         this.batchSize = batchSize;
         if (!memory.device().isCpu()) {
@@ -34,31 +42,32 @@ public final class TorchGradientLoop implements AutoCloseable {
         TorchLibrary.oneThread();
         UniformRandomProvider random = new RandomStreams(1).stream(Purpose.LAYERS, 0, 0);
         try (PointerScope minibatch = new PointerScope()) {
-            Tensor input = model.input(pixels(random), batchSize);
+            TorchInputs input = model.inputs(new InputBatch(pixels(random), Map.of()), batchSize);
             Tensor labels = memory.upload(LongStream.range(0, batchSize)
-                    .map(image -> image % network.classes())
+                    .map(image -> image % network.outputs())
                     .toArray());
-            int inputs = network.lastInputs();
-            Tensor mask =
-                    model.tensor(DropoutMask.draw(network.dropout(), batchSize * inputs, random), batchSize, inputs);
+            Map<String, Tensor> masks = new HashMap<>();
+            network.layers().stream()
+                    .filter(layer -> layer.op() instanceof Op.Dropout)
+                    .forEach(dropout -> masks.put(dropout.name(), model.mask(dropout, batchSize, random)));
             FirstPasses.Shape shape = model.shape(FirstPasses.Direction.GRADIENT, batchSize);
             for (int step = 0; step < steps; step++) {
-                FirstPasses.alone(shape, () -> gradient(input, labels, mask));
+                FirstPasses.alone(shape, () -> gradient(input, labels, masks));
             }
             return model.waitForGradient();
         }
     }
 
-    private Tensor gradient(Tensor input, Tensor labels, Tensor mask) {
+    private Tensor gradient(TorchInputs input, Tensor labels, Map<String, Tensor> masks) {
         try (PointerScope tensorsOfThisStep = new PointerScope()) {
-            Pass pass = network.dropout() == 0 ? Pass.byBatch() : Pass.dropping(mask);
+            Pass pass = Pass.dropping(dropout -> Objects.requireNonNull(masks.get(dropout.name())));
             return model.gradient(
                     TorchLoss.crossEntropies(model.logits(input, pass), labels).mean());
         }
     }
 
     private float[] pixels(UniformRandomProvider random) {
-        float[] pixels = new float[batchSize * network.input().pixels()];
+        float[] pixels = new float[batchSize * Input.dense(network.inputs()).size()];
         for (int j = 0; j < pixels.length; j++) {
             pixels[j] = random.nextFloat();
         }

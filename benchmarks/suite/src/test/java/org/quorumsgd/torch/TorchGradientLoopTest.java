@@ -22,7 +22,7 @@ final class TorchGradientLoopTest {
                         "model.backend=torch",
                         "model.dropout=0.5",
                         "model.precision=" + precision));
-        try (TorchGradientLoop loop = new TorchGradientLoop(configuration, new ImageShape(1, 8, 8), 10, 4)) {
+        try (TorchGradientLoop loop = new TorchGradientLoop(configuration, new ImageShape(1, 8, 8).input(), 10, 4)) {
             assertThat(loop.run(2)).isFinite();
         }
     }

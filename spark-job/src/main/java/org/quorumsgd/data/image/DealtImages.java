@@ -18,7 +18,7 @@ public record DealtImages(AgentImages images, Normalisation normalisation, Augme
         implements DealtExamples {
     @Override
     public List<Input> inputs() {
-        return List.of(new Input.Floats(Input.DENSE, shape().extents()));
+        return List.of(shape().input());
     }
 
     @Override

@@ -2,6 +2,7 @@ package org.quorumsgd.data.image;
 
 import java.io.Serializable;
 import java.util.List;
+import org.quorumsgd.features.Input;
 
 /** The shape of an image; its pixels lie channel by channel, each channel row by row. */
 public record ImageShape(int channels, int height, int width) implements Serializable {
@@ -32,6 +33,11 @@ public record ImageShape(int channels, int height, int width) implements Seriali
     /** Channels, height and width. */
     public List<Integer> extents() {
         return List.of(channels, height, width);
+    }
+
+    /** Returns the input of a network for such images. */
+    public Input.Floats input() {
+        return new Input.Floats(Input.DENSE, extents());
     }
 
     /** Values per image, over all channels. */

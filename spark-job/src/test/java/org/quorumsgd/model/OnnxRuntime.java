@@ -1,4 +1,4 @@
-package org.quorumsgd.dl4j;
+package org.quorumsgd.model;
 
 import ai.onnxruntime.OnnxTensor;
 import ai.onnxruntime.OrtEnvironment;

@@ -1,4 +1,4 @@
-package org.quorumsgd.dl4j;
+package org.quorumsgd.model;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -61,9 +61,8 @@ final class OnnxColumns {
         return graph.node("Cast", List.of(equal), OnnxGraph.integer("to", TensorProto.DataType.FLOAT_VALUE));
     }
 
-    /** From a network's output to the label that it stands for, where that is a number. */
-    static void label(OnnxGraph graph, String output, Preprocessing preparation) {
-        String number = preparation.loss() == TrainingLoss.POISSON ? graph.node("Exp", List.of(output)) : output;
+    /** Converts a predicted number from the unit of the training targets to that of the label. */
+    static void label(OnnxGraph graph, String number, Preprocessing preparation) {
         String deviation = graph.constant("label.deviation", new float[] {preparation.targetDeviation()}, 1, 1);
         String mean = graph.constant("label.mean", new float[] {preparation.targetMean()}, 1, 1);
         graph.node("Add", List.of(graph.node("Mul", List.of(number, deviation)), mean));

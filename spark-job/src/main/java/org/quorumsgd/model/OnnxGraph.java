@@ -1,4 +1,4 @@
-package org.quorumsgd.dl4j;
+package org.quorumsgd.model;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

@@ -1,0 +1,95 @@
+package org.quorumsgd.model;
+
+import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.quorumsgd.config.Configuration;
+import org.quorumsgd.config.Keys;
+import org.quorumsgd.features.Input;
+import org.quorumsgd.files.RunDirectory;
+import org.quorumsgd.learning.NetworkLoss;
+import org.quorumsgd.network.Architecture;
+import org.quorumsgd.network.ArchitectureJson;
+import org.quorumsgd.run.ModelCard;
+
+/** The files that a run writes of its model: the family's own, safetensors and ONNX of a described network, and {@code model.json}. */
+public final class ModelFiles {
+    /** What MLflow's loaders and servers look for in a directory. */
+    private static final String MLFLOW = """
+            flavors:
+              onnx:
+                data: model.onnx
+              python_function:
+                data: model.onnx
+                loader_module: mlflow.onnx
+            """;
+
+    private ModelFiles() {}
+
+    /**
+     * Returns what writes each file, by the file's name. The card comes last, so a directory with a card has the whole model.
+     *
+     * @param dense the network's dense input
+     * @param classes the names of the outputs; none if the model predicts a number
+     */
+    public static Map<String, ModelWriter> of(
+            Configuration configuration,
+            PlannedModel model,
+            Input.Floats dense,
+            ModelInput input,
+            NetworkLoss loss,
+            List<String> classes) {
+        Map<String, ModelWriter> files = new LinkedHashMap<>();
+        model.file().ifPresent(file -> files.put(file.name(), file.writer()));
+        String file = model.file().map(PlannedModel.OwnFile::name).orElse(RunDirectory.STATE_DICT);
+        Architecture architecture = model.description().orElse(null);
+        if (architecture != null) {
+            Map<String, String> metadata = metadata(configuration, card(file, dense, input, classes));
+            files.put(
+                    RunDirectory.STATE_DICT,
+                    (out, parameters, statistics) ->
+                            StateDict.write(out, Members.of(architecture, parameters, statistics), metadata));
+            files.put(
+                    "model.onnx",
+                    (out, parameters, statistics) ->
+                            OnnxModel.write(out, Members.of(architecture, parameters, statistics), input, loss));
+            files.put("MLmodel", (out, parameters, statistics) -> out.write(MLFLOW.getBytes(StandardCharsets.UTF_8)));
+        }
+        String family = ModelFamily.of(configuration).name();
+        int dimension = model.network().dimension();
+        files.put(
+                ModelCard.NAME,
+                (out, parameters, statistics) -> out.write(card(file, dense, input, classes)
+                        .describing(
+                                family,
+                                parameters.length() / dimension,
+                                architecture == null ? null : ArchitectureJson.write(architecture))
+                        .toJson()));
+        return files;
+    }
+
+    private static ModelCard card(String file, Input.Floats dense, ModelInput input, List<String> classes) {
+        return input instanceof ModelInput.Pixels pixels
+                ? ModelCard.ofImages(
+                        file,
+                        dense.shape(),
+                        pixels.normalisation().means(),
+                        pixels.normalisation().standardDeviations(),
+                        classes)
+                : ModelCard.ofTable(file, dense.size(), classes);
+    }
+
+    /** Returns what a reader of the safetensors file alone needs to know. */
+    private static Map<String, String> metadata(Configuration configuration, ModelCard card) {
+        Map<String, String> metadata = new LinkedHashMap<>();
+        metadata.put("format", "pt");
+        metadata.put("preset", configuration.value(Keys.MODEL_PRESET).label());
+        metadata.put("input", card.input().toString());
+        if (!card.mean().isEmpty()) {
+            metadata.put("mean", card.mean().toString());
+            metadata.put("standard_deviation", card.standardDeviation().toString());
+        }
+        return metadata;
+    }
+}

@@ -1,0 +1,24 @@
+package org.quorumsgd.model;
+
+import java.util.Map;
+
+/**
+ * The names of the tensors in an ONNX graph that hold a network's inputs, after preprocessing.
+ *
+ * @param dense floats of shape [batch, ...]
+ * @param sparse the inputs of indices and the sparse inputs by name
+ */
+record OnnxInputs(String dense, Map<String, Entries> sparse) {
+    /**
+     * Up to K entries for each example. An unused entry has any valid index and the value 0.
+     *
+     * @param indices int64 of shape [batch, K]
+     * @param values floats of shape [batch, K]
+     */
+    record Entries(String indices, String values) {}
+
+    /** Returns the inputs of a network that has only the dense one. */
+    static OnnxInputs of(String dense) {
+        return new OnnxInputs(dense, Map.of());
+    }
+}

@@ -1,0 +1,77 @@
+package org.quorumsgd.model;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.ArrayList;
+import java.util.List;
+import org.quorumsgd.features.Preprocessing;
+import org.quorumsgd.data.image.Normalisation;
+import org.quorumsgd.features.Input;
+import org.quorumsgd.learning.CrossEntropy;
+import org.quorumsgd.learning.NetworkLoss;
+import org.quorumsgd.learning.Poisson;
+
+/**
+ * A described model as an ONNX graph from the raw data to the prediction: preprocessing, the network without dropout, and the conversion
+ * of its output. An ensemble has one network for each member, and the mean of their predictions.
+ */
+final class OnnxModel {
+    /** The version of ONNX's operators. */
+    static final int OPSET = 13;
+
+    /** The name of the input: pixels [batch, channels, height, width], or numbers [batch, numbers]. */
+    static final String INPUT = "input";
+
+    /** The name of the output: probabilities [batch, classes], or numbers [batch, 1]. */
+    static final String OUTPUT = "output";
+
+    private OnnxModel() {}
+
+    static void write(OutputStream out, Members members, ModelInput input, NetworkLoss loss) throws IOException {
+        OnnxGraph graph = new OnnxGraph();
+        if (input instanceof ModelInput.Columns columns) {
+            Preprocessing preparation = columns.preparation();
+            String features = OnnxColumns.features(graph, graph.input(preparation.numbers()), preparation);
+            String prediction = predict(graph, OnnxInputs.of(features), members, loss);
+            if (preparation.classes().isEmpty()) {
+                OnnxColumns.label(graph, prediction, preparation);
+            }
+        } else {
+            List<Integer> shape = Input.dense(members.architecture().inputs()).shape();
+            String pixels = graph.input(shape.get(0), shape.get(1), shape.get(2));
+            predict(
+                    graph,
+                    OnnxInputs.of(normalize(graph, pixels, ((ModelInput.Pixels) input).normalisation())),
+                    members,
+                    loss);
+        }
+        graph.finish(loss.outputs()).writeTo(out);
+    }
+
+    /** Adds the members and returns the name of their mean prediction: probabilities, or a number in the unit of the training targets. */
+    static String predict(OnnxGraph graph, OnnxInputs inputs, Members members, NetworkLoss loss) {
+        List<String> predictions = new ArrayList<>();
+        for (int member = 0; member < members.count(); member++) {
+            String output = OnnxOps.add(graph, inputs, members, member);
+            if (loss instanceof CrossEntropy) {
+                output = graph.node("Softmax", List.of(output), OnnxGraph.integer("axis", 1));
+            } else if (loss instanceof Poisson) {
+                output = graph.node("Exp", List.of(output));
+            }
+            predictions.add(output);
+        }
+        return predictions.size() == 1 ? predictions.get(0) : graph.node("Mean", predictions);
+    }
+
+    private static String normalize(OnnxGraph graph, String pixels, Normalisation normalisation) {
+        int channels = normalisation.channels();
+        float[] mean = new float[channels];
+        float[] deviation = new float[channels];
+        for (int channel = 0; channel < channels; channel++) {
+            mean[channel] = normalisation.mean(channel);
+            deviation[channel] = normalisation.standardDeviation(channel);
+        }
+        String centered = graph.node("Sub", List.of(pixels, graph.constant("mean", mean, 1, channels, 1, 1)));
+        return graph.node("Div", List.of(centered, graph.constant("standard_deviation", deviation, 1, channels, 1, 1)));
+    }
+}

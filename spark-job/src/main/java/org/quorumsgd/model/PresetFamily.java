@@ -1,0 +1,144 @@
+package org.quorumsgd.model;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.quorumsgd.agent.Model;
+import org.quorumsgd.config.Backend;
+import org.quorumsgd.config.Configuration;
+import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.config.Keys;
+import org.quorumsgd.config.ModelPreset;
+import org.quorumsgd.dl4j.Dl4jNetwork;
+import org.quorumsgd.dl4j.NetworkChoice;
+import org.quorumsgd.features.Input;
+import org.quorumsgd.learning.DescribedNetwork;
+import org.quorumsgd.learning.Network;
+import org.quorumsgd.learning.NetworkBackend;
+import org.quorumsgd.learning.NetworkLoss;
+import org.quorumsgd.learning.PortedNetwork;
+import org.quorumsgd.network.Architecture;
+import org.quorumsgd.network.ArchitectureJson;
+import org.quorumsgd.network.NetworkSize;
+import org.quorumsgd.network.Presets;
+import org.quorumsgd.random.RandomStreams;
+import org.quorumsgd.run.ModelCard;
+import org.quorumsgd.torch.TorchBackend;
+
+/**
+ * Networks that {@link Presets} describes. They are loaded from their description in {@code model.json} and their values in safetensors.
+ *
+ * <p>The presets mlp, lenet and boffi-cnn also exist in Deeplearning4j, which is their default backend. With any backend it draws their
+ * initial parameters and names their arrays, and they are loaded from {@code model.zip}.
+ */
+final class PresetFamily implements ModelFamily {
+    private static final Set<ModelPreset> IN_DEEPLEARNING4J =
+            EnumSet.of(ModelPreset.MLP, ModelPreset.LENET, ModelPreset.BOFFI_CNN);
+
+    @Override
+    public String name() {
+        return "preset";
+    }
+
+    /** Returns the backend that computes descriptions. Deeplearning4j is none, because it computes only its own translations. */
+    private static Optional<NetworkBackend> backend(Configuration configuration) {
+        return switch (configuration.value(Keys.MODEL_BACKEND)) {
+            case DL4J -> Optional.empty();
+            case TORCH -> Optional.of(TorchBackend.of(configuration));
+        };
+    }
+
+    @Override
+    public PlannedModel plan(
+            Configuration configuration,
+            List<Input> inputs,
+            NetworkLoss loss,
+            org.apache.hadoop.conf.Configuration hadoop) {
+        Architecture architecture = Presets.of(configuration, inputs, loss.outputs());
+        if (!IN_DEEPLEARNING4J.contains(configuration.value(Keys.MODEL_PRESET))) {
+            return described(configuration, architecture);
+        }
+        String json = NetworkChoice.json(architecture, loss, configuration.value(Keys.MODEL_L2));
+        Dl4jNetwork translation =
+                Dl4jNetwork.of(configuration, architecture.parameterCount(), json, Input.dense(inputs));
+        Network network = ported(configuration, translation, architecture);
+        backend(configuration).ifPresent(NetworkBackend::enable);
+        return new Planned(network, architecture, translation::writeModel);
+    }
+
+    /** Plans a network that is only a description. */
+    static PlannedModel described(Configuration configuration, Architecture architecture) {
+        Network network = network(configuration, architecture);
+        network.enable();
+        return new Planned(network, architecture, null);
+    }
+
+    @Override
+    public Loaded load(SavedRun run, NetworkLoss loss) throws IOException {
+        Configuration configuration = run.configuration();
+        ModelCard card = run.card();
+        Architecture architecture = card.architecture() == null
+                ? Presets.of(configuration, List.of(run.denseInput()), loss.outputs())
+                : ArchitectureJson.read(run.path(ModelCard.NAME), card.architecture());
+        if (card.file().equals(Dl4jFamily.FILE)) {
+            Loaded saved = new Dl4jFamily().load(run, loss);
+            return new Loaded(ported(configuration, saved.network(), architecture), saved.model());
+        }
+        try (InputStream in = run.directory().open(card.file())) {
+            int members = Objects.requireNonNullElse(card.members(), 1);
+            Model model = StateDict.read(run.path(card.file()), in, architecture, members);
+            return new Loaded(network(configuration, architecture), model);
+        }
+    }
+
+    private static Network ported(Configuration configuration, Network translation, Architecture architecture) {
+        return backend(configuration)
+                .<Network>map(backend -> new PortedNetwork(translation, architecture, backend))
+                .orElse(translation);
+    }
+
+    private static Network network(Configuration configuration, Architecture architecture) {
+        NetworkBackend backend = backend(configuration)
+                .orElseThrow(() -> InvalidInputException.of("Invalid " + Keys.MODEL_BACKEND.name() + ": "
+                        + Backend.DL4J.label() + " (expected another backend for the preset "
+                        + configuration.value(Keys.MODEL_PRESET).label() + ")"));
+        return new DescribedNetwork(
+                architecture,
+                backend,
+                new RandomStreams(configuration.value(Keys.SEED)),
+                configuration.value(Keys.START));
+    }
+
+    /** @param zip writes Deeplearning4j's translation, if there is one */
+    private record Planned(
+            Network network,
+            Architecture architecture,
+            @Nullable ModelWriter zip) implements PlannedModel {
+        @Override
+        public Optional<Architecture> description() {
+            return Optional.of(architecture);
+        }
+
+        @Override
+        public double bytes(int trainingBatch, int evaluationBatch) {
+            NetworkSize size = architecture.size();
+            return size.trainingBytes(trainingBatch) + size.evaluationBytes(evaluationBatch);
+        }
+
+        @Override
+        public double multiplyAdds() {
+            return architecture.size().multiplyAdds();
+        }
+
+        @Override
+        public Optional<OwnFile> file() {
+            return Optional.ofNullable(zip).map(writer -> new OwnFile(Dl4jFamily.FILE, writer));
+        }
+    }
+}
+// auto-import

@@ -1,0 +1,77 @@
+package org.quorumsgd.model;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.quorumsgd.agent.AgentState;
+import org.quorumsgd.agent.Model;
+import org.quorumsgd.config.Configuration;
+import org.quorumsgd.config.Keys;
+import org.quorumsgd.data.image.AgentImages;
+import org.quorumsgd.features.Input;
+import org.quorumsgd.learning.NetworkLoss;
+import org.quorumsgd.run.QuorumHash;
+import org.quorumsgd.torch.ScriptFile;
+import org.quorumsgd.torch.ScriptNetwork;
+
+/** Networks that a user brings as TorchScript. They are saved as TorchScript with the trained values. */
+final class ScriptFamily implements ModelFamily {
+    static final String FILE = "model.pt";
+
+    private static final int TRIAL_BATCH = 2;
+
+    @Override
+    public String name() {
+        return "torchscript";
+    }
+
+    @Override
+    public PlannedModel plan(
+            Configuration configuration,
+            List<Input> inputs,
+            NetworkLoss loss,
+            org.apache.hadoop.conf.Configuration hadoop) {
+        String path = configuration.value(Keys.MODEL_FILE).orElseThrow();
+        int smallestBatch = Collections.min(AgentImages.batchSizes(configuration));
+        return new Planned(
+                path,
+                ScriptFile.read(
+                        path,
+                        hadoop,
+                        Input.dense(inputs),
+                        loss.outputs(),
+                        smallestBatch,
+                        configuration.value(Keys.MODEL_L2)));
+    }
+
+    @Override
+    public Loaded load(SavedRun run, NetworkLoss loss) {
+        ScriptNetwork script = ScriptFile.read(
+                run.path(run.card().file()), run.hadoop(), run.denseInput(), loss.outputs(), TRIAL_BATCH, 0);
+        AgentState saved = script.start(0);
+        return new Loaded(script, new Model(saved.position(), saved.statistics()));
+    }
+
+    private record Planned(String path, ScriptNetwork network) implements PlannedModel {
+        @Override
+        public double bytes(int trainingBatch, int evaluationBatch) {
+            return network.nativeBytes(Math.max(trainingBatch, evaluationBatch));
+        }
+
+        @Override
+        public double multiplyAdds() {
+            return Double.NaN;
+        }
+
+        @Override
+        public Map<String, String> sha256() {
+            return Map.of(path, QuorumHash.sha256(network.bytes()));
+        }
+
+        @Override
+        public Optional<OwnFile> file() {
+            return Optional.of(new OwnFile(FILE, network::writeModel));
+        }
+    }
+}

@@ -130,7 +130,7 @@ public record ModelCard(
         if (members != null && members < 1) {
             problems.invalid("members in " + source, members, "at least 1");
         }
-        
+
         if (file.isEmpty() || file.contains("/") || file.startsWith(".")) {
             problems.invalid("file in " + source, file, "the name of a file beside it");
         }

@@ -15,7 +15,6 @@ import org.quorumsgd.config.Keys;
 import org.quorumsgd.data.PerCommand;
 import org.quorumsgd.data.io.HadoopFiles;
 import org.quorumsgd.features.Preprocessing;
-import org.quorumsgd.features.Input;
 import org.quorumsgd.learning.LearningProblem;
 import org.quorumsgd.model.ModelInput;
 import org.quorumsgd.model.ModelWriter;
@@ -50,11 +49,12 @@ record TableWorkload(
                     + configuration.value(Keys.DATA_VALIDATION_FRACTION)
                     + " (expected more, so that at least one row is left to judge agents by)");
         }
-        
+
         return new TableWorkload(
                 configuration,
                 table,
-                ChosenNetwork.of(configuration, table.inputs(), table.loss(), hadoop).started(table.classes(), hadoop),
+                ChosenNetwork.of(configuration, table.inputs(), table.loss(), hadoop)
+                        .started(table.classes(), hadoop),
                 hadoop);
     }
 
@@ -157,4 +157,3 @@ record TableWorkload(
         return measures;
     }
 }
-// auto-import

@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
 import onnx.Onnx.TensorProto;
-import org.quorumsgd.config.TrainingLoss;
 import org.quorumsgd.features.Column;
 import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.features.Transform;

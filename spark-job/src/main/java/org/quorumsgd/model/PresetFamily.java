@@ -141,4 +141,3 @@ final class PresetFamily implements ModelFamily {
         }
     }
 }
-// auto-import

@@ -7,6 +7,7 @@ import java.util.List;
 import org.quorumsgd.agent.Model;
 import org.quorumsgd.data.image.ImageShape;
 import org.quorumsgd.data.image.Normalisation;
+import org.quorumsgd.learning.AveragingComputation;
 import org.quorumsgd.learning.ExampleBatch;
 import org.quorumsgd.learning.Network;
 import org.quorumsgd.learning.NetworkComputation;
@@ -66,4 +67,3 @@ public record TrainedModel(
         }
     }
 }
-// auto-import

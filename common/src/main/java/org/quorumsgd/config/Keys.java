@@ -1,5 +1,6 @@
 package org.quorumsgd.config;
 
+
 import static org.quorumsgd.config.ValueType.flag;
 import static org.quorumsgd.config.ValueType.integerAtLeast;
 import static org.quorumsgd.config.ValueType.listOf;
@@ -71,6 +72,11 @@ public final class Keys {
     public static final Key<AgentPlacement> PLACEMENT = choice("placement", AgentPlacement.AUTO)
             .text(
                     "Where agents live: all in one JVM, whose rounds need no Spark job (packed: the driver's in local mode, otherwise an executor's, with the whole run as one task), each in a task that sends its position to the driver (spread), or each in a task, with all vectors left on the executors in slices (sharded); auto packs in local mode and small runs of a batch, and on a cluster shards what the driver has no room for. Changes no bit.")
+            .free();
+
+    public static final Key<Shuffle> SHUFFLE = choice("shuffle", Shuffle.AUTO)
+            .text(
+                    "How the rows of a table are ordered in each epoch: stored keeps a permutation in up to 12 bytes of heap a row; auto does the same for up to 67,108,864 rows of all agents together, and above that computes another permutation that needs no memory. A resumed run keeps the value that it started with.")
             .free();
 
     public static final Key<Optional<String>> START_FROM = optionalKey("start.from", path())

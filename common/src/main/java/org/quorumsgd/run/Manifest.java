@@ -1,5 +1,10 @@
 package org.quorumsgd.run;
 
+import java.util.Collection;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonPropertyOrder;
@@ -72,6 +77,9 @@ public record Manifest(
         @JsonProperty String configurationSha256,
         @JsonProperty Map<String, Object> configuration) {
 
+    /** The entry of {@code computing} that lists {@link #kernels}. */
+    public static final String KERNELS = "kernels";
+
     public Manifest {
         Objects.requireNonNull(runId, "run_id");
         Objects.requireNonNull(name, "name");
@@ -131,12 +139,29 @@ public record Manifest(
     }
 
     /**
-     * Whether the result is a function of configuration, seed and data alone: no report was late, and commits did not come in an order
-     * of their own.
+     * Whether the result is a function of configuration, seed and data alone: no report was late, commits did not come in an order
+     * of their own, and all agents computed with the same native kernels.
      */
     @JsonProperty(value = "bit_exact", access = JsonProperty.Access.READ_ONLY)
     public boolean bitExact() {
-        return lateReports == 0 && !ClockName.REAL.label().equals(configuration.get(Keys.CLOCK.name()));
+        return lateReports == 0 && kernels().size() <= 1 && !ClockName.REAL.label().equals(configuration.get(Keys.CLOCK.name()));
+    }
+
+    /** Returns the kinds of native kernels that agents have computed with; each kind rounds differently. */
+    public List<String> kernels() {
+        String all = computing.get(KERNELS);
+        return all == null ? List.of() : List.of(all.split("; ", -1));
+    }
+
+    /** Returns the manifest after agents have computed with these kinds of kernels too. */
+    public Manifest withKernels(Collection<String> more) {
+        Set<String> all = new TreeSet<>(kernels());
+        all.addAll(more);
+        Map<String, String> settings = new TreeMap<>(computing);
+        if (!all.isEmpty()) {
+            settings.put(KERNELS, String.join("; ", all));
+        }
+        return computedWith(settings);
     }
 
     /** The manifest of a run that repeats the order of another one. */

@@ -1,5 +1,7 @@
 package org.quorumsgd.cli;
 
+import org.quorumsgd.preflight.SparkSettings;
+
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.LinkedHashSet;
@@ -127,7 +129,7 @@ final class CheckCommand implements Callable<Integer> {
                         "%,d of %d local steps",
                         experiment.plannedRounds(),
                         experiment.length().localSteps()));
-        ChosenPlacement placement = ChosenPlacement.of(experiment, new SparkConf());
+        ChosenPlacement placement = ChosenPlacement.of(experiment, SparkSettings.current());
         String told = ByteSizes.text(experiment.bytesOfAnAgent() * agents);
         row(
                 "bytes a round",
@@ -136,7 +138,7 @@ final class CheckCommand implements Callable<Integer> {
                         : ByteSizes.text(vector) + " to each executor, " + told + " to the driver");
         experiment.workload().preflight().forEach(this::row);
         MemoryPreflight.of(experiment).rows().forEach(this::row);
-        GrantedCompute.of(new SparkConf()).rows().forEach(this::row);
+        GrantedCompute.of(SparkSettings.current()).rows().forEach(this::row);
         row("agents", placement.text());
         row("device", experiment.workload().device());
         double agentBytes = experiment.workload().agentMemory().nativeBytes();

@@ -1,5 +1,9 @@
 package org.quorumsgd.data;
 
+import org.quorumsgd.config.Shuffle;
+
+import java.util.function.IntUnaryOperator;
+
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.LongFunction;
 import org.apache.commons.rng.UniformRandomProvider;
@@ -12,23 +16,19 @@ import org.jspecify.annotations.Nullable;
  * that begin an epoch. A batch may straddle epochs, and may be larger than n.
  *
  * <p>A pure function of (n, b, the epochs' generators, step): the same answer in any order of calls and from any thread. At most
- * two permutations are kept.
+ * two permutations are kept. Those of very many rows are not stored but computed ({@link ComputedPermutation}).
  */
 public final class BatchSampler {
     private static final int CACHED_EPOCHS = 2;
 
-    private static final class Epoch {
-        private final long index;
-        private final int[] permutation;
+    /** The most rows, of all agents together, whose permutations are stored unless {@code shuffle = stored}. */
+    private static final long MOST_STORED = 1L << 26;
 
-        Epoch(long index, int[] permutation) {
-            this.index = index;
-            this.permutation = permutation;
-        }
-    }
+    private record Epoch(long index, IntUnaryOperator permutation) {}
 
     private final int size;
     private final int batchSize;
+private final boolean stored;
     private final LongFunction<? extends UniformRandomProvider> randomOfEpoch;
     private final AtomicReferenceArray<@Nullable Epoch> cache = new AtomicReferenceArray<>(CACHED_EPOCHS);
 
@@ -38,6 +38,11 @@ public final class BatchSampler {
      * @param randomOfEpoch a fresh generator at the start of its stream, keyed by (agent, epoch)
      */
     public BatchSampler(int size, int batchSize, LongFunction<? extends UniformRandomProvider> randomOfEpoch) {
+        this(size, batchSize, randomOfEpoch, 1, Shuffle.AUTO);
+    }
+
+    /** Makes the sampler of one of {@code agents} agents that each hold about {@code size} positions. */
+    public BatchSampler(int size, int batchSize, LongFunction<? extends UniformRandomProvider> randomOfEpoch, int agents, Shuffle shuffle) {
         if (size < 1 || batchSize < 1) {
             throw new IllegalArgumentException(
                     "Invalid size and batch size: " + size + " and " + batchSize + " (expected at least 1 each)");
@@ -45,6 +50,16 @@ public final class BatchSampler {
         this.size = size;
         this.batchSize = batchSize;
         this.randomOfEpoch = randomOfEpoch;
+        this.stored = isStored(size, agents, shuffle);
+    }
+
+    private static boolean isStored(long size, int agents, Shuffle shuffle) {
+        return shuffle == Shuffle.STORED || size * agents <= MOST_STORED;
+    }
+
+    /** Returns the bytes of heap that a sampler needs at most: the permutations that it keeps and the one that it is making. */
+    public static long heapBytes(long size, int agents, Shuffle shuffle) {
+        return isStored(size, agents, shuffle) ? (CACHED_EPOCHS + 1L) * Integer.BYTES * size : 0;
     }
 
     public int batchSize() {
@@ -66,23 +81,30 @@ public final class BatchSampler {
         }
         long element = Math.multiplyExact(step, batchSize);
         for (int filled = 0; filled < batchSize; ) {
-            int[] permutation = permutation(element / size);
+            IntUnaryOperator permutation = permutation(element / size);
             int within = (int) (element % size);
             int length = Math.min(size - within, batchSize - filled);
-            System.arraycopy(permutation, within, batch, filled, length);
+            for (int i = 0; i < length; i++) {
+batch[filled + i] = permutation.applyAsInt(within + i);
+}
             filled += length;
             element += length;
         }
     }
 
-    private int[] permutation(long epoch) {
+    private IntUnaryOperator permutation(long epoch) {
         int slot = (int) (epoch % CACHED_EPOCHS);
         Epoch cached = cache.get(slot);
         if (cached == null || cached.index != epoch) {
-            int[] permutation = ArraySampler.shuffle(randomOfEpoch.apply(epoch), RowOrder.natural(size));
-            cached = new Epoch(epoch, permutation);
+            UniformRandomProvider random = randomOfEpoch.apply(epoch);
+cached = new Epoch(epoch, stored ? shuffled(random) : new ComputedPermutation(size, random));
             cache.set(slot, cached);
         }
         return cached.permutation;
+    }
+
+    private IntUnaryOperator shuffled(UniformRandomProvider random) {
+        int[] order = ArraySampler.shuffle(random, RowOrder.natural(size));
+        return position -> order[position];
     }
 }

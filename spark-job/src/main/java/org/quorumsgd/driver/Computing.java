@@ -1,5 +1,6 @@
 package org.quorumsgd.driver;
 
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,9 +15,9 @@ import java.util.regex.Pattern;
 /** What else the bits of a run depend on, where this process computes: the processor, and variables that native libraries read. */
 public final class Computing {
     private static final Pattern READ_BY_LIBRARIES =
-            Pattern.compile("(OPENBLAS|DNNL|ONEDNN|MKL|OMP|KMP|GOTO|CUBLAS|CUDNN|NVIDIA_TF32)_.*");
+            Pattern.compile("(OPENBLAS|DNNL|ONEDNN|ATEN|MKL|OMP|KMP|GOTO|CUBLAS|CUDNN|NVIDIA_TF32)_.*");
     /** Instructions for which libraries have kernels of their own, the newest last. */
-    private static final List<String> INSTRUCTIONS = List.of(
+    static final List<String> INSTRUCTIONS = List.of(
             "sse4_1", "avx", "avx2", "avx_vnni", "avx512f", "avx512_vnni", "avx512_bf16", "avx512_fp16", "amx_tile");
 
     private Computing() {}

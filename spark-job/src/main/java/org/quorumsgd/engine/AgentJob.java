@@ -1,5 +1,6 @@
 package org.quorumsgd.engine;
 
+
 import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.List;
@@ -156,6 +157,7 @@ final class AgentJob<R> implements AgentAnswers<R> {
     private record OnTheOneElement<T, R>(Function<T, R> function) implements Function1<Iterator<T>, R>, Serializable {
         @Override
         public R apply(Iterator<T> partition) {
+AssignedGpu.ofTask();
             try {
                 return function.call(partition.next());
             } catch (RuntimeException e) {

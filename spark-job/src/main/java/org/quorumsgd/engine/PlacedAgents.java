@@ -1,5 +1,6 @@
 package org.quorumsgd.engine;
 
+
 import java.util.List;
 import java.util.Optional;
 import org.apache.spark.OneToOneDependency;
@@ -40,6 +41,7 @@ final class PlacedAgents<T> extends RDD<T> {
 
     @Override
     public Iterator<T> compute(Partition agent, TaskContext task) {
+AssignedGpu.ofTask();
         return parent().iterator(agent, task);
     }
 

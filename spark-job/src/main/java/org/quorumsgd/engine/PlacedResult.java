@@ -1,5 +1,7 @@
 package org.quorumsgd.engine;
 
+import org.quorumsgd.driver.Kernels;
+
 import java.io.Serializable;
 import org.apache.spark.SparkEnv;
 import org.apache.spark.util.Utils;
@@ -18,7 +20,7 @@ record PlacedResult(RoundResult result, double seconds, Place place) implements 
 
     /** Where this JVM is. */
     static Place here(Problem problem) {
-        return new Place(Utils.localHostName(), executor(), problem.device());
+        return new Place(Utils.localHostName(), executor(), problem.device(), Kernels.here());
     }
 
     /** As Spark numbers this JVM. */

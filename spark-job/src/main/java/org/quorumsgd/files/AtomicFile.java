@@ -1,5 +1,9 @@
 package org.quorumsgd.files;
 
+import java.io.InputStream;
+
+import java.io.FileNotFoundException;
+
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -18,12 +22,17 @@ import org.apache.hadoop.fs.RawLocalFileSystem;
  * Replaces a whole file, so that a reader finds the old or the new content and never a part. On local disks and HDFS it is written
  * beside and renamed over, which is one step there. On object stores that would be delete, copy and delete, and a driver killed in
  * between would lose the file; there one step is to put it whole, once it lies complete on the driver's disk.
+ *
+ * <p>Azure's clients have neither step: a rename does not replace, and creating a file empties the old one first. There a complete copy
+ * of the new content lies beside the file while it is overwritten, and {@link #open} reads that copy if a crash has left it.
  */
 final class AtomicFile {
     /** Where to put an object is one step and to rename it none. */
     private static final Set<String> OBJECT_STORES = Set.of("s3a", "s3", "s3n", "gs", "oss", "cosn", "obs");
 
-    private static final Pattern UNFINISHED = Pattern.compile("\\..+\\.[0-9a-f-]{36}\\.tmp");
+    private static final Set<String> AZURE = Set.of("abfs", "abfss", "wasb", "wasbs", "adl");
+
+private static final Pattern UNFINISHED = Pattern.compile("\\..+\\.[0-9a-f-]{36}\\.tmp");
 
     private AtomicFile() {}
 
@@ -51,12 +60,59 @@ final class AtomicFile {
             Path beside = new Path(file.getParent(), "." + file.getName() + "." + UUID.randomUUID() + ".tmp");
             try {
                 content.write(fileSystem, beside);
-                rename(fileSystem, beside, file);
+                if (isAzure(fileSystem)) {
+overwrite(fileSystem, beside, file);
+} else {
+rename(fileSystem, beside, file);
+}
             } catch (IOException | RuntimeException | FSError e) {
                 discard(fileSystem, beside, e);
                 throw e;
             }
         });
+    }
+
+    /** Opens the newest complete content of a file that is written by this class. */
+    static InputStream open(FileSystem fileSystem, Path file) throws IOException {
+        if (!isAzure(fileSystem)) {
+            return fileSystem.open(file);
+        }
+        try {
+            return fileSystem.open(completeCopy(file));
+        } catch (FileNotFoundException usual) {
+            return fileSystem.open(file);
+        }
+    }
+
+    private static boolean isAzure(FileSystem fileSystem) {
+        return AZURE.contains(fileSystem.getUri().getScheme());
+    }
+
+    private static Path completeCopy(Path file) {
+        return new Path(file.getParent(), "." + file.getName() + ".next");
+    }
+
+    /** Renames only to names that are free, which is one step on Azure. */
+    private static void overwrite(FileSystem azure, Path from, Path file) throws IOException {
+        Path copy = completeCopy(file);
+        if (azure.exists(copy)) { // the file may be incomplete
+            copyOver(azure, copy, file);
+        }
+        Path free = azure.exists(file) ? copy : file;
+        if (!azure.rename(from, free)) {
+            throw new IOException("could not rename " + from + " to " + free);
+        }
+        if (free.equals(copy)) {
+            copyOver(azure, copy, file);
+        }
+    }
+
+    private static void copyOver(FileSystem azure, Path copy, Path file) throws IOException {
+        try (InputStream in = azure.open(copy);
+                OutputStream out = azure.create(file, true)) {
+            in.transferTo(out);
+        }
+        azure.delete(copy, false);
     }
 
     private static void put(FileSystem store, Path file, Beside content) throws IOException {

@@ -1,5 +1,6 @@
 package org.quorumsgd.files;
 
+
 import java.io.ByteArrayOutputStream;
 import java.io.FileNotFoundException;
 import java.io.IOException;
@@ -53,6 +54,8 @@ public final class Checkpoints {
     /** Name of the one that the run goes on from; empty for none. */
     private String inUse = "";
 
+private Attempts.Write guard = () -> {};
+
     Checkpoints(FileSystem fileSystem, Path directory, String experimentSha256, int kept) {
         this.fileSystem = fileSystem;
         this.directory = directory;
@@ -60,8 +63,15 @@ public final class Checkpoints {
         this.kept = kept;
     }
 
-    /** An empty directory for a new checkpoint; nobody takes it for one before {@link #commit}. */
+    /** Makes writes depend on a check that throws if this process may no longer write. */
+Checkpoints guardedBy(Attempts.Write check) {
+guard = check;
+return this;
+}
+
+/** An empty directory for a new checkpoint; nobody takes it for one before {@link #commit}. */
     public String begin() throws IOException {
+guard.run();
         Path path = new Path(directory, ".begun");
         Attempts.at(path.toString(), () -> {
             fileSystem.delete(path, true);
@@ -92,7 +102,8 @@ public final class Checkpoints {
             Map<String, String> agentVectors,
             Map<String, String> rows)
             throws IOException {
-        Path path = new Path(begun);
+        guard.run();
+Path path = new Path(begun);
         Map<String, String> vectors = new TreeMap<>(agentVectors);
         Map<String, Vector> ofDriver = new TreeMap<>(StateFormat.vectors(state));
         ofDriver.putAll(SelectionFormat.vectors(selection));
@@ -107,6 +118,7 @@ public final class Checkpoints {
         AtomicFile.write(fileSystem, new Path(path, STATE_SHA256), out -> out.write(checksumLine(json)));
         Path target = new Path(directory, String.format(Locale.ROOT, "round-%09d", state.rounds()));
         Attempts.at(target.toString(), () -> {
+guard.run();
             if (!fileSystem.exists(path)) {
                 return; // renamed by an attempt that was told otherwise
             }
@@ -130,7 +142,8 @@ public final class Checkpoints {
         String name = String.format(Locale.ROOT, "%s-%09d-%09d.csv", schema.name(), firstRound, lastRound);
         ByteArrayOutputStream csv = new ByteArrayOutputStream();
         RunDirectory.append(new TableWriter(csv, schema), rows);
-        AtomicFile.write(fileSystem, new Path(rowsDirectory(), name), csv::writeTo);
+        guard.run();
+AtomicFile.write(fileSystem, new Path(rowsDirectory(), name), csv::writeTo);
         return Map.of(name, QuorumHash.sha256(csv.toByteArray()));
     }
 

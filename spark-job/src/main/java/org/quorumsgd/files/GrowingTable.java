@@ -1,5 +1,6 @@
 package org.quorumsgd.files;
 
+
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -47,6 +48,7 @@ final class GrowingTable implements Closeable {
     }
 
     private void attempt(Attempts.Write write) throws IOException {
+directory.checkWriter();
         Attempts.at(name(), () -> {
             if (broken) {
                 beginAnew();

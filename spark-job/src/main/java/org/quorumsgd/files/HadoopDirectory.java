@@ -1,5 +1,6 @@
 package org.quorumsgd.files;
 
+
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -77,7 +78,7 @@ public final class HadoopDirectory implements Directory {
 
     @Override
     public InputStream open(String file) throws IOException {
-        return fileSystem.open(inside(file));
+        return AtomicFile.open(fileSystem, inside(file));
     }
 
     @Override

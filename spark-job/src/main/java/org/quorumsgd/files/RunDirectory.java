@@ -1,5 +1,6 @@
 package org.quorumsgd.files;
 
+
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
@@ -51,6 +52,7 @@ public final class RunDirectory {
 
     private final FileSystem fileSystem;
     private final Path path;
+private @Nullable WriterMark mark;
 
     /** What goes into a file that is written whole. */
     @FunctionalInterface
@@ -136,6 +138,26 @@ public final class RunDirectory {
                         && (e.getClass().getSimpleName().equals("UnknownStoreException") || isRefusal(e.getCause()));
     }
 
+    FileSystem fileSystem() {
+        return fileSystem;
+    }
+
+    /** Makes every later write through this object depend on the mark. */
+    public void writeOnlyWith(WriterMark own) {
+        mark = own;
+    }
+
+    /**
+     * Confirms that no other attempt has taken over the run.
+     *
+     * @throws WriterMark.SupersededException if one has
+     */
+    public void checkWriter() throws IOException {
+        if (mark != null) {
+            mark.check();
+        }
+    }
+
     /** Fully qualified. */
     public Path path() {
         return path;
@@ -153,7 +175,7 @@ public final class RunDirectory {
      * @param kept newest checkpoints to keep
      */
     public Checkpoints checkpoints(String experimentSha256, int kept) {
-        return new Checkpoints(fileSystem, file(CHECKPOINTS), experimentSha256, kept);
+        return new Checkpoints(fileSystem, file(CHECKPOINTS), experimentSha256, kept).guardedBy(this::checkWriter);
     }
 
     /** A run that has ended drops them last. */
@@ -162,7 +184,8 @@ public final class RunDirectory {
     }
 
     /** Deletes all of them, as far as that goes; a finished run needs none. */
-    public void clearCheckpoints() {
+    public void clearCheckpoints() throws IOException {
+checkWriter();
         Unneeded.delete(fileSystem, file(CHECKPOINTS));
     }
 
@@ -178,6 +201,7 @@ public final class RunDirectory {
 
     /** Deletes files that a driver which was killed had not finished. */
     public void clearUnfinished() throws IOException {
+checkWriter();
         for (FileStatus file : fileSystem.listStatus(path)) {
             if (AtomicFile.isUnfinished(file.getPath().getName())) {
                 Unneeded.delete(fileSystem, file.getPath());
@@ -200,7 +224,8 @@ public final class RunDirectory {
 
     /** Writes or replaces a whole file, such as model.zip; a reader never finds a part of it. */
     public void write(String name, Content content) throws IOException {
-        AtomicFile.write(fileSystem, file(name), content);
+        checkWriter();
+AtomicFile.write(fileSystem, file(name), content);
     }
 
     /** Writes or replaces a whole table as CSV. */
@@ -227,8 +252,8 @@ public final class RunDirectory {
     }
 
     private <T> T read(String name, BiFunction<String, byte[], T> fromJson) throws IOException {
-        try (InputStream in = fileSystem.open(file(name))) {
-            return fromJson.apply(
+        try (InputStream in = AtomicFile.open(fileSystem, file(name))) {
+ return fromJson.apply(
                     file(name).toString(),
                     WholeFile.read(in, "file of a run", file(name).toString()));
         }
@@ -239,7 +264,8 @@ public final class RunDirectory {
      * flush, where the file system can do that.
      */
     TableWriter beginTable(TableSchema schema, List<Row> kept) throws IOException {
-        fileSystem.delete(csv(schema), false); // were it a link, its target would be written
+        checkWriter();
+fileSystem.delete(csv(schema), false); // were it a link, its target would be written
         TableWriter table = new TableWriter(new FlushedStream(fileSystem.create(csv(schema), true)), schema);
         try {
             append(table, kept);
@@ -260,6 +286,7 @@ public final class RunDirectory {
 
     /** Writes a finished table once more, as one Parquet file. */
     public void writeParquet(TableSchema schema) throws IOException {
+checkWriter();
         AtomicFile.replace(fileSystem, file(schema.name() + ".parquet"), (files, beside) -> {
             try (TableReader rows = new TableReader(csv(schema).toString(), fileSystem.open(csv(schema)), schema)) {
                 ParquetTable.write(files, beside, schema, rows);

@@ -1,5 +1,6 @@
 package org.quorumsgd.files;
 
+
 import java.io.IOException;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileStatus;
@@ -25,7 +26,7 @@ public final class UnbegunRun {
     static boolean is(FileSystem fileSystem, Path directory) throws IOException {
         for (FileStatus inside : fileSystem.listStatus(directory)) {
             String name = inside.getPath().getName();
-            if (!name.equals(RunDirectory.LINEAGE) && !AtomicFile.isUnfinished(name)) {
+            if (!name.equals(RunDirectory.LINEAGE) && !name.equals(WriterMark.FILE) && !AtomicFile.isUnfinished(name)) {
                 return false;
             }
         }

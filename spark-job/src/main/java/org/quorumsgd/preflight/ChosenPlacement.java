@@ -1,5 +1,7 @@
 package org.quorumsgd.preflight;
 
+import org.apache.spark.SparkContext;
+
 import java.io.Serializable;
 import java.util.regex.Pattern;
 import org.apache.spark.SparkConf;
@@ -41,7 +43,10 @@ public record ChosenPlacement(Place place, String reason, boolean possible) impl
     /** Each has a thread of the driver that waits for it. */
     private static final int MOST_TASKS = 256;
 
-    private static final Pattern ONE_JVM = Pattern.compile("local(\\[[^],]*])?");
+    /** Only with this setting does speculation copy the one task of a stage. */
+private static final String LONE_SPECULATION = "spark.speculation.task.duration.threshold";
+
+private static final Pattern ONE_JVM = Pattern.compile("local(\\[[^],]*])?");
 
     /** Bytes of all positions from which on slices are faster than the way through the driver (docs/performance.md). */
     private static final long LARGE_ROUND = 32L << 20;
@@ -81,7 +86,7 @@ public record ChosenPlacement(Place place, String reason, boolean possible) impl
         }
         String master = conf.get("spark.master", "local[*]");
         boolean oneJvm = ONE_JVM.matcher(master).matches();
-        String obstacle = obstacle(configuration, oneJvm);
+        String obstacle = oneJvm ? obstacle(configuration) : obstacleToOneTask(configuration, conf);
         if (!obstacle.isEmpty()) {
             return new ChosenPlacement(Place.TASKS, obstacle, asked == AgentPlacement.AUTO);
         }
@@ -105,7 +110,7 @@ public record ChosenPlacement(Place place, String reason, boolean possible) impl
         return auto
                         && alone.place == Place.TASKS
                         && (shared || master.startsWith("local"))
-                        && obstacle(experiment.configuration(), false).isEmpty()
+                        && obstacleToOneTask(experiment.configuration(), conf).isEmpty()
                         && experiment.multiplyAddsOfRound() <= SMALL_ROUND
                         && MemoryPreflight.fitsEveryCore(experiment, conf)
                 ? new ChosenPlacement(Place.ONE_TASK, "a round is shorter than the job that it would need", true)
@@ -121,15 +126,22 @@ public record ChosenPlacement(Place place, String reason, boolean possible) impl
         }
         return configuration.value(Keys.CLOCK) != ClockName.NONE
                 ? "agents on a clock commit to the driver"
-                : obstacle(configuration, true);
+                : obstacle(configuration);
     }
 
-    private static String obstacle(Configuration configuration, boolean oneJvm) {
-        if (configuration.value(Keys.DEADLINE_ACTION) == DeadlineAction.QUORUM_FRACTION) {
-            return Keys.DEADLINE_ACTION.name() + " = quorum-fraction leaves late tasks behind";
+    private static String obstacleToOneTask(Configuration configuration, SparkConf conf) {
+        if (conf.getBoolean("spark.speculation", false) && conf.contains(LONE_SPECULATION)) {
+            return "with " + LONE_SPECULATION + ", Spark would start a second copy of the run's task";
         }
-        return !oneJvm && configuration.value(Keys.DATA_FORMAT) == DataFormat.TABLE
+        String obstacle = obstacle(configuration);
+        return obstacle.isEmpty() && configuration.value(Keys.DATA_FORMAT) == DataFormat.TABLE
                 ? "Spark deals the rows of a table to its tasks"
+                : obstacle;
+    }
+
+    private static String obstacle(Configuration configuration) {
+        return configuration.value(Keys.DEADLINE_ACTION) == DeadlineAction.QUORUM_FRACTION
+                ? Keys.DEADLINE_ACTION.name() + " = quorum-fraction leaves late tasks behind"
                 : "";
     }
 

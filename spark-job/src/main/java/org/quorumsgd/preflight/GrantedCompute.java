@@ -1,5 +1,10 @@
 package org.quorumsgd.preflight;
 
+import java.util.Collection;
+import java.util.Optional;
+
+import org.quorumsgd.agent.Place;
+
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -67,14 +72,23 @@ public record GrantedCompute(String cores, int cpusAnAgent, int openMpThreads, i
         }
     }
 
-    /** @param device what this build computes on, see {@link Workload#device()} */
-    public List<String> warnings(String device) {
-        List<String> warnings = new ArrayList<>();
-        if (gpus > 0 && device.equals("cpu")) {
-            warnings.add(
-                    GPUS + " = " + gpus
-                            + ", but this build computes on the CPU (GPUs need a build with -Pcuda, model.backend = torch one with -Pgpu)");
+    /** Returns the warning for executors that were granted a GPU but report the device {@code cpu}, if there are any. */
+    public Optional<String> unusedGpus(Collection<Place> places) {
+        List<String> executors = places.stream()
+                .filter(place -> gpus > 0 && place.device().equals("cpu"))
+                .map(place -> "executor " + place.executor() + " on " + place.host())
+                .distinct()
+                .toList();
+        if (executors.isEmpty()) {
+            return Optional.empty();
         }
+        String others = executors.size() == 1 ? "" : ", as do " + (executors.size() - 1) + " more";
+        return Optional.of(GPUS + " = " + gpus + ", but " + executors.get(0) + " computes on the CPU" + others
+                + " (a GPU needs CUDA and cuDNN there, and a build with -Pcuda, or with -Pgpu for model.backend = torch)");
+    }
+
+    public List<String> warnings() {
+        List<String> warnings = new ArrayList<>();
         if (cpusAnAgent > openMpThreads && gpus == 0) {
             warnings.add(TASK_CPUS + " = " + cpusAnAgent + ", but an agent computes with " + OPENMP_THREADS + " = "
                     + openMpThreads + "; the other cores stand idle");

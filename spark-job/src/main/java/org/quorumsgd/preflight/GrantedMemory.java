@@ -1,5 +1,8 @@
 package org.quorumsgd.preflight;
 
+import org.apache.spark.deploy.SparkHadoopUtil;
+import java.util.stream.Stream;
+
 import java.util.Locale;
 import org.apache.spark.SparkConf;
 
@@ -12,6 +15,7 @@ import org.apache.spark.SparkConf;
  * @param heapSetting, nativeSetting what to raise
  * @param agents in one such process
  * @param local whether the driver's loop goes round there too: in local mode, and where a whole run is one task
+ * @param countsMappedFiles whether such a process is killed if memory-mapped files take it beyond the size of its container
  */
 public record GrantedMemory(
         double driverHeapBytes,
@@ -19,13 +23,14 @@ public record GrantedMemory(
         double nativeBytes,
         String heapSetting,
         String nativeSetting,
-        int agents,
-        boolean local) {
+        int agents, boolean local, boolean countsMappedFiles) {
     static final String DRIVER = "spark.driver.memory";
     private static final String EXECUTOR = "spark.executor.memory";
     private static final String JAVA_OPTIONS = "spark.executor.defaultJavaOptions";
     private static final String OVERHEAD = "spark.executor.memoryOverhead";
-    private static final double MIB = 1 << 20;
+    private static final String INSTANCES = "spark.executor.instances";
+private static final String DYNAMIC = "spark.dynamicAllocation.";
+private static final double MIB = 1 << 20;
     private static final double LEAST_OVERHEAD_MIB = 384;
     private static final int USUAL_INSTANCES = 2;
 
@@ -51,23 +56,47 @@ public record GrantedMemory(
     static GrantedMemory of(SparkConf conf, double driverHeapBytes, int agents) {
         String master = conf.get("spark.master", "local[*]");
         if (master.equals("local") || master.startsWith("local[")) {
-            return new GrantedMemory(driverHeapBytes, driverHeapBytes, driverHeapBytes, DRIVER, DRIVER, agents, true);
+            return new GrantedMemory(driverHeapBytes, driverHeapBytes, driverHeapBytes, DRIVER, DRIVER, agents, true, false);
         }
         boolean container = master.startsWith("yarn") || master.startsWith("k8s:");
         double heap = conf.getSizeAsMb(EXECUTOR, "1g") * MIB;
-        int executors = conf.getInt("spark.executor.instances", container ? USUAL_INSTANCES : agents);
+        int executors = executors(conf, container ? USUAL_INSTANCES : agents);
         int agentsEach = (agents + Math.max(1, executors) - 1) / Math.max(1, executors);
         if (!container) {
-            return new GrantedMemory(driverHeapBytes, heap, heap, EXECUTOR, EXECUTOR, agentsEach, false);
+            return new GrantedMemory(driverHeapBytes, heap, heap, EXECUTOR, EXECUTOR, agentsEach, false, false);
         }
         double usual = Math.max(LEAST_OVERHEAD_MIB * MIB, overheadFactor(conf) * heap);
         double overhead = conf.contains(OVERHEAD) ? conf.getSizeAsMb(OVERHEAD, "0") * MIB : usual;
-        return new GrantedMemory(driverHeapBytes, heap, overhead, EXECUTOR, OVERHEAD, agentsEach, false);
+        return new GrantedMemory(driverHeapBytes, heap, overhead, EXECUTOR, OVERHEAD, agentsEach, false, master.startsWith("yarn") && countsMappedFiles(conf));
+    }
+
+    /** By default, YARN measures a container by its resident size, which includes the pages of mapped files. */
+    private static boolean countsMappedFiles(SparkConf conf) {
+        org.apache.hadoop.conf.Configuration yarn = SparkHadoopUtil.get().newConfiguration(conf);
+        yarn.addResource("yarn-site.xml");
+        boolean byCgroups = yarn.getBoolean("yarn.nodemanager.resource.memory.enabled", false)
+                && yarn.getBoolean("yarn.nodemanager.resource.memory.enforced", true);
+        return yarn.getBoolean("yarn.nodemanager.pmem-check-enabled", true)
+                && !yarn.getBoolean("yarn.nodemanager.container-monitor.procfs-tree.smaps-based-rss.enabled", false)
+                && !byCgroups;
+    }
+
+    /** Returns the number of executors with which Spark starts, on which the agents are placed. */
+    private static int executors(SparkConf conf, int usual) {
+        if (!conf.getBoolean(DYNAMIC + "enabled", false)) {
+            return conf.getInt(INSTANCES, usual);
+        }
+        int initial = Stream.of(INSTANCES, DYNAMIC + "minExecutors", DYNAMIC + "initialExecutors")
+                .mapToInt(setting -> conf.getInt(setting, 0))
+                .max()
+                .orElseThrow();
+        // Tasks that wait make Spark ask for more; how many arrive in time is not known.
+        return Math.min(Math.max(initial, usual), conf.getInt(DYNAMIC + "maxExecutors", Integer.MAX_VALUE));
     }
 
     /** The same where all agents live in one executor, with the loop around them. */
     GrantedMemory together(int all) {
-        return new GrantedMemory(driverHeapBytes, heapBytes, nativeBytes, heapSetting, nativeSetting, all, true);
+        return new GrantedMemory(driverHeapBytes, heapBytes, nativeBytes, heapSetting, nativeSetting, all, true, countsMappedFiles);
     }
 
     /** Whether agents live where YARN or Kubernetes counts all memory. */

@@ -1,5 +1,7 @@
 package org.quorumsgd.preflight;
 
+import org.apache.spark.SparkContext;
+
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -38,7 +40,7 @@ public record MemoryPreflight(
     private static final double NATIVE_ERROR = 2;
 
     public static MemoryPreflight of(Experiment experiment) {
-        return of(experiment, new SparkConf(), Runtime.getRuntime().maxMemory());
+        return of(experiment, SparkSettings.current(), Runtime.getRuntime().maxMemory());
     }
 
     static MemoryPreflight of(Experiment experiment, SparkConf conf, double driverHeapBytes) {
@@ -84,7 +86,7 @@ public record MemoryPreflight(
         double oldAndNew = 2.0 * Float.BYTES * experiment.workload().parameters();
         double more = (experiment.keepsSquares() ? oldAndNew : 0)
                 + (experiment.compresses() ? oldAndNew + experiment.bytesOfAnAgent() : 0);
-        return new MemoryEstimate(agent.heapBytes() + more, agent.restingBytes(), agent.nativeBytes());
+        return new MemoryEstimate(agent.heapBytes() + more, agent.restingBytes(), agent.nativeBytes(), agent.mappedBytes());
     }
 
     /**
@@ -137,6 +139,19 @@ public record MemoryPreflight(
         return granted.agents() * agent.nativeBytes();
     }
 
+    /** Returns the bytes of mapped rows that count against the container. Elsewhere the operating system drops pages as it needs. */
+    private double countedRowBytes() {
+        return granted.countsMappedFiles() ? granted.agents() * agent.mappedBytes() : 0;
+    }
+
+    private double offHeapWanted() {
+        return nativeBytes() + countedRowBytes() + LIBRARY_BYTES;
+    }
+
+    private String offHeap() {
+        return countedRowBytes() > 0 ? "off-heap memory and memory-mapped rows" : "off-heap memory";
+    }
+
     /** What certainly cannot fit. */
     public void check(Problems problems) {
         if (!granted.local() && driverBytes() > granted.driverHeapBytes()) {
@@ -146,9 +161,9 @@ public record MemoryPreflight(
         if (heapBytes() > granted.heapBytes()) {
             problems.add(sentence(granted.heapSetting(), granted.heapBytes(), heapBytes() + SPARK_BYTES, "heap"));
         }
-        if (nativeBytes() / NATIVE_ERROR > granted.nativeBytes()) {
-            problems.add(sentence(
-                    granted.nativeSetting(), granted.nativeBytes(), nativeBytes() + LIBRARY_BYTES, "off-heap memory"));
+        boolean rowsOverflow = countedRowBytes() > 0 && countedRowBytes() + Math.min(heapBytes(), granted.heapBytes()) > granted.containerBytes();
+        if (nativeBytes() / NATIVE_ERROR > granted.nativeBytes() || rowsOverflow) {
+            problems.add(sentence(granted.nativeSetting(), granted.nativeBytes(), offHeapWanted(), offHeap()));
         }
     }
 
@@ -161,9 +176,8 @@ public record MemoryPreflight(
         if (heapBytes() + SPARK_BYTES > granted.heapBytes()) {
             warnings.add(tight(granted.heapSetting(), granted.heapBytes(), heapBytes() + SPARK_BYTES, "heap"));
         }
-        if (nativeBytes() > 0 && nativeBytes() + LIBRARY_BYTES > granted.nativeBytes()) {
-            warnings.add(tight(
-                    granted.nativeSetting(), granted.nativeBytes(), nativeBytes() + LIBRARY_BYTES, "off-heap memory"));
+        if (nativeBytes() + countedRowBytes() > 0 && offHeapWanted() > granted.nativeBytes()) {
+            warnings.add(tight(granted.nativeSetting(), granted.nativeBytes(), offHeapWanted(), offHeap()));
         }
         return warnings;
     }
@@ -181,8 +195,10 @@ public record MemoryPreflight(
             rows.put(
                     "agent off-heap", "about " + ByteSizes.text((long) agent.nativeBytes()) + " beside the libraries'");
         }
-        rows.put(
-                granted.local() ? "granted" : "granted an executor",
+        if (agent.mappedBytes() > 0) {
+            rows.put("agent rows", "about " + ByteSizes.text((long) agent.mappedBytes()) + " on the local disk, memory-mapped");
+        }
+        rows.put(granted.local() ? "granted" : "granted an executor",
                 String.format(
                         Locale.ROOT,
                         "%s heap (%s), %s off-heap (%s), for %d %s",
@@ -235,10 +251,11 @@ public record MemoryPreflight(
         double driver = granted.local() ? driverBytes() : 0;
         long byHeap = count(granted.heapBytes() - SPARK_BYTES - driver, agent.heapBytes());
         String where = granted.local() ? "" : " an executor";
-        if (agent.nativeBytes() == 0) {
-            return String.format(Locale.ROOT, "about %,d%s", byHeap, where);
+        double offHeap = agent.nativeBytes() + countedRowBytes() / granted.agents();
+if (offHeap == 0) {
+ return String.format(Locale.ROOT, "about %,d%s", byHeap, where);
         }
-        long byNative = count(granted.nativeBytes() - LIBRARY_BYTES, agent.nativeBytes());
+        long byNative = count(granted.nativeBytes() - LIBRARY_BYTES, offHeap);
         return String.format(
                 Locale.ROOT,
                 "about %,d%s (heap %,d, off-heap %,d)",

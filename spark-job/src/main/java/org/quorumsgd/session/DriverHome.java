@@ -1,5 +1,8 @@
 package org.quorumsgd.session;
 
+import java.io.IOException;
+import org.quorumsgd.files.WriterMark;
+
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -41,6 +44,14 @@ record DriverHome(JavaSparkContext context) implements Home {
     @Override
     public void post(SparkListenerEvent event) {
         context.sc().listenerBus().post(event);
+    }
+
+    @Override
+    public Runnable claim(RunDirectory directory, boolean resumed) throws IOException {
+        if (resumed) {
+            WriterMark.revoke(directory);
+        }
+        return () -> {};
     }
 
     @Override

@@ -1,5 +1,7 @@
 package org.quorumsgd.session;
 
+import java.io.IOException;
+
 import java.util.Map;
 import java.util.Optional;
 import org.apache.hadoop.fs.Path;
@@ -24,6 +26,9 @@ interface Home {
 
     /** Tells the driver's listeners. */
     void post(SparkListenerEvent event);
+
+    /** Makes this process the only writer of the run's directory, until the result is run. */
+    Runnable claim(RunDirectory directory, boolean resumed) throws IOException;
 
     /** Tells others how a run has ended, where that is to be done here. */
     void track(RunDirectory ended);

@@ -1,5 +1,7 @@
 package org.quorumsgd.session;
 
+import org.quorumsgd.preflight.SparkSettings;
+
 import com.fasterxml.jackson.core.JsonProcessingException;
 import java.io.IOException;
 import java.util.Optional;
@@ -60,7 +62,10 @@ public record PlannedRun(
         Optional<Replay> replayed =
                 replay.isEmpty() ? Optional.empty() : Replay.read(hadoop, replay.get(), configuration, problems);
         boolean resumed = checkDirectory(configuration, hadoop, output, id, resume, problems);
-        Experiment experiment = problems.attempt(() -> checkExperiment(configuration, hadoop, problems));
+        Configuration effective = resumed
+                ? ResumePoint.withShuffleOf(RunDirectory.open(hadoop, output, id).manifest(), configuration)
+                : configuration;
+        Experiment experiment = problems.attempt(() -> checkExperiment(effective, hadoop, problems));
         if (experiment != null && !resumed) {
             experiment.workload().doubts().forEach(problems::add);
         }
@@ -77,7 +82,7 @@ public record PlannedRun(
             checkLength(manifest, experiment, problems);
         }
         problems.throwIfAny();
-        ChosenPlacement placement = ChosenPlacement.of(experiment, new SparkConf());
+        ChosenPlacement placement = ChosenPlacement.of(experiment, SparkSettings.current());
         return new PlannedRun(experiment, hadoop, output, id, resumed, replayed, TO_THE_END, placement);
     }
 
@@ -132,9 +137,11 @@ public record PlannedRun(
 
     /** Adds a problem for whatever Spark, as it is asked for, grants too little of. */
     public static void checkGranted(Experiment experiment, Problems problems) {
-        SparkConf asked = new SparkConf();
+        SparkConf asked = SparkSettings.current();
         MemoryPreflight.of(experiment).check(problems);
-        GrantedCompute.of(asked).check(problems);
+        if (experiment.workload().agentMemory().isNative()) {
+GrantedCompute.of(asked).check(problems);
+}
         ChosenPlacement.of(experiment.configuration(), asked).check(problems);
     }
 
@@ -150,7 +157,7 @@ public record PlannedRun(
     /** The same as one of many. */
     public PlannedRun ofBatch() throws IOException {
         boolean shared = !new Path(output).getFileSystem(hadoop).getScheme().equals("file");
-        ChosenPlacement among = ChosenPlacement.ofBatch(experiment, new SparkConf(), shared);
+        ChosenPlacement among = ChosenPlacement.ofBatch(experiment, SparkSettings.current(), shared);
         return new PlannedRun(experiment, hadoop, output, id, resumed, replay, pauseAfter, among);
     }
 

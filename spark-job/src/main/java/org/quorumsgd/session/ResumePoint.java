@@ -1,5 +1,8 @@
 package org.quorumsgd.session;
 
+import org.quorumsgd.config.DataFormat;
+import org.quorumsgd.config.Shuffle;
+
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
@@ -30,14 +33,15 @@ import org.quorumsgd.run.Resumption;
  * @param begun when its first round was begun, perhaps by an earlier process
  * @param resumptions when and where it went on, this time included
  * @param lateReports how many there were before, see {@link Manifest}
+ * @param kernels with which the rounds before were computed
  */
-record ResumePoint(Optional<Checkpoint> checkpoint, Instant begun, List<Resumption> resumptions, long lateReports) {
+record ResumePoint(Optional<Checkpoint> checkpoint, Instant begun, List<Resumption> resumptions, long lateReports, List<String> kernels) {
 
     private static final String SAME = "as in the run to resume";
     private static final int MOST_RETURNS = 8;
 
     static ResumePoint beginning(Instant now) {
-        return new ResumePoint(Optional.empty(), now, List.of(), 0);
+        return new ResumePoint(Optional.empty(), now, List.of(), 0, List.of());
     }
 
     /** @throws InvalidInputException when a data file is not what it was when the run began */
@@ -47,7 +51,7 @@ record ResumePoint(Optional<Checkpoint> checkpoint, Instant begun, List<Resumpti
         Optional<Checkpoint> checkpoint = checkpoints.newestIntact();
         List<Resumption> resumptions = new ArrayList<>(before.resumptions());
         resumptions.add(new Resumption(now, rounds(checkpoint), Versions.commit()));
-        return new ResumePoint(checkpoint, before.start(), resumptions, before.lateReports());
+        return new ResumePoint(checkpoint, before.start(), resumptions, before.lateReports(), checkpoint.isPresent() ? ExecutorReports.kernelsOf(before) : List.of());
     }
 
     /** What decides the bits of a round, as one hash. */
@@ -102,6 +106,14 @@ record ResumePoint(Optional<Checkpoint> checkpoint, Instant begun, List<Resumpti
                 problems.invalid(key.name(), configuration.text(key), before.text(key) + ", " + same);
             }
         }
+    }
+
+    /** Returns the configuration with the order of rows that the run started with; earlier versions always stored it. */
+    static Configuration withShuffleOf(Manifest manifest, Configuration configuration) {
+        Object before = manifest.configuration().getOrDefault(Keys.SHUFFLE.name(), Shuffle.STORED.label());
+        return configuration.value(Keys.DATA_FORMAT) != DataFormat.TABLE || before.equals(configuration.value(Keys.SHUFFLE).label())
+                ? configuration
+                : ConfigurationLoader.fromText(configuration.render(), "the run to resume", List.of(Keys.SHUFFLE.name() + "=" + before));
     }
 
     /** What the run of the manifest was begun with. */

@@ -1,5 +1,7 @@
 package org.quorumsgd.session;
 
+import org.quorumsgd.preflight.SparkSettings;
+
 import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Instant;
@@ -115,8 +117,7 @@ public record RunLauncher(JavaSparkContext context, Interruption interruption, R
         MemoryPreflight memory = MemoryPreflight.of(experiment);
         List<String> warnings = new ArrayList<>(experiment.workload().warnings());
         warnings.addAll(memory.warnings());
-        warnings.addAll(GrantedCompute.of(new SparkConf())
-                .warnings(experiment.workload().device()));
+        warnings.addAll(GrantedCompute.of(SparkSettings.current()).warnings());
         if (memory.granted().local() && experiment.deadline().action() == DeadlineAction.SPECULATE) {
             warnings.add(Keys.DEADLINE_ACTION.name() + " = speculate only waits where all agents live in one JVM");
         }
@@ -191,6 +192,17 @@ public record RunLauncher(JavaSparkContext context, Interruption interruption, R
             throws IOException {
         run.replay().ifPresent(replay -> replay.checkData(loaded.dataSha256()));
         RunDirectory directory = run.directory();
+        Runnable release = home.claim(directory, run.resumed());
+        try {
+            // An earlier attempt of the task may have finished the run after Spark gave it up.
+            return run.isDone() ? ExitCode.DONE : train(home, run, loaded, directory, start, interruption, console);
+        } finally {
+            release.run();
+        }
+    }
+
+    private static ExitCode train(Home home, PlannedRun run, LoadedWorkload loaded, RunDirectory directory,
+            Instant start, Interruption interruption, RunConsole console) throws IOException {
         Configuration configuration = run.experiment().configuration();
         Checkpoints checkpoints = directory.checkpoints(
                 ResumePoint.experimentSha256(configuration, loaded.dataSha256()),

@@ -1,5 +1,6 @@
 package org.quorumsgd.session;
 
+
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Locale;
@@ -36,6 +37,7 @@ final class RunRecord {
     private final Experiment experiment;
     private final LoadedWorkload loaded;
     private final RunEvents events;
+private final ExecutorReports executors;
     private Manifest manifest;
     private String quorumSha256 = "";
     private @Nullable Summary summary;
@@ -49,7 +51,8 @@ final class RunRecord {
             Home home,
             String id,
             ResumePoint from,
-            Optional<Replay> replay) {
+            Optional<Replay> replay, RunConsole console) {
+this.executors = new ExecutorReports(id, experiment, console);
         this.directory = directory;
         this.experiment = experiment;
         this.loaded = loaded;
@@ -73,7 +76,7 @@ final class RunRecord {
                 loaded.dataSha256(),
                 configuration.sha256(),
                 configuration.asMap());
-        Manifest begun = made.computedWith(home.computing());
+        Manifest begun = executors.resumed(made.computedWith(home.computing()), from.kernels());
         this.manifest = replay.map(of -> begun.replaying(of.run())).orElse(begun);
     }
 
@@ -117,20 +120,21 @@ final class RunRecord {
         momentum = estimate;
     }
 
-    /** Counts the reports that stood in for late ones; the first costs the run its bit-exactness, which is noted at once. */
+    /** Takes in late reports and the agents' kernels. What decides whether the run is bit-exact is written at once. */
     void completed(RoundRecord round) {
+        Manifest before = manifest;
+        manifest = executors.after(round, manifest);
         long late = round.reports().stream()
                 .filter(report -> report.staleness() > 0)
                 .count();
         if (late > 0) {
-            boolean first = manifest.bitExact();
             manifest = manifest.withLateReports(manifest.lateReports() + late);
-            if (first) {
-                try {
-                    directory.write(manifest);
-                } catch (IOException e) {
-                    LOG.warn("The manifest says only at the end that the run is no longer exact: {}", e.getMessage());
-                }
+        }
+        if (manifest.bitExact() != before.bitExact() || !manifest.computing().equals(before.computing())) {
+            try {
+                directory.write(manifest);
+            } catch (IOException e) {
+                LOG.warn("The manifest says only at the end whether the run is bit-exact: {}", e.getMessage());
             }
         }
     }

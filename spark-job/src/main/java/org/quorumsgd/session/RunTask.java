@@ -1,5 +1,7 @@
 package org.quorumsgd.session;
 
+import org.quorumsgd.files.WriterMark;
+
 import java.io.IOException;
 import java.io.Serializable;
 import java.time.Instant;
@@ -26,7 +28,8 @@ import org.quorumsgd.preflight.ChosenPlacement;
 
 /**
  * A whole run as one task of a Spark job: its agents live together in an executor, which writes the run's directory. Where the executor is
- * lost, Spark tries the task again on another, and the run goes on from its newest checkpoint.
+ * lost, Spark tries the task again on another, and the run goes on from its newest checkpoint. If the first attempt is still alive, it
+ * stops writing ({@link WriterMark}).
  *
  * @param output fully qualified
  * @param start of the command
@@ -101,7 +104,7 @@ record RunTask(
             return new End(code, new ArrayList<>());
         } catch (InvalidInputException e) {
             return new End(ExitCode.INVALID_INPUT, new ArrayList<>(e.problems()));
-        } catch (UnwrittenException e) {
+        } catch (UnwrittenException | WriterMark.SupersededException e) {
             return new End(ExitCode.FAILED, new ArrayList<>(List.of(String.valueOf(e.getMessage()))));
         } finally {
             DriverLink.awaitHeard();

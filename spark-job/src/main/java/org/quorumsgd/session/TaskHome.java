@@ -1,5 +1,9 @@
 package org.quorumsgd.session;
 
+import java.io.IOException;
+import org.apache.spark.TaskContext;
+import org.quorumsgd.files.WriterMark;
+
 import java.util.Map;
 import java.util.Optional;
 import org.apache.hadoop.fs.Path;
@@ -30,6 +34,15 @@ record TaskHome(Map<String, Object> cluster) implements Home {
     @Override
     public void post(SparkListenerEvent event) {
         DriverLink.post(event);
+    }
+
+    @Override
+    public Runnable claim(RunDirectory directory, boolean resumed) throws IOException {
+        TaskContext task = TaskContext.get();
+        WriterMark mark = WriterMark.claim(directory, String.valueOf(cluster.get("application_id")),
+                task.taskAttemptId(), task.attemptNumber() > 0, System::nanoTime);
+        directory.writeOnlyWith(mark);
+        return mark::release;
     }
 
     /** The driver does, which knows whom to tell. */

@@ -1,5 +1,6 @@
 package org.quorumsgd.session;
 
+
 import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -57,7 +58,7 @@ final class TrainingSession {
         this.loaded = loaded;
         this.directory = directory;
         this.checkpoints = checkpoints;
-        this.record = new RunRecord(directory, experiment, loaded, home, plan.id(), from, plan.replay());
+        this.record = new RunRecord(directory, experiment, loaded, home, plan.id(), from, plan.replay(), console);
         this.from = from;
         this.console = console;
     }

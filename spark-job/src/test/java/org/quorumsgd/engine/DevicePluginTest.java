@@ -10,30 +10,30 @@ import org.junit.jupiter.api.Test;
 class DevicePluginTest {
     @AfterEach
     void everyGpuIsVisibleAgain() {
-        Function.getFunction("c", "unsetenv").invokeInt(new Object[] {DevicePlugin.VISIBLE_DEVICES});
+        Function.getFunction("c", "unsetenv").invokeInt(new Object[] {AssignedGpu.VISIBLE_DEVICES});
     }
 
     @Test
     void nativeLibrariesSeeTheGrantedGpu() {
-        DevicePlugin.show("3", null);
+        AssignedGpu.show("3", null);
         assertThat(seen()).isEqualTo("3");
     }
 
     @Test
     void allGpusOfAMachineDoNotStayVisible() {
-        DevicePlugin.show("2", "0,1,2,3");
+        AssignedGpu.show("2", "0,1,2,3");
         assertThat(seen()).isEqualTo("2");
     }
 
     @Test
     void oneGpuThatTheContainerWasGivenStays() {
-        DevicePlugin.show("0", "GPU-7f2a");
+        AssignedGpu.show("0", "GPU-7f2a");
         assertThat(seen())
                 .as("nothing is set; the container's own value counts")
                 .isNull();
     }
 
     private static @Nullable String seen() {
-        return Function.getFunction("c", "getenv").invokeString(new Object[] {DevicePlugin.VISIBLE_DEVICES}, false);
+        return Function.getFunction("c", "getenv").invokeString(new Object[] {AssignedGpu.VISIBLE_DEVICES}, false);
     }
 }

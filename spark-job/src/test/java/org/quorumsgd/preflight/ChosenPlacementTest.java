@@ -1,5 +1,6 @@
 package org.quorumsgd.preflight;
 
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
@@ -31,6 +32,17 @@ final class ChosenPlacementTest {
         ChosenPlacement chosen = chosen(master, setting);
         assertThat(chosen.place()).isEqualTo(place);
         assertThat(problems(chosen)).isEmpty();
+    }
+
+    @Test
+    void aRunIsNotOneTaskWhereSparkWouldCopyThatTask() {
+        Configuration packed = ConfigurationLoader.fromText("placement = packed", "test", List.of());
+        SparkConf conf = conf("yarn").set("spark.speculation", "true");
+        assertThat(ChosenPlacement.of(packed, conf).place()).isEqualTo(ChosenPlacement.Place.ONE_TASK);
+
+        ChosenPlacement copied = ChosenPlacement.of(packed, conf.set("spark.speculation.task.duration.threshold", "1min"));
+        assertThat(copied.possible()).isFalse();
+        assertThat(copied.reason()).contains("second copy");
     }
 
     @Test

@@ -1,5 +1,8 @@
 package org.quorumsgd.preflight;
 
+
+import org.quorumsgd.agent.Place;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
 
@@ -19,21 +22,26 @@ class GrantedComputeTest {
     }
 
     @Test
-    void aGpuThatTheBuildCannotUseIsAWarning() {
+    void aGpuThatAnExecutorDoesNotUseIsAWarning() {
         GrantedCompute compute = GrantedCompute.of(yarn().set("spark.executor.resource.gpu.amount", "1"));
-        assertThat(compute.warnings("cpu")).singleElement().asString().contains("-Pcuda");
-        assertThat(compute.warnings("NVIDIA L4, 22.5 GiB")).isEmpty();
+        Place onGpu = new Place("a", "1", "NVIDIA L4, 22.5 GiB");
+        Place onCpu = new Place("b", "2", "cpu");
+        assertThat(compute.unusedGpus(List.of(onGpu, onCpu, onCpu)).orElseThrow())
+                .contains("executor 2 on b computes on the CPU (", "-Pcuda");
+        assertThat(compute.unusedGpus(List.of(onGpu))).isEmpty();
+        assertThat(compute.warnings()).as("the driver needs no GPU").isEmpty();
+        assertThat(GrantedCompute.of(yarn()).unusedGpus(List.of(onCpu))).isEmpty();
     }
 
     @Test
     void coresThatNoThreadUsesAreAWarning() {
         SparkConf conf = yarn().set("spark.task.cpus", "4");
-        assertThat(GrantedCompute.of(conf).warnings("cpu"))
+        assertThat(GrantedCompute.of(conf).warnings())
                 .singleElement()
                 .asString()
                 .endsWith("stand idle");
         assertThat(GrantedCompute.of(conf.set("spark.executorEnv.OMP_NUM_THREADS", "4,2"))
-                        .warnings("cpu"))
+                        .warnings())
                 .isEmpty();
     }
 

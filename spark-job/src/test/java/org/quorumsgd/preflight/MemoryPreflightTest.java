@@ -1,5 +1,6 @@
 package org.quorumsgd.preflight;
 
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -46,6 +47,37 @@ class MemoryPreflightTest {
                         "Invalid spark.executor.memory: 1024.0 MiB (expected at least 2348.0 MiB, the heap of 2 agents)",
                         "Invalid spark.executor.memoryOverhead: 384.0 MiB"
                                 + " (expected at least 2298.0 MiB, the off-heap memory of 2 agents)");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "true, minExecutors, 4, 1", "true, initialExecutors, 4, 1", "true, maxExecutors, 1, 4",
+        "true, maxExecutors, 100, 2", "false, minExecutors, 4, 2"
+    })
+    void dynamicAllocationDecidesHowManyAgentsShareAnExecutor(boolean enabled, String setting, String value, int agents) {
+        SparkConf yarn = new SparkConf(false)
+                .set("spark.master", "yarn")
+                .set("spark.dynamicAllocation.enabled", String.valueOf(enabled))
+                .set("spark.dynamicAllocation." + setting, value);
+        assertThat(GrantedMemory.of(yarn, GIB, 4).agents()).isEqualTo(agents);
+    }
+
+    @Test
+    void mappedRowsCountWhereYarnCountsThem() {
+        MemoryEstimate agent = new MemoryEstimate(MIB, 0, 0, GIB);
+        SparkConf yarn = new SparkConf(false).set("spark.master", "yarn");
+        assertThat(problems(preflight(yarn, 16 * GIB, agent)))
+                .containsExactly("Invalid spark.executor.memoryOverhead: 384.0 MiB (expected at least 2298.0 MiB,"
+                        + " the off-heap memory and memory-mapped rows of 2 agents)");
+
+        MemoryPreflight largeHeap = preflight(yarn.clone().set("spark.executor.memory", "4g"), 16 * GIB, agent);
+        assertThat(problems(largeHeap)).isEmpty();
+        assertThat(largeHeap.warnings()).singleElement().asString().contains("memory-mapped rows");
+
+        yarn.set("spark.hadoop.yarn.nodemanager.container-monitor.procfs-tree.smaps-based-rss.enabled", "true");
+        assertThat(problems(preflight(yarn, 16 * GIB, agent))).isEmpty();
+        SparkConf kubernetes = new SparkConf(false).set("spark.master", "k8s://host");
+        assertThat(problems(preflight(kubernetes, 16 * GIB, agent))).isEmpty();
     }
 
     @Test

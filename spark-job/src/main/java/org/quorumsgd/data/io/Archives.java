@@ -1,5 +1,6 @@
 package org.quorumsgd.data.io;
 
+
 import java.io.BufferedInputStream;
 import java.io.File;
 import java.io.IOException;
@@ -64,10 +65,13 @@ public final class Archives {
             File directory = UNPACKED.get(version);
             if (directory == null) {
                 directory = Files.createTempDirectory("quorum-data").toFile();
-                Runtime.getRuntime().addShutdownHook(new Thread(deleting(directory)));
                 try (InputStream in = files.fileSystem(archive).open(archive)) {
-                    unpack(archive, in, directory);
+                    new Unpacking(archive, status.getLen(), files.configuration(), directory).from(in);
+                } catch (IOException | RuntimeException e) {
+                    FileUtils.deleteQuietly(directory);
+                    throw e;
                 }
+                Runtime.getRuntime().addShutdownHook(new Thread(deleting(directory)));
                 UNPACKED.put(version, directory);
             }
             return directory;
@@ -80,37 +84,5 @@ public final class Archives {
         return () -> FileUtils.deleteQuietly(directory);
     }
 
-    private static void unpack(Path archive, InputStream in, File directory) throws IOException {
-        try (ArchiveInputStream entries = entries(archive.getName(), new BufferedInputStream(in))) {
-            for (ArchiveEntry entry = entries.getNextEntry(); entry != null; entry = entries.getNextEntry()) {
-                File target = new File(directory, entry.getName());
-                if (!target.toPath().normalize().startsWith(directory.toPath())) {
-                    throw InvalidInputException.of("Invalid name in " + archive + ": " + entry.getName()
-                            + " (expected names inside the archive)");
-                }
-                if (!entry.isDirectory()) {
-                    FileUtils.copyToFile(entries, target);
-                }
-            }
-        } catch (ArchiveException e) { // not both in one: their common class is another in each Spark's version
-            throw new IOException(e.getMessage(), e);
-        } catch (CompressorException e) {
-            throw new IOException(e.getMessage(), e);
-        }
-    }
-
-    private static ArchiveInputStream entries(String name, InputStream in)
-            throws ArchiveException, CompressorException {
-        if (name.toLowerCase(java.util.Locale.ROOT).endsWith(".zip")) {
-            return new ArchiveStreamFactory().createArchiveInputStream(ArchiveStreamFactory.ZIP, in);
-        }
-        boolean plain = name.toLowerCase(java.util.Locale.ROOT).endsWith(".tar");
-        return new ArchiveStreamFactory()
-                .createArchiveInputStream(
-                        ArchiveStreamFactory.TAR,
-                        plain
-                                ? in
-                                : new BufferedInputStream(
-                                        new CompressorStreamFactory(true).createCompressorInputStream(in)));
-    }
+    
 }

@@ -1,0 +1,88 @@
+package org.quorumsgd.session;
+
+import org.quorumsgd.agent.AgentReport;
+import org.quorumsgd.experiment.Experiment;
+import org.quorumsgd.preflight.GrantedCompute;
+import java.util.HashMap;
+import java.util.HashSet;
+import org.quorumsgd.driver.Kernels;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.quorumsgd.run.Manifest;
+import java.util.Map;
+import org.quorumsgd.ensemble.RoundRecord;
+import java.util.Set;
+import org.apache.spark.SparkEnv;
+
+import org.quorumsgd.agent.Place;
+
+/** Watches where the agents of a run compute, and warns of GPUs that stay idle and of processors that round differently. */
+final class ExecutorReports {
+    private static final Logger LOG = LoggerFactory.getLogger(ExecutorReports.class);
+
+    private final String runId;
+    private final boolean isNative;
+    private final RunConsole console;
+    private final GrantedCompute granted = GrantedCompute.of(SparkEnv.get().conf());
+    private final Set<Place> seen = new HashSet<>();
+
+    ExecutorReports(String runId, Experiment experiment, RunConsole console) {
+        this.runId = runId;
+        this.isNative = experiment.workload().agentMemory().isNative();
+        this.console = console;
+    }
+
+    /** Returns the kernels of the rounds before a resume. Earlier versions recorded only the settings from which they follow. */
+    static List<String> kernelsOf(Manifest before) {
+        if (!before.kernels().isEmpty() || !before.computing().containsKey("processor")) {
+            return before.kernels();
+        }
+        Map<String, String> first = new HashMap<>();
+        Map<String, String> last = new HashMap<>();
+        before.computing().forEach((name, joined) -> {
+            List<String> values = List.of(joined.replace("none", "").split("; ", -1));
+            first.put(name, values.get(0));
+            last.put(name, values.get(values.size() - 1));
+        });
+        return List.of(Kernels.of(first), Kernels.of(last));
+    }
+
+    /** Returns the manifest with the kernels that a resumed run used before. */
+    Manifest resumed(Manifest manifest, List<String> kernels) {
+        return isNative ? manifest.withKernels(kernels) : manifest;
+    }
+
+    /** Returns the manifest with the kernels of this round's agents; it is the same object if there is nothing new. */
+    Manifest after(RoundRecord round, Manifest manifest) {
+        List<Place> places = round.reports().stream()
+                .map(AgentReport::place)
+                .filter(place -> !place.kernels().isEmpty() && seen.add(place))
+                .toList();
+        if (places.isEmpty() || !isNative) {
+            return manifest;
+        }
+        granted.unusedGpus(places).ifPresent(this::warn);
+        Manifest now = manifest.withKernels(places.stream().map(ExecutorReports::kernels).toList());
+        if (now.kernels().equals(manifest.kernels())) {
+            return manifest;
+        }
+        if (now.kernels().size() > 1) {
+            warn("This run is not bit-exact, because its agents computed on processors that round differently: "
+                    + String.join("; ", now.kernels()));
+        }
+        return now;
+    }
+
+    private static String kernels(Place place) {
+        return place.device().equals("cpu") ? place.kernels() : "GPU " + place.device();
+    }
+
+    private void warn(String warning) {
+        if (console.isSilent()) {
+            LOG.warn("{}: {}", runId, warning);
+        } else {
+            console.println("Warning: " + warning);
+        }
+    }
+}

@@ -1,6 +1,5 @@
 package org.quorumsgd.agent;
 
-
 import java.io.Serializable;
 
 /**

@@ -1,6 +1,5 @@
 package org.quorumsgd.config;
 
-
 import static org.quorumsgd.config.ValueType.flag;
 import static org.quorumsgd.config.ValueType.integerAtLeast;
 import static org.quorumsgd.config.ValueType.listOf;

@@ -1,6 +1,5 @@
 package org.quorumsgd.config;
 
-
 /** How the training rows of a table are put in a new order for each epoch. */
 public enum Shuffle implements Choice {
     /** The order is stored unless the agents hold more than 2^26 rows together; then it is computed. */

@@ -1,19 +1,18 @@
 package org.quorumsgd.run;
 
-import java.util.Collection;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
-
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonPropertyOrder;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.ClockName;
 import org.quorumsgd.config.Keys;
@@ -144,7 +143,9 @@ public record Manifest(
      */
     @JsonProperty(value = "bit_exact", access = JsonProperty.Access.READ_ONLY)
     public boolean bitExact() {
-        return lateReports == 0 && kernels().size() <= 1 && !ClockName.REAL.label().equals(configuration.get(Keys.CLOCK.name()));
+        return lateReports == 0
+                && kernels().size() <= 1
+                && !ClockName.REAL.label().equals(configuration.get(Keys.CLOCK.name()));
     }
 
     /** Returns the kinds of native kernels that agents have computed with; each kind rounds differently. */

@@ -1,6 +1,5 @@
 package org.quorumsgd.nights;
 
-
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -107,8 +106,8 @@ final class ChangedSettings {
         manifest.computing()
                 .forEach((name, value) ->
                         settings.put(name.equals("processor") ? name : "native setting " + name, value));
-settings.remove("native setting " + Manifest.KERNELS); // it follows from the others
-return settings;
+        settings.remove("native setting " + Manifest.KERNELS); // it follows from the others
+        return settings;
     }
 
     private static String shortened(String hash) {

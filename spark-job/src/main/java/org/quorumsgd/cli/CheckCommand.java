@@ -1,14 +1,11 @@
 package org.quorumsgd.cli;
 
-import org.quorumsgd.preflight.SparkSettings;
-
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.LinkedHashSet;
 import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import org.apache.spark.SparkConf;
 import org.quorumsgd.batch.ContestExecution;
 import org.quorumsgd.batch.TextTable;
 import org.quorumsgd.config.Batch;
@@ -25,6 +22,7 @@ import org.quorumsgd.preflight.ChosenPlacement;
 import org.quorumsgd.preflight.GpuMemory;
 import org.quorumsgd.preflight.GrantedCompute;
 import org.quorumsgd.preflight.MemoryPreflight;
+import org.quorumsgd.preflight.SparkSettings;
 import org.quorumsgd.session.PlannedRun;
 import org.quorumsgd.session.RunLauncher;
 import org.quorumsgd.session.SparkApplication;

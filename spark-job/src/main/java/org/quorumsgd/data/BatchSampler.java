@@ -1,14 +1,12 @@
 package org.quorumsgd.data;
 
-import org.quorumsgd.config.Shuffle;
-
-import java.util.function.IntUnaryOperator;
-
 import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.function.IntUnaryOperator;
 import java.util.function.LongFunction;
 import org.apache.commons.rng.UniformRandomProvider;
 import org.apache.commons.rng.sampling.ArraySampler;
 import org.jspecify.annotations.Nullable;
+import org.quorumsgd.config.Shuffle;
 
 /**
  * Minibatches of one agent, addressable by step. With pi_e a random permutation of the agent's n positions for epoch e, batch t
@@ -28,7 +26,7 @@ public final class BatchSampler {
 
     private final int size;
     private final int batchSize;
-private final boolean stored;
+    private final boolean stored;
     private final LongFunction<? extends UniformRandomProvider> randomOfEpoch;
     private final AtomicReferenceArray<@Nullable Epoch> cache = new AtomicReferenceArray<>(CACHED_EPOCHS);
 
@@ -42,7 +40,12 @@ private final boolean stored;
     }
 
     /** Makes the sampler of one of {@code agents} agents that each hold about {@code size} positions. */
-    public BatchSampler(int size, int batchSize, LongFunction<? extends UniformRandomProvider> randomOfEpoch, int agents, Shuffle shuffle) {
+    public BatchSampler(
+            int size,
+            int batchSize,
+            LongFunction<? extends UniformRandomProvider> randomOfEpoch,
+            int agents,
+            Shuffle shuffle) {
         if (size < 1 || batchSize < 1) {
             throw new IllegalArgumentException(
                     "Invalid size and batch size: " + size + " and " + batchSize + " (expected at least 1 each)");
@@ -85,8 +88,8 @@ private final boolean stored;
             int within = (int) (element % size);
             int length = Math.min(size - within, batchSize - filled);
             for (int i = 0; i < length; i++) {
-batch[filled + i] = permutation.applyAsInt(within + i);
-}
+                batch[filled + i] = permutation.applyAsInt(within + i);
+            }
             filled += length;
             element += length;
         }
@@ -97,7 +100,7 @@ batch[filled + i] = permutation.applyAsInt(within + i);
         Epoch cached = cache.get(slot);
         if (cached == null || cached.index != epoch) {
             UniformRandomProvider random = randomOfEpoch.apply(epoch);
-cached = new Epoch(epoch, stored ? shuffled(random) : new ComputedPermutation(size, random));
+            cached = new Epoch(epoch, stored ? shuffled(random) : new ComputedPermutation(size, random));
             cache.set(slot, cached);
         }
         return cached.permutation;

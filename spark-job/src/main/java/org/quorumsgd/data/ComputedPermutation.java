@@ -1,9 +1,7 @@
 package org.quorumsgd.data;
 
 import java.util.Arrays;
-
 import java.util.function.IntUnaryOperator;
-
 import org.apache.commons.rng.UniformRandomProvider;
 
 /**

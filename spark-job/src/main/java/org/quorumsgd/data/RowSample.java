@@ -2,7 +2,6 @@ package org.quorumsgd.data;
 
 import java.util.HashMap;
 import java.util.Map;
-
 import org.apache.commons.rng.UniformRandomProvider;
 
 /** Draws rows without replacement in memory that grows with the sample, not with the table. */

@@ -4,9 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import java.util.TreeMap;
 
 /**
  * Names the native kernels of a process. oneDNN, OpenBLAS and libtorch choose theirs by the processor's maker and instruction set and by
@@ -29,7 +29,10 @@ public final class Kernels {
     public static String of(Map<String, String> computing) {
         String processor = computing.getOrDefault("processor", "");
         String instructions = processor.substring(processor.lastIndexOf(' ') + 1);
-        String maker = Stream.of("Intel", "AMD").filter(name -> processor.toLowerCase(Locale.ROOT).contains(name.toLowerCase(Locale.ROOT))).findFirst().orElse("");
+        String maker = Stream.of("Intel", "AMD")
+                .filter(name -> processor.toLowerCase(Locale.ROOT).contains(name.toLowerCase(Locale.ROOT)))
+                .findFirst()
+                .orElse("");
         List<String> parts = new ArrayList<>();
         parts.add(Computing.INSTRUCTIONS.contains(instructions) ? (maker + " " + instructions).strip() : processor);
         new TreeMap<>(computing).forEach((name, value) -> {

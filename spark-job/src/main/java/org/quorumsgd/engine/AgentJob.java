@@ -1,6 +1,5 @@
 package org.quorumsgd.engine;
 
-
 import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.List;
@@ -157,7 +156,7 @@ final class AgentJob<R> implements AgentAnswers<R> {
     private record OnTheOneElement<T, R>(Function<T, R> function) implements Function1<Iterator<T>, R>, Serializable {
         @Override
         public R apply(Iterator<T> partition) {
-AssignedGpu.ofTask();
+            AssignedGpu.ofTask();
             try {
                 return function.call(partition.next());
             } catch (RuntimeException e) {

@@ -1,15 +1,14 @@
 package org.quorumsgd.engine;
 
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.List;
-import org.slf4j.LoggerFactory;
-import org.jspecify.annotations.Nullable;
-import java.util.Set;
-import org.apache.spark.TaskContext;
-
 import com.sun.jna.Function;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.spark.TaskContext;
 import org.apache.spark.resource.ResourceInformation;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Makes the native libraries of an executor use the GPU that Spark assigned, by setting {@code CUDA_VISIBLE_DEVICES} before they load.
@@ -52,8 +51,10 @@ public final class AssignedGpu {
             used = addresses;
             show(String.join(",", addresses), System.getenv(VISIBLE_DEVICES));
         } else if (!used.contains(addresses.get(0)) && WARNED.add(GPU)) {
-            LOG.warn("A task was assigned GPU {}, but all tasks of this executor use GPU {}; give each executor one GPU",
-                    addresses.get(0), used.get(0));
+            LOG.warn(
+                    "A task was assigned GPU {}, but all tasks of this executor use GPU {}; give each executor one GPU",
+                    addresses.get(0),
+                    used.get(0));
         }
     }
 

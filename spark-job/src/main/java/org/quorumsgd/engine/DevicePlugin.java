@@ -1,16 +1,11 @@
 package org.quorumsgd.engine;
 
-
-import com.sun.jna.Function;
 import java.util.Map;
 import org.apache.spark.api.plugin.DriverPlugin;
 import org.apache.spark.api.plugin.ExecutorPlugin;
 import org.apache.spark.api.plugin.PluginContext;
 import org.apache.spark.api.plugin.SparkPlugin;
-import org.apache.spark.resource.ResourceInformation;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Selects an executor's GPU when the executor starts, before any task can load a native library; see {@link AssignedGpu}. */
 public final class DevicePlugin implements SparkPlugin {
@@ -30,6 +25,4 @@ public final class DevicePlugin implements SparkPlugin {
             }
         };
     }
-
-    
 }

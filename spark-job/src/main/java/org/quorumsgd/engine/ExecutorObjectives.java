@@ -1,6 +1,5 @@
 package org.quorumsgd.engine;
 
-
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.function.Function;
@@ -51,8 +50,8 @@ final class ExecutorObjectives {
     }
 
     private static PrefetchingObjective take(String runId, int agent, Problem problem) {
-AssignedGpu.ofTask();
-PrefetchingObjective idle = IDLE.remove(new Key(runId, agent));
+        AssignedGpu.ofTask();
+        PrefetchingObjective idle = IDLE.remove(new Key(runId, agent));
         return idle != null ? idle : new PrefetchingObjective(problem.open(agent), ComputeThreads.executor());
     }
 

@@ -1,6 +1,5 @@
 package org.quorumsgd.engine;
 
-
 import java.util.List;
 import java.util.Optional;
 import org.apache.spark.OneToOneDependency;
@@ -41,7 +40,7 @@ final class PlacedAgents<T> extends RDD<T> {
 
     @Override
     public Iterator<T> compute(Partition agent, TaskContext task) {
-AssignedGpu.ofTask();
+        AssignedGpu.ofTask();
         return parent().iterator(agent, task);
     }
 

@@ -1,7 +1,5 @@
 package org.quorumsgd.engine;
 
-import org.quorumsgd.driver.Kernels;
-
 import java.io.Serializable;
 import org.apache.spark.SparkEnv;
 import org.apache.spark.util.Utils;
@@ -10,6 +8,7 @@ import org.quorumsgd.agent.Place;
 import org.quorumsgd.agent.Problem;
 import org.quorumsgd.agent.RoundResult;
 import org.quorumsgd.coupling.Coupled;
+import org.quorumsgd.driver.Kernels;
 
 /** The one element of an agent's partition: what the last round made of the agent, and where and how fast. */
 record PlacedResult(RoundResult result, double seconds, Place place) implements Serializable {

@@ -1,9 +1,9 @@
 package org.quorumsgd.experiment;
 
 import org.quorumsgd.config.Assignment;
-import org.quorumsgd.data.BatchSampler;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.Keys;
+import org.quorumsgd.data.BatchSampler;
 
 /**
  * What one agent takes where it lives, estimated from sizes that are known before any work.
@@ -14,7 +14,7 @@ import org.quorumsgd.config.Keys;
  * @param mappedBytes its rows of a table, which are memory-mapped files on the local disk
  */
 public record MemoryEstimate(double heapBytes, double restingBytes, double nativeBytes, double mappedBytes) {
-/** Old and new state (position, velocity), gradient, and the backend's copies of parameters and gradient. */
+    /** Old and new state (position, velocity), gradient, and the backend's copies of parameters and gradient. */
     private static final int VECTORS = 7;
 
     private static final int OF_BACKEND = 2;
@@ -32,7 +32,9 @@ public record MemoryEstimate(double heapBytes, double restingBytes, double nativ
      */
     MemoryEstimate withRows(Configuration configuration, long trainingRows, long otherRows, long recordBytes) {
         int agents = configuration.value(Keys.AGENTS);
-        long held = configuration.value(Keys.DATA_ASSIGNMENT) == Assignment.REPLICATE ? trainingRows : trainingRows / agents;
+        long held = configuration.value(Keys.DATA_ASSIGNMENT) == Assignment.REPLICATE
+                ? trainingRows
+                : trainingRows * configuration.value(Keys.GROUPS) / agents;
         double order = BatchSampler.heapBytes(held, agents, configuration.value(Keys.SHUFFLE));
         double mapped = (held + (double) otherRows / agents) * recordBytes;
         return new MemoryEstimate(heapBytes + order, restingBytes + order, nativeBytes, mappedBytes + mapped);
@@ -55,6 +57,8 @@ public record MemoryEstimate(double heapBytes, double restingBytes, double nativ
 
     /** The mean over agents of which a share rests. */
     public MemoryEstimate resting(double share) {
-        return new MemoryEstimate(heapBytes - share * (heapBytes - restingBytes), restingBytes, nativeBytes, mappedBytes);
+        return new MemoryEstimate(
+                heapBytes - share * (heapBytes - restingBytes), restingBytes, nativeBytes, mappedBytes);
     }
 }
+// auto-import

@@ -102,7 +102,12 @@ record TableWorkload(
     /** Rows stay in files. */
     @Override
     public MemoryEstimate agentMemory() {
-        return MemoryEstimate.of(parameters(), 0, network.nativeBytes());
+        return MemoryEstimate.of(parameters(), 0, network.nativeBytes())
+                .withRows(
+                        configuration,
+                        table.trainingRows(),
+                        table.validationRows() + table.testRows(),
+                        table.recordBytes());
     }
 
     @Override
@@ -157,3 +162,4 @@ record TableWorkload(
         return measures;
     }
 }
+// auto-import

@@ -1,10 +1,8 @@
 package org.quorumsgd.files;
 
-import java.io.InputStream;
-
 import java.io.FileNotFoundException;
-
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.StandardCopyOption;
@@ -32,7 +30,7 @@ final class AtomicFile {
 
     private static final Set<String> AZURE = Set.of("abfs", "abfss", "wasb", "wasbs", "adl");
 
-private static final Pattern UNFINISHED = Pattern.compile("\\..+\\.[0-9a-f-]{36}\\.tmp");
+    private static final Pattern UNFINISHED = Pattern.compile("\\..+\\.[0-9a-f-]{36}\\.tmp");
 
     private AtomicFile() {}
 
@@ -61,10 +59,10 @@ private static final Pattern UNFINISHED = Pattern.compile("\\..+\\.[0-9a-f-]{36}
             try {
                 content.write(fileSystem, beside);
                 if (isAzure(fileSystem)) {
-overwrite(fileSystem, beside, file);
-} else {
-rename(fileSystem, beside, file);
-}
+                    overwrite(fileSystem, beside, file);
+                } else {
+                    rename(fileSystem, beside, file);
+                }
             } catch (IOException | RuntimeException | FSError e) {
                 discard(fileSystem, beside, e);
                 throw e;

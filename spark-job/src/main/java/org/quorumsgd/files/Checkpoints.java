@@ -1,6 +1,5 @@
 package org.quorumsgd.files;
 
-
 import java.io.ByteArrayOutputStream;
 import java.io.FileNotFoundException;
 import java.io.IOException;
@@ -54,7 +53,7 @@ public final class Checkpoints {
     /** Name of the one that the run goes on from; empty for none. */
     private String inUse = "";
 
-private Attempts.Write guard = () -> {};
+    private Attempts.Write guard = () -> {};
 
     Checkpoints(FileSystem fileSystem, Path directory, String experimentSha256, int kept) {
         this.fileSystem = fileSystem;
@@ -64,14 +63,14 @@ private Attempts.Write guard = () -> {};
     }
 
     /** Makes writes depend on a check that throws if this process may no longer write. */
-Checkpoints guardedBy(Attempts.Write check) {
-guard = check;
-return this;
-}
+    Checkpoints guardedBy(Attempts.Write check) {
+        guard = check;
+        return this;
+    }
 
-/** An empty directory for a new checkpoint; nobody takes it for one before {@link #commit}. */
+    /** An empty directory for a new checkpoint; nobody takes it for one before {@link #commit}. */
     public String begin() throws IOException {
-guard.run();
+        guard.run();
         Path path = new Path(directory, ".begun");
         Attempts.at(path.toString(), () -> {
             fileSystem.delete(path, true);
@@ -103,7 +102,7 @@ guard.run();
             Map<String, String> rows)
             throws IOException {
         guard.run();
-Path path = new Path(begun);
+        Path path = new Path(begun);
         Map<String, String> vectors = new TreeMap<>(agentVectors);
         Map<String, Vector> ofDriver = new TreeMap<>(StateFormat.vectors(state));
         ofDriver.putAll(SelectionFormat.vectors(selection));
@@ -118,7 +117,7 @@ Path path = new Path(begun);
         AtomicFile.write(fileSystem, new Path(path, STATE_SHA256), out -> out.write(checksumLine(json)));
         Path target = new Path(directory, String.format(Locale.ROOT, "round-%09d", state.rounds()));
         Attempts.at(target.toString(), () -> {
-guard.run();
+            guard.run();
             if (!fileSystem.exists(path)) {
                 return; // renamed by an attempt that was told otherwise
             }
@@ -143,7 +142,7 @@ guard.run();
         ByteArrayOutputStream csv = new ByteArrayOutputStream();
         RunDirectory.append(new TableWriter(csv, schema), rows);
         guard.run();
-AtomicFile.write(fileSystem, new Path(rowsDirectory(), name), csv::writeTo);
+        AtomicFile.write(fileSystem, new Path(rowsDirectory(), name), csv::writeTo);
         return Map.of(name, QuorumHash.sha256(csv.toByteArray()));
     }
 

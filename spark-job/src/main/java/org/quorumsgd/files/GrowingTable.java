@@ -1,6 +1,5 @@
 package org.quorumsgd.files;
 
-
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -48,7 +47,7 @@ final class GrowingTable implements Closeable {
     }
 
     private void attempt(Attempts.Write write) throws IOException {
-directory.checkWriter();
+        directory.checkWriter();
         Attempts.at(name(), () -> {
             if (broken) {
                 beginAnew();

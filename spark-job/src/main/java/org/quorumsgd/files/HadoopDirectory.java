@@ -1,6 +1,5 @@
 package org.quorumsgd.files;
 
-
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

@@ -1,6 +1,5 @@
 package org.quorumsgd.files;
 
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
@@ -52,7 +51,7 @@ public final class RunDirectory {
 
     private final FileSystem fileSystem;
     private final Path path;
-private @Nullable WriterMark mark;
+    private @Nullable WriterMark mark;
 
     /** What goes into a file that is written whole. */
     @FunctionalInterface
@@ -185,7 +184,7 @@ private @Nullable WriterMark mark;
 
     /** Deletes all of them, as far as that goes; a finished run needs none. */
     public void clearCheckpoints() throws IOException {
-checkWriter();
+        checkWriter();
         Unneeded.delete(fileSystem, file(CHECKPOINTS));
     }
 
@@ -201,7 +200,7 @@ checkWriter();
 
     /** Deletes files that a driver which was killed had not finished. */
     public void clearUnfinished() throws IOException {
-checkWriter();
+        checkWriter();
         for (FileStatus file : fileSystem.listStatus(path)) {
             if (AtomicFile.isUnfinished(file.getPath().getName())) {
                 Unneeded.delete(fileSystem, file.getPath());
@@ -225,7 +224,7 @@ checkWriter();
     /** Writes or replaces a whole file, such as model.zip; a reader never finds a part of it. */
     public void write(String name, Content content) throws IOException {
         checkWriter();
-AtomicFile.write(fileSystem, file(name), content);
+        AtomicFile.write(fileSystem, file(name), content);
     }
 
     /** Writes or replaces a whole table as CSV. */
@@ -253,7 +252,7 @@ AtomicFile.write(fileSystem, file(name), content);
 
     private <T> T read(String name, BiFunction<String, byte[], T> fromJson) throws IOException {
         try (InputStream in = AtomicFile.open(fileSystem, file(name))) {
- return fromJson.apply(
+            return fromJson.apply(
                     file(name).toString(),
                     WholeFile.read(in, "file of a run", file(name).toString()));
         }
@@ -265,7 +264,7 @@ AtomicFile.write(fileSystem, file(name), content);
      */
     TableWriter beginTable(TableSchema schema, List<Row> kept) throws IOException {
         checkWriter();
-fileSystem.delete(csv(schema), false); // were it a link, its target would be written
+        fileSystem.delete(csv(schema), false); // were it a link, its target would be written
         TableWriter table = new TableWriter(new FlushedStream(fileSystem.create(csv(schema), true)), schema);
         try {
             append(table, kept);
@@ -286,7 +285,7 @@ fileSystem.delete(csv(schema), false); // were it a link, its target would be wr
 
     /** Writes a finished table once more, as one Parquet file. */
     public void writeParquet(TableSchema schema) throws IOException {
-checkWriter();
+        checkWriter();
         AtomicFile.replace(fileSystem, file(schema.name() + ".parquet"), (files, beside) -> {
             try (TableReader rows = new TableReader(csv(schema).toString(), fileSystem.open(csv(schema)), schema)) {
                 ParquetTable.write(files, beside, schema, rows);

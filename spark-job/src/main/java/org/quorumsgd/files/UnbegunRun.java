@@ -1,6 +1,5 @@
 package org.quorumsgd.files;
 
-
 import java.io.IOException;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileStatus;

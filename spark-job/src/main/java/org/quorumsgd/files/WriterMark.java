@@ -1,19 +1,17 @@
 package org.quorumsgd.files;
 
-import java.io.IOException;
-import java.io.InputStream;
-import org.slf4j.LoggerFactory;
-import java.util.Optional;
-import java.util.regex.Pattern;
-
-import java.util.function.LongSupplier;
-import java.time.Duration;
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.FileNotFoundException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import java.util.regex.Pattern;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps two attempts of a task from writing one run directory. Spark starts a second attempt when it loses an executor, which may still
@@ -57,7 +55,8 @@ public final class WriterMark {
      * @param nanoTime a monotonic clock
      * @throws SupersededException if a later attempt has claimed the run
      */
-    public static WriterMark claim(RunDirectory run, String application, long attempt, boolean retry, LongSupplier nanoTime)
+    public static WriterMark claim(
+            RunDirectory run, String application, long attempt, boolean retry, LongSupplier nanoTime)
             throws IOException {
         WriterMark mark = new WriterMark(run, application + " " + attempt, nanoTime);
         Optional<String> before = mark.holder();

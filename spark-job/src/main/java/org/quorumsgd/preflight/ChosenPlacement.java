@@ -1,7 +1,5 @@
 package org.quorumsgd.preflight;
 
-import org.apache.spark.SparkContext;
-
 import java.io.Serializable;
 import java.util.regex.Pattern;
 import org.apache.spark.SparkConf;
@@ -44,9 +42,9 @@ public record ChosenPlacement(Place place, String reason, boolean possible) impl
     private static final int MOST_TASKS = 256;
 
     /** Only with this setting does speculation copy the one task of a stage. */
-private static final String LONE_SPECULATION = "spark.speculation.task.duration.threshold";
+    private static final String LONE_SPECULATION = "spark.speculation.task.duration.threshold";
 
-private static final Pattern ONE_JVM = Pattern.compile("local(\\[[^],]*])?");
+    private static final Pattern ONE_JVM = Pattern.compile("local(\\[[^],]*])?");
 
     /** Bytes of all positions from which on slices are faster than the way through the driver (docs/performance.md). */
     private static final long LARGE_ROUND = 32L << 20;

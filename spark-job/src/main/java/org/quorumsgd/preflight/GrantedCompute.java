@@ -1,19 +1,16 @@
 package org.quorumsgd.preflight;
 
-import java.util.Collection;
-import java.util.Optional;
-
-import org.quorumsgd.agent.Place;
-
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.spark.SparkConf;
 import org.jspecify.annotations.Nullable;
+import org.quorumsgd.agent.Place;
 import org.quorumsgd.config.Problems;
-import org.quorumsgd.experiment.Workload;
 
 /**
  * What Spark grants the agents to compute with.
@@ -83,8 +80,9 @@ public record GrantedCompute(String cores, int cpusAnAgent, int openMpThreads, i
             return Optional.empty();
         }
         String others = executors.size() == 1 ? "" : ", as do " + (executors.size() - 1) + " more";
-        return Optional.of(GPUS + " = " + gpus + ", but " + executors.get(0) + " computes on the CPU" + others
-                + " (a GPU needs CUDA and cuDNN there, and a build with -Pcuda, or with -Pgpu for model.backend = torch)");
+        return Optional.of(
+                GPUS + " = " + gpus + ", but " + executors.get(0) + " computes on the CPU" + others
+                        + " (a GPU needs CUDA and cuDNN there, and a build with -Pcuda, or with -Pgpu for model.backend = torch)");
     }
 
     public List<String> warnings() {

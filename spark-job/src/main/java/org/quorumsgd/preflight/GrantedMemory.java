@@ -1,10 +1,9 @@
 package org.quorumsgd.preflight;
 
-import org.apache.spark.deploy.SparkHadoopUtil;
-import java.util.stream.Stream;
-
 import java.util.Locale;
+import java.util.stream.Stream;
 import org.apache.spark.SparkConf;
+import org.apache.spark.deploy.SparkHadoopUtil;
 
 /**
  * What Spark grants the processes of a run, and how many agents live in each.
@@ -23,14 +22,16 @@ public record GrantedMemory(
         double nativeBytes,
         String heapSetting,
         String nativeSetting,
-        int agents, boolean local, boolean countsMappedFiles) {
+        int agents,
+        boolean local,
+        boolean countsMappedFiles) {
     static final String DRIVER = "spark.driver.memory";
     private static final String EXECUTOR = "spark.executor.memory";
     private static final String JAVA_OPTIONS = "spark.executor.defaultJavaOptions";
     private static final String OVERHEAD = "spark.executor.memoryOverhead";
     private static final String INSTANCES = "spark.executor.instances";
-private static final String DYNAMIC = "spark.dynamicAllocation.";
-private static final double MIB = 1 << 20;
+    private static final String DYNAMIC = "spark.dynamicAllocation.";
+    private static final double MIB = 1 << 20;
     private static final double LEAST_OVERHEAD_MIB = 384;
     private static final int USUAL_INSTANCES = 2;
 
@@ -56,7 +57,8 @@ private static final double MIB = 1 << 20;
     static GrantedMemory of(SparkConf conf, double driverHeapBytes, int agents) {
         String master = conf.get("spark.master", "local[*]");
         if (master.equals("local") || master.startsWith("local[")) {
-            return new GrantedMemory(driverHeapBytes, driverHeapBytes, driverHeapBytes, DRIVER, DRIVER, agents, true, false);
+            return new GrantedMemory(
+                    driverHeapBytes, driverHeapBytes, driverHeapBytes, DRIVER, DRIVER, agents, true, false);
         }
         boolean container = master.startsWith("yarn") || master.startsWith("k8s:");
         double heap = conf.getSizeAsMb(EXECUTOR, "1g") * MIB;
@@ -67,7 +69,15 @@ private static final double MIB = 1 << 20;
         }
         double usual = Math.max(LEAST_OVERHEAD_MIB * MIB, overheadFactor(conf) * heap);
         double overhead = conf.contains(OVERHEAD) ? conf.getSizeAsMb(OVERHEAD, "0") * MIB : usual;
-        return new GrantedMemory(driverHeapBytes, heap, overhead, EXECUTOR, OVERHEAD, agentsEach, false, master.startsWith("yarn") && countsMappedFiles(conf));
+        return new GrantedMemory(
+                driverHeapBytes,
+                heap,
+                overhead,
+                EXECUTOR,
+                OVERHEAD,
+                agentsEach,
+                false,
+                master.startsWith("yarn") && countsMappedFiles(conf));
     }
 
     /** By default, YARN measures a container by its resident size, which includes the pages of mapped files. */
@@ -96,7 +106,8 @@ private static final double MIB = 1 << 20;
 
     /** The same where all agents live in one executor, with the loop around them. */
     GrantedMemory together(int all) {
-        return new GrantedMemory(driverHeapBytes, heapBytes, nativeBytes, heapSetting, nativeSetting, all, true, countsMappedFiles);
+        return new GrantedMemory(
+                driverHeapBytes, heapBytes, nativeBytes, heapSetting, nativeSetting, all, true, countsMappedFiles);
     }
 
     /** Whether agents live where YARN or Kubernetes counts all memory. */

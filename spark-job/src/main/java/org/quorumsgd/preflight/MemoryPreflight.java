@@ -1,7 +1,5 @@
 package org.quorumsgd.preflight;
 
-import org.apache.spark.SparkContext;
-
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -86,7 +84,8 @@ public record MemoryPreflight(
         double oldAndNew = 2.0 * Float.BYTES * experiment.workload().parameters();
         double more = (experiment.keepsSquares() ? oldAndNew : 0)
                 + (experiment.compresses() ? oldAndNew + experiment.bytesOfAnAgent() : 0);
-        return new MemoryEstimate(agent.heapBytes() + more, agent.restingBytes(), agent.nativeBytes(), agent.mappedBytes());
+        return new MemoryEstimate(
+                agent.heapBytes() + more, agent.restingBytes(), agent.nativeBytes(), agent.mappedBytes());
     }
 
     /**
@@ -161,7 +160,8 @@ public record MemoryPreflight(
         if (heapBytes() > granted.heapBytes()) {
             problems.add(sentence(granted.heapSetting(), granted.heapBytes(), heapBytes() + SPARK_BYTES, "heap"));
         }
-        boolean rowsOverflow = countedRowBytes() > 0 && countedRowBytes() + Math.min(heapBytes(), granted.heapBytes()) > granted.containerBytes();
+        boolean rowsOverflow = countedRowBytes() > 0
+                && countedRowBytes() + Math.min(heapBytes(), granted.heapBytes()) > granted.containerBytes();
         if (nativeBytes() / NATIVE_ERROR > granted.nativeBytes() || rowsOverflow) {
             problems.add(sentence(granted.nativeSetting(), granted.nativeBytes(), offHeapWanted(), offHeap()));
         }
@@ -196,9 +196,12 @@ public record MemoryPreflight(
                     "agent off-heap", "about " + ByteSizes.text((long) agent.nativeBytes()) + " beside the libraries'");
         }
         if (agent.mappedBytes() > 0) {
-            rows.put("agent rows", "about " + ByteSizes.text((long) agent.mappedBytes()) + " on the local disk, memory-mapped");
+            rows.put(
+                    "agent rows",
+                    "about " + ByteSizes.text((long) agent.mappedBytes()) + " on the local disk, memory-mapped");
         }
-        rows.put(granted.local() ? "granted" : "granted an executor",
+        rows.put(
+                granted.local() ? "granted" : "granted an executor",
                 String.format(
                         Locale.ROOT,
                         "%s heap (%s), %s off-heap (%s), for %d %s",
@@ -252,8 +255,8 @@ public record MemoryPreflight(
         long byHeap = count(granted.heapBytes() - SPARK_BYTES - driver, agent.heapBytes());
         String where = granted.local() ? "" : " an executor";
         double offHeap = agent.nativeBytes() + countedRowBytes() / granted.agents();
-if (offHeap == 0) {
- return String.format(Locale.ROOT, "about %,d%s", byHeap, where);
+        if (offHeap == 0) {
+            return String.format(Locale.ROOT, "about %,d%s", byHeap, where);
         }
         long byNative = count(granted.nativeBytes() - LIBRARY_BYTES, offHeap);
         return String.format(

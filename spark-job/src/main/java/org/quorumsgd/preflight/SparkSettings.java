@@ -2,7 +2,6 @@ package org.quorumsgd.preflight;
 
 import org.apache.spark.SparkConf;
 import org.apache.spark.SparkContext;
-
 import org.apache.spark.SparkContext$;
 import scala.Option;
 

@@ -1,8 +1,6 @@
 package org.quorumsgd.session;
 
 import java.io.IOException;
-import org.quorumsgd.files.WriterMark;
-
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -13,6 +11,7 @@ import org.apache.spark.scheduler.SparkListenerEvent;
 import org.quorumsgd.engine.JobLabels;
 import org.quorumsgd.experiment.Experiment;
 import org.quorumsgd.files.RunDirectory;
+import org.quorumsgd.files.WriterMark;
 
 record DriverHome(JavaSparkContext context) implements Home {
     @Override

@@ -1,21 +1,20 @@
 package org.quorumsgd.session;
 
-import org.quorumsgd.agent.AgentReport;
-import org.quorumsgd.experiment.Experiment;
-import org.quorumsgd.preflight.GrantedCompute;
 import java.util.HashMap;
 import java.util.HashSet;
-import org.quorumsgd.driver.Kernels;
 import java.util.List;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import org.quorumsgd.run.Manifest;
 import java.util.Map;
-import org.quorumsgd.ensemble.RoundRecord;
 import java.util.Set;
 import org.apache.spark.SparkEnv;
-
+import org.quorumsgd.agent.AgentReport;
 import org.quorumsgd.agent.Place;
+import org.quorumsgd.driver.Kernels;
+import org.quorumsgd.ensemble.RoundRecord;
+import org.quorumsgd.experiment.Experiment;
+import org.quorumsgd.preflight.GrantedCompute;
+import org.quorumsgd.run.Manifest;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Watches where the agents of a run compute, and warns of GPUs that stay idle and of processors that round differently. */
 final class ExecutorReports {
@@ -63,7 +62,8 @@ final class ExecutorReports {
             return manifest;
         }
         granted.unusedGpus(places).ifPresent(this::warn);
-        Manifest now = manifest.withKernels(places.stream().map(ExecutorReports::kernels).toList());
+        Manifest now = manifest.withKernels(
+                places.stream().map(ExecutorReports::kernels).toList());
         if (now.kernels().equals(manifest.kernels())) {
             return manifest;
         }

@@ -1,7 +1,6 @@
 package org.quorumsgd.session;
 
 import java.io.IOException;
-
 import java.util.Map;
 import java.util.Optional;
 import org.apache.hadoop.fs.Path;

@@ -1,7 +1,5 @@
 package org.quorumsgd.session;
 
-import org.quorumsgd.preflight.SparkSettings;
-
 import com.fasterxml.jackson.core.JsonProcessingException;
 import java.io.IOException;
 import java.util.Optional;
@@ -18,6 +16,7 @@ import org.quorumsgd.files.UnbegunRun;
 import org.quorumsgd.preflight.ChosenPlacement;
 import org.quorumsgd.preflight.GrantedCompute;
 import org.quorumsgd.preflight.MemoryPreflight;
+import org.quorumsgd.preflight.SparkSettings;
 import org.quorumsgd.run.Manifest;
 import org.quorumsgd.run.RunStatus;
 
@@ -63,7 +62,8 @@ public record PlannedRun(
                 replay.isEmpty() ? Optional.empty() : Replay.read(hadoop, replay.get(), configuration, problems);
         boolean resumed = checkDirectory(configuration, hadoop, output, id, resume, problems);
         Configuration effective = resumed
-                ? ResumePoint.withShuffleOf(RunDirectory.open(hadoop, output, id).manifest(), configuration)
+                ? ResumePoint.withShuffleOf(
+                        RunDirectory.open(hadoop, output, id).manifest(), configuration)
                 : configuration;
         Experiment experiment = problems.attempt(() -> checkExperiment(effective, hadoop, problems));
         if (experiment != null && !resumed) {
@@ -140,8 +140,8 @@ public record PlannedRun(
         SparkConf asked = SparkSettings.current();
         MemoryPreflight.of(experiment).check(problems);
         if (experiment.workload().agentMemory().isNative()) {
-GrantedCompute.of(asked).check(problems);
-}
+            GrantedCompute.of(asked).check(problems);
+        }
         ChosenPlacement.of(experiment.configuration(), asked).check(problems);
     }
 

@@ -1,8 +1,5 @@
 package org.quorumsgd.session;
 
-import org.quorumsgd.config.DataFormat;
-import org.quorumsgd.config.Shuffle;
-
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
@@ -14,11 +11,13 @@ import java.util.Map;
 import java.util.Optional;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.ConfigurationLoader;
+import org.quorumsgd.config.DataFormat;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Key;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.config.Secrets;
+import org.quorumsgd.config.Shuffle;
 import org.quorumsgd.driver.Versions;
 import org.quorumsgd.files.Checkpoint;
 import org.quorumsgd.files.Checkpoints;
@@ -35,7 +34,12 @@ import org.quorumsgd.run.Resumption;
  * @param lateReports how many there were before, see {@link Manifest}
  * @param kernels with which the rounds before were computed
  */
-record ResumePoint(Optional<Checkpoint> checkpoint, Instant begun, List<Resumption> resumptions, long lateReports, List<String> kernels) {
+record ResumePoint(
+        Optional<Checkpoint> checkpoint,
+        Instant begun,
+        List<Resumption> resumptions,
+        long lateReports,
+        List<String> kernels) {
 
     private static final String SAME = "as in the run to resume";
     private static final int MOST_RETURNS = 8;
@@ -51,7 +55,12 @@ record ResumePoint(Optional<Checkpoint> checkpoint, Instant begun, List<Resumpti
         Optional<Checkpoint> checkpoint = checkpoints.newestIntact();
         List<Resumption> resumptions = new ArrayList<>(before.resumptions());
         resumptions.add(new Resumption(now, rounds(checkpoint), Versions.commit()));
-        return new ResumePoint(checkpoint, before.start(), resumptions, before.lateReports(), checkpoint.isPresent() ? ExecutorReports.kernelsOf(before) : List.of());
+        return new ResumePoint(
+                checkpoint,
+                before.start(),
+                resumptions,
+                before.lateReports(),
+                checkpoint.isPresent() ? ExecutorReports.kernelsOf(before) : List.of());
     }
 
     /** What decides the bits of a round, as one hash. */
@@ -111,9 +120,11 @@ record ResumePoint(Optional<Checkpoint> checkpoint, Instant begun, List<Resumpti
     /** Returns the configuration with the order of rows that the run started with; earlier versions always stored it. */
     static Configuration withShuffleOf(Manifest manifest, Configuration configuration) {
         Object before = manifest.configuration().getOrDefault(Keys.SHUFFLE.name(), Shuffle.STORED.label());
-        return configuration.value(Keys.DATA_FORMAT) != DataFormat.TABLE || before.equals(configuration.value(Keys.SHUFFLE).label())
+        return configuration.value(Keys.DATA_FORMAT) != DataFormat.TABLE
+                        || before.equals(configuration.value(Keys.SHUFFLE).label())
                 ? configuration
-                : ConfigurationLoader.fromText(configuration.render(), "the run to resume", List.of(Keys.SHUFFLE.name() + "=" + before));
+                : ConfigurationLoader.fromText(
+                        configuration.render(), "the run to resume", List.of(Keys.SHUFFLE.name() + "=" + before));
     }
 
     /** What the run of the manifest was begun with. */

@@ -1,7 +1,5 @@
 package org.quorumsgd.session;
 
-import org.quorumsgd.preflight.SparkSettings;
-
 import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Instant;
@@ -36,6 +34,7 @@ import org.quorumsgd.files.Scratch;
 import org.quorumsgd.preflight.GrantedCompute;
 import org.quorumsgd.preflight.GrantedMemory;
 import org.quorumsgd.preflight.MemoryPreflight;
+import org.quorumsgd.preflight.SparkSettings;
 import org.quorumsgd.run.Manifest;
 import org.quorumsgd.run.RunStatus;
 import org.quorumsgd.run.Summary;
@@ -201,8 +200,15 @@ public record RunLauncher(JavaSparkContext context, Interruption interruption, R
         }
     }
 
-    private static ExitCode train(Home home, PlannedRun run, LoadedWorkload loaded, RunDirectory directory,
-            Instant start, Interruption interruption, RunConsole console) throws IOException {
+    private static ExitCode train(
+            Home home,
+            PlannedRun run,
+            LoadedWorkload loaded,
+            RunDirectory directory,
+            Instant start,
+            Interruption interruption,
+            RunConsole console)
+            throws IOException {
         Configuration configuration = run.experiment().configuration();
         Checkpoints checkpoints = directory.checkpoints(
                 ResumePoint.experimentSha256(configuration, loaded.dataSha256()),

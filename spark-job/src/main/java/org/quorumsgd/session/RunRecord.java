@@ -1,6 +1,5 @@
 package org.quorumsgd.session;
 
-
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Locale;
@@ -37,7 +36,7 @@ final class RunRecord {
     private final Experiment experiment;
     private final LoadedWorkload loaded;
     private final RunEvents events;
-private final ExecutorReports executors;
+    private final ExecutorReports executors;
     private Manifest manifest;
     private String quorumSha256 = "";
     private @Nullable Summary summary;
@@ -51,8 +50,9 @@ private final ExecutorReports executors;
             Home home,
             String id,
             ResumePoint from,
-            Optional<Replay> replay, RunConsole console) {
-this.executors = new ExecutorReports(id, experiment, console);
+            Optional<Replay> replay,
+            RunConsole console) {
+        this.executors = new ExecutorReports(id, experiment, console);
         this.directory = directory;
         this.experiment = experiment;
         this.loaded = loaded;

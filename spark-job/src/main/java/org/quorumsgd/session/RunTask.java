@@ -1,7 +1,5 @@
 package org.quorumsgd.session;
 
-import org.quorumsgd.files.WriterMark;
-
 import java.io.IOException;
 import java.io.Serializable;
 import java.time.Instant;
@@ -24,6 +22,7 @@ import org.quorumsgd.experiment.Experiment;
 import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.files.UnbegunRun;
 import org.quorumsgd.files.UnwrittenException;
+import org.quorumsgd.files.WriterMark;
 import org.quorumsgd.preflight.ChosenPlacement;
 
 /**

@@ -1,18 +1,17 @@
 package org.quorumsgd.session;
 
 import java.io.IOException;
-import org.apache.spark.TaskContext;
-import org.quorumsgd.files.WriterMark;
-
 import java.util.Map;
 import java.util.Optional;
 import org.apache.hadoop.fs.Path;
+import org.apache.spark.TaskContext;
 import org.apache.spark.scheduler.SparkListenerEvent;
 import org.quorumsgd.driver.Computing;
 import org.quorumsgd.engine.DriverLink;
 import org.quorumsgd.engine.JobLabels;
 import org.quorumsgd.experiment.Experiment;
 import org.quorumsgd.files.RunDirectory;
+import org.quorumsgd.files.WriterMark;
 
 /** @param cluster as the driver knows it */
 record TaskHome(Map<String, Object> cluster) implements Home {
@@ -39,8 +38,12 @@ record TaskHome(Map<String, Object> cluster) implements Home {
     @Override
     public Runnable claim(RunDirectory directory, boolean resumed) throws IOException {
         TaskContext task = TaskContext.get();
-        WriterMark mark = WriterMark.claim(directory, String.valueOf(cluster.get("application_id")),
-                task.taskAttemptId(), task.attemptNumber() > 0, System::nanoTime);
+        WriterMark mark = WriterMark.claim(
+                directory,
+                String.valueOf(cluster.get("application_id")),
+                task.taskAttemptId(),
+                task.attemptNumber() > 0,
+                System::nanoTime);
         directory.writeOnlyWith(mark);
         return mark::release;
     }

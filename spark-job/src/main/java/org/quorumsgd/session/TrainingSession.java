@@ -1,6 +1,5 @@
 package org.quorumsgd.session;
 
-
 import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Supplier;

@@ -2,7 +2,6 @@ package org.quorumsgd.table;
 
 import java.util.List;
 import java.util.stream.IntStream;
-import org.apache.commons.rng.sampling.PermutationSampler;
 import org.apache.hadoop.fs.Path;
 import org.quorumsgd.config.Assignment;
 import org.quorumsgd.config.Configuration;
@@ -38,6 +37,7 @@ public record DealtTable(
         List<Part> parts,
         int shared,
         List<Integer> batchSizes,
+        Shuffle shuffle,
         RandomStreams streams)
         implements DealtExamples {
     /** Names of an agent's files. */
@@ -78,6 +78,7 @@ public record DealtTable(
                 parts,
                 shared,
                 AgentImages.batchSizes(run),
+                run.value(Keys.SHUFFLE),
                 new RandomStreams(run.value(Keys.SEED)));
     }
 
@@ -111,14 +112,15 @@ public record DealtTable(
         return new AgentExamples(
                 training,
                 rows(List.of(own)),
-                training.select(new PermutationSampler(streams.stream(Purpose.PROBE, agent, 0), training.size(), part)
-                        .sample()),
+                training.select(RowSample.of(streams.stream(Purpose.PROBE, agent, 0), training.size(), part)),
                 rows(List.of(file(parts.get(agent).validation()))),
                 rows(List.of(file(parts.get(agent).test()))),
                 new BatchSampler(
                         training.size(),
                         batchSizes.get(agent),
-                        epoch -> streams.stream(Purpose.SAMPLING, agent, epoch)));
+                        epoch -> streams.stream(Purpose.SAMPLING, agent, epoch),
+                        parts.size(),
+                        shuffle));
     }
 
     private Examples rows(List<RecordFile> held) {
@@ -129,3 +131,4 @@ public record DealtTable(
         return RecordFile.copyOf(files.file(new Path(directory, name)), length(preprocessing));
     }
 }
+// auto-import

@@ -1,20 +1,18 @@
 package org.quorumsgd.files;
 
-import java.net.URI;
-
-import java.io.IOException;
-import java.io.InputStream;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FSDataOutputStream;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.fs.RawLocalFileSystem;
 import org.apache.hadoop.util.Progressable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** A file is replaced on a file system that behaves as Azure's client does, by a process that dies at each step in turn. */
 final class AzureReplacementTest {
@@ -41,9 +39,11 @@ final class AzureReplacementTest {
         }
 
         @Override
-        public FSDataOutputStream create(Path file, boolean overwrite, int bufferSize, short replication, long blockSize, Progressable progress)
+        public FSDataOutputStream create(
+                Path file, boolean overwrite, int bufferSize, short replication, long blockSize, Progressable progress)
                 throws IOException {
-            super.create(file, overwrite, bufferSize, replication, blockSize, progress).close();
+            super.create(file, overwrite, bufferSize, replication, blockSize, progress)
+                    .close();
             step();
             return super.create(file, overwrite, bufferSize, replication, blockSize, progress);
         }

@@ -1,17 +1,16 @@
 package org.quorumsgd.files;
 
-import java.io.IOException;
-import java.util.List;
-import org.quorumsgd.run.RoundsTable;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import org.apache.hadoop.conf.Configuration;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.quorumsgd.run.RoundsTable;
 
 /** Of two attempts at one run, only the later one writes. */
 final class WriterMarkTest {

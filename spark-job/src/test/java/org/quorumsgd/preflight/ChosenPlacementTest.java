@@ -1,6 +1,5 @@
 package org.quorumsgd.preflight;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
@@ -40,7 +39,8 @@ final class ChosenPlacementTest {
         SparkConf conf = conf("yarn").set("spark.speculation", "true");
         assertThat(ChosenPlacement.of(packed, conf).place()).isEqualTo(ChosenPlacement.Place.ONE_TASK);
 
-        ChosenPlacement copied = ChosenPlacement.of(packed, conf.set("spark.speculation.task.duration.threshold", "1min"));
+        ChosenPlacement copied =
+                ChosenPlacement.of(packed, conf.set("spark.speculation.task.duration.threshold", "1min"));
         assertThat(copied.possible()).isFalse();
         assertThat(copied.reason()).contains("second copy");
     }

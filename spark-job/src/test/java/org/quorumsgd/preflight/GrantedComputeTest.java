@@ -1,14 +1,12 @@
 package org.quorumsgd.preflight;
 
-
-import org.quorumsgd.agent.Place;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
 
 import java.util.List;
 import org.apache.spark.SparkConf;
 import org.junit.jupiter.api.Test;
+import org.quorumsgd.agent.Place;
 import org.quorumsgd.config.Problems;
 
 class GrantedComputeTest {

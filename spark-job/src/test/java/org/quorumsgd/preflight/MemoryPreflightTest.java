@@ -1,6 +1,5 @@
 package org.quorumsgd.preflight;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -51,10 +50,14 @@ class MemoryPreflightTest {
 
     @ParameterizedTest
     @CsvSource({
-        "true, minExecutors, 4, 1", "true, initialExecutors, 4, 1", "true, maxExecutors, 1, 4",
-        "true, maxExecutors, 100, 2", "false, minExecutors, 4, 2"
+        "true, minExecutors, 4, 1",
+        "true, initialExecutors, 4, 1",
+        "true, maxExecutors, 1, 4",
+        "true, maxExecutors, 100, 2",
+        "false, minExecutors, 4, 2"
     })
-    void dynamicAllocationDecidesHowManyAgentsShareAnExecutor(boolean enabled, String setting, String value, int agents) {
+    void dynamicAllocationDecidesHowManyAgentsShareAnExecutor(
+            boolean enabled, String setting, String value, int agents) {
         SparkConf yarn = new SparkConf(false)
                 .set("spark.master", "yarn")
                 .set("spark.dynamicAllocation.enabled", String.valueOf(enabled))

@@ -1,7 +1,5 @@
 package org.quorumsgd.data.io;
 
-
-import java.io.BufferedInputStream;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -9,16 +7,9 @@ import java.nio.file.Files;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
-import org.apache.commons.compress.archivers.ArchiveEntry;
-import org.apache.commons.compress.archivers.ArchiveException;
-import org.apache.commons.compress.archivers.ArchiveInputStream;
-import org.apache.commons.compress.archivers.ArchiveStreamFactory;
-import org.apache.commons.compress.compressors.CompressorException;
-import org.apache.commons.compress.compressors.CompressorStreamFactory;
 import org.apache.commons.io.FileUtils;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
-import org.quorumsgd.config.InvalidInputException;
 
 /**
  * Data sets in the archives that they are downloaded in. Each JVM unpacks an archive once, into a temporary directory; from
@@ -83,6 +74,4 @@ public final class Archives {
     private static Runnable deleting(File directory) {
         return () -> FileUtils.deleteQuietly(directory);
     }
-
-    
 }

@@ -1,15 +1,13 @@
 package org.quorumsgd.data.io;
 
-import java.util.Collections;
-import java.nio.file.Files;
-import java.io.IOException;
-import java.io.InputStream;
-import org.quorumsgd.config.InvalidInputException;
-import java.util.Locale;
-import java.io.OutputStream;
-
 import java.io.BufferedInputStream;
 import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.util.Collections;
+import java.util.Locale;
 import org.apache.commons.compress.archivers.ArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
@@ -20,8 +18,8 @@ import org.apache.commons.compress.compressors.CompressorStreamFactory;
 import org.apache.commons.io.FileUtils;
 import org.apache.commons.io.IOUtils;
 import org.apache.hadoop.conf.Configuration;
-import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
+import org.quorumsgd.config.InvalidInputException;
 
 /**
  * Unpacks one archive into a directory. It rejects links, names outside the directory, and more bytes or entries than the limits allow:
@@ -66,7 +64,10 @@ final class Unpacking {
         }
         InputStream buffered = new BufferedInputStream(in);
         try {
-            tar(name.endsWith(".tar") ? buffered : new CompressorStreamFactory(true).createCompressorInputStream(buffered));
+            tar(
+                    name.endsWith(".tar")
+                            ? buffered
+                            : new CompressorStreamFactory(true).createCompressorInputStream(buffered));
         } catch (CompressorException e) {
             throw new IOException(e.getMessage(), e);
         }
@@ -74,7 +75,9 @@ final class Unpacking {
 
     private void tar(InputStream in) throws IOException {
         try (TarArchiveInputStream tar = new TarArchiveInputStream(new BufferedInputStream(in))) {
-            for (ArchiveEntry next = tar.getNextEntry(); next instanceof TarArchiveEntry entry; next = tar.getNextEntry()) {
+            for (ArchiveEntry next = tar.getNextEntry();
+                    next instanceof TarArchiveEntry entry;
+                    next = tar.getNextEntry()) {
                 add(entry, entry.isSymbolicLink() || entry.isLink(), tar);
             }
         }
@@ -105,8 +108,9 @@ final class Unpacking {
                     "Invalid name in " + archive + ": " + entry.getName() + " (expected names inside the archive)");
         }
         if (isLink) {
-            throw InvalidInputException.of("Invalid entry in " + archive + ": " + entry.getName()
-                    + " is a link (expected files and directories; pack it with tar -h --hard-dereference, or zip without -y)");
+            throw InvalidInputException.of(
+                    "Invalid entry in " + archive + ": " + entry.getName()
+                            + " is a link (expected files and directories; pack it with tar -h --hard-dereference, or zip without -y)");
         }
         if (++entries > maxEntries) {
             throw beyond(maxEntries, "entries", MAX_ENTRIES);
@@ -125,6 +129,9 @@ final class Unpacking {
         return InvalidInputException.of(String.format(
                 Locale.ROOT,
                 "Invalid archive %s: more than %,d %s (expected at most that many; unpack it yourself, or raise spark.hadoop.%s)",
-                archive, limit, what, setting));
+                archive,
+                limit,
+                what,
+                setting));
     }
 }

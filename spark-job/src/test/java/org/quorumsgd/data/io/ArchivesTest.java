@@ -1,15 +1,10 @@
 package org.quorumsgd.data.io;
 
-import java.nio.file.Files;
-import java.io.IOException;
-import org.quorumsgd.config.InvalidInputException;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.provider.ValueSource;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.zip.GZIPOutputStream;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
@@ -19,6 +14,10 @@ import org.apache.commons.compress.archivers.zip.UnixStat;
 import org.apache.commons.compress.archivers.zip.ZipArchiveEntry;
 import org.apache.commons.compress.archivers.zip.ZipArchiveOutputStream;
 import org.apache.hadoop.conf.Configuration;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.quorumsgd.config.InvalidInputException;
 
 /** Archives are unpacked within limits and without links. */
 final class ArchivesTest {
@@ -40,10 +39,12 @@ final class ArchivesTest {
             }
             return file.toString();
         }
-        try (TarArchiveOutputStream out = new TarArchiveOutputStream(new GZIPOutputStream(Files.newOutputStream(file)))) {
+        try (TarArchiveOutputStream out =
+                new TarArchiveOutputStream(new GZIPOutputStream(Files.newOutputStream(file)))) {
             for (int i = 0; i < 3; i++) {
                 boolean isLink = link && i == 2;
-                TarArchiveEntry entry = new TarArchiveEntry("file" + i, isLink ? TarConstants.LF_SYMLINK : TarConstants.LF_NORMAL);
+                TarArchiveEntry entry =
+                        new TarArchiveEntry("file" + i, isLink ? TarConstants.LF_SYMLINK : TarConstants.LF_NORMAL);
                 entry.setLinkName(isLink ? "file0" : "");
                 entry.setSize(isLink ? 0 : 1000);
                 out.putArchiveEntry(entry);
@@ -71,7 +72,8 @@ final class ArchivesTest {
         assertThatThrownBy(() -> limited(3000, 2).qualified(archive))
                 .isInstanceOf(InvalidInputException.class)
                 .hasMessageContaining("more than 2 entries");
-        assertThat(Path.of(limited(3000, 3).qualified(archive).toUri()).resolve("file2")).hasSize(1000);
+        assertThat(Path.of(limited(3000, 3).qualified(archive).toUri()).resolve("file2"))
+                .hasSize(1000);
     }
 
     @ParameterizedTest

@@ -61,4 +61,3 @@ public record MemoryEstimate(double heapBytes, double restingBytes, double nativ
                 heapBytes - share * (heapBytes - restingBytes), restingBytes, nativeBytes, mappedBytes);
     }
 }
-// auto-import

@@ -162,4 +162,3 @@ record TableWorkload(
         return measures;
     }
 }
-// auto-import

@@ -7,9 +7,11 @@ import org.quorumsgd.config.Assignment;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
+import org.quorumsgd.config.Shuffle;
 import org.quorumsgd.data.AgentExamples;
 import org.quorumsgd.data.BatchSampler;
 import org.quorumsgd.data.DealtExamples;
+import org.quorumsgd.data.DistinctRows;
 import org.quorumsgd.data.Examples;
 import org.quorumsgd.data.image.AgentImages;
 import org.quorumsgd.data.io.HadoopFiles;
@@ -112,7 +114,7 @@ public record DealtTable(
         return new AgentExamples(
                 training,
                 rows(List.of(own)),
-                training.select(RowSample.of(streams.stream(Purpose.PROBE, agent, 0), training.size(), part)),
+                training.select(DistinctRows.of(streams.stream(Purpose.PROBE, agent, 0), training.size(), part)),
                 rows(List.of(file(parts.get(agent).validation()))),
                 rows(List.of(file(parts.get(agent).test()))),
                 new BatchSampler(
@@ -131,4 +133,3 @@ public record DealtTable(
         return RecordFile.copyOf(files.file(new Path(directory, name)), length(preprocessing));
     }
 }
-// auto-import

@@ -103,6 +103,43 @@ final class YarnIT {
         assertThat(sha256("included")).isEqualTo(Oracle.sha256(configuration));
     }
 
+    @Test
+    void clusterModeTrainsOnATableAndScoresItAsLocalModeDoes() throws IOException {
+        String model = "model { preset = mlp, hidden = [8] }";
+        cluster.put(ClusterTable.write(directory.resolve("customers.csv")), "/data/customers.csv");
+        String table = cluster.uri("/data/customers.csv");
+        Path configuration = write("table.conf", ClusterTable.configuration(table, model));
+
+        try (JobProcess job = quorum(ONE_EXECUTOR, train(configuration.toString(), "table"))) {
+            cluster.endsWith(job, ExitCode.DONE);
+        }
+        try (JobProcess job =
+                quorum(ONE_EXECUTOR, ClusterTable.score(cluster.uri("/runs/table"), table, cluster.uri("/scores")))) {
+            cluster.endsWith(job, ExitCode.DONE);
+        }
+        new ClusterTable(directory.resolve("local-table"))
+                .assertSameAsLocal(
+                        model,
+                        cluster.copyOf("/runs/table"),
+                        cluster.copyOf("/scores").directory());
+    }
+
+    @Tag("long")
+    @Test
+    void clusterModeChecksATableAndRejectsAWrongOneWithCode2() throws IOException {
+        String table =
+                "agents = 2, data { format = table, table = \"SELECT double(id) x, id % 2 y FROM range(60)\" }\n";
+        Path right = write("right.conf", table + "data.label-column = y");
+        Path wrong = write("wrong.conf", table + "data.label-column = missing");
+        try (JobProcess job = quorum(ONE_EXECUTOR, List.of("check", right.toString()))) {
+            cluster.endsWith(job, ExitCode.DONE);
+        }
+        try (JobProcess job = quorum(ONE_EXECUTOR, train(wrong.toString(), "wrong"))) {
+            cluster.endsWith(job, ExitCode.INVALID_INPUT);
+        }
+        assertThat(cluster.exists("/runs/wrong")).isFalse();
+    }
+
     @Tag("long")
     @Test
     void clusterModeLosesAContainerAndNoBit() throws IOException {

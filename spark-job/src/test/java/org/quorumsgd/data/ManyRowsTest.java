@@ -42,7 +42,7 @@ final class ManyRowsTest {
                 .isBetween(4850L, 5150L);
         assertThat(IntStream.of(first).filter(row -> row % 2 == 0).count()).isBetween(4750L, 5250L);
         assertThat(new ComputedPermutation(rows, random(1)).applyAsInt(0)).isNotEqualTo(first[0]);
-        assertThat(RowSample.of(random(0), rows, 100)).doesNotHaveDuplicates();
+        assertThat(DistinctRows.of(random(0), rows, 100)).doesNotHaveDuplicates();
     }
 
     @Test
@@ -61,7 +61,7 @@ final class ManyRowsTest {
     @ParameterizedTest
     @CsvSource({"1, 1", "2, 2", "10, 9", "10, 10", "1000, 37", "100000, 512"})
     void aSampleIsThatOfEarlierVersions(int rows, int count) {
-        assertThat(RowSample.of(random(0), rows, count))
+        assertThat(DistinctRows.of(random(0), rows, count))
                 .isEqualTo(new PermutationSampler(random(0), rows, count).sample());
     }
 }

@@ -11,6 +11,23 @@ import org.junit.jupiter.api.Test;
 
 final class ComputingTest {
     @Test
+    void kernelsDependOnMakerInstructionsAndOverridesButNotOnTheModel() {
+        String skylake = Kernels.of(Map.of("processor", "Intel(R) Xeon(R) Gold 6148, family 6 model 85, avx512f"));
+        assertThat(skylake).isEqualTo("Intel avx512f");
+        assertThat(Kernels.of(Map.of(
+                        "processor",
+                        "INTEL(R) XEON(R) 8175M, family 6 model 85, avx512f",
+                        "OMP_NUM_THREADS",
+                        "1",
+                        "ONEDNN_VERBOSE",
+                        "1")))
+                .isEqualTo(skylake);
+        assertThat(Kernels.of(
+                        Map.of("processor", "AMD EPYC 7763, family 25 model 1, avx2", "OPENBLAS_CORETYPE", "Haswell")))
+                .isEqualTo("AMD avx2 OPENBLAS_CORETYPE=Haswell");
+    }
+
+    @Test
     void aProcessorIsItsNameItsModelAndItsNewestInstructions() {
         List<String> cpuinfo = List.of(
                 "processor\t: 0",

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.quorumsgd.cli.ClusterTable;
 import org.quorumsgd.cli.JobProcess;
 import org.quorumsgd.cli.Oracle;
 import org.quorumsgd.cli.RunFiles;
@@ -88,6 +89,27 @@ final class KubernetesIT {
         }
         assertThat(run("run").summary().quorumSha256()).isEqualTo(Oracle.sha256(directory.resolve("run.conf")));
         assertThat(server.done()).as("what the driver's role grants").contains("create pods", "watch pods");
+    }
+
+    @Tag("long")
+    @Test
+    void clusterModeTrainsOnATableAndScoresItAsLocalModeDoes() throws IOException {
+        String model = "model { preset = mlp, hidden = [8] }";
+        Path volume = kubelet.claim("quorum-runs");
+        ClusterTable.write(volume.resolve("customers.csv"));
+        String table = "/data/quorum/runs/customers.csv";
+        configure(Map.of("table.conf", ClusterTable.configuration(table, model)));
+        List<String> oneExecutor = List.of("--conf", "spark.executor.instances=1");
+
+        try (JobProcess submission = submit("table.conf", "table", oneExecutor)) {
+            assertThat(submission.exitCode()).as(said(submission)).isZero();
+        }
+        List<String> score = ClusterTable.score("/data/quorum/runs/table", table, "/data/quorum/runs/scores");
+        try (JobProcess submission = submit(score, oneExecutor)) {
+            assertThat(submission.exitCode()).as(said(submission)).isZero();
+        }
+        new ClusterTable(directory.resolve("local-table"))
+                .assertSameAsLocal(model, run("table"), volume.resolve("scores"));
     }
 
     @Tag("long")
@@ -246,9 +268,15 @@ final class KubernetesIT {
     }
 
     private JobProcess submit(String configuration, String id, List<String> furtherOptions) {
+        return submit(
+                List.of("train", "/etc/quorum/" + configuration, "--out", "/data/quorum/runs", "--run-id", id),
+                furtherOptions);
+    }
+
+    private JobProcess submit(List<String> job, List<String> furtherOptions) {
         List<String> command = new ArrayList<>();
         command.add(JobProcess.REPOSITORY.resolve("bin/quorum").toString());
-        command.addAll(List.of("train", "/etc/quorum/" + configuration, "--out", "/data/quorum/runs", "--run-id", id));
+        command.addAll(job);
         command.addAll(List.of("--master", "k8s://" + server.url(), "--", "--deploy-mode", "cluster"));
         command.addAll(
                 List.of("--properties-file", FILES.resolve("nightly.properties").toString()));

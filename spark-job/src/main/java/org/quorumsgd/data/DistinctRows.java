@@ -5,8 +5,8 @@ import java.util.Map;
 import org.apache.commons.rng.UniformRandomProvider;
 
 /** Draws rows without replacement in memory that grows with the sample, not with the table. */
-public final class RowSample {
-    private RowSample() {}
+public final class DistinctRows {
+    private DistinctRows() {}
 
     /**
      * Returns {@code count} different numbers from 0 to {@code rows} - 1, the same ones as commons-rng's {@code PermutationSampler}. It is

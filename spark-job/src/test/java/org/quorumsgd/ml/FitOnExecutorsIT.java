@@ -1,0 +1,80 @@
+package org.quorumsgd.ml;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.spark.launcher.JavaModuleOptions;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.quorumsgd.cli.JobProcess;
+import org.quorumsgd.cli.SharedClasses;
+import org.quorumsgd.compat.SparkLine;
+
+/** Spark's real scheduling of GPUs under {@code fit} and {@code transform}. There is no GPU behind the addresses. */
+final class FitOnExecutorsIT {
+    private static final List<String> OWN_GPUS = List.of("assigned 3, visible 3", "assigned 5, visible 5");
+
+    @TempDir
+    private Path directory;
+
+    private JobProcess start(String what) throws IOException {
+        Path script = Files.writeString(directory.resolve("discover"), """
+                #!/bin/sh
+                if mkdir "%s" 2>/dev/null; then gpu=3; else gpu=5; fi
+                echo "{\\"name\\": \\"gpu\\", \\"addresses\\": [\\"$gpu\\"]}"
+                """.formatted(directory.resolve("first")));
+        assertThat(script.toFile().setExecutable(true)).isTrue();
+        String jvm = JobProcess.LIGHT_JVM + " " + SharedClasses.options();
+        String classes = SharedClasses.path() + ":"
+                + System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
+        List<String> command = new ArrayList<>(List.of(
+                "env",
+                "-u",
+                "CUDA_VISIBLE_DEVICES",
+                "SPARK_HOME=" + JobProcess.sparkHome(directory),
+                "SPARK_SCALA_VERSION=" + SparkLine.SCALA,
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Xmx1g",
+                "-Dspark.executor.extraJavaOptions=" + jvm,
+                "-Dspark.executor.extraClassPath=" + classes));
+        command.addAll(List.of((jvm + " " + JavaModuleOptions.defaultModuleOptions()).split(" ")));
+        command.addAll(List.of(
+                "-cp",
+                classes,
+                FitOnExecutorsProgram.class.getName(),
+                directory.resolve("runs").toString(),
+                script.toString(),
+                what));
+        return JobProcess.start(directory, command.toArray(String[]::new));
+    }
+
+    @Test
+    void fitUsesTheAssignedGpusAndTheSettingsOfTheContextAndSetsNoCheckpointDirectory() throws IOException {
+        try (JobProcess program = start("fit")) {
+            assertThat(program.exitCode()).as(program::logs).isZero();
+            assertThat(program.out())
+                    .containsAll(OWN_GPUS)
+                    .contains("checkpoint directory: None")
+                    .anyMatch(line -> line.startsWith("Invalid spark.executor.memory: 1024.0 MiB"));
+            assertThat(program.logs())
+                    .containsPattern("executor \\d on \\S+ computes on the CPU, as do 1 more")
+                    .doesNotContain("No checkpoint of the agents");
+        }
+    }
+
+    @Tag("long")
+    @Test
+    void transformUsesTheAssignedGpus() throws IOException {
+        try (JobProcess program = start(Path.of("src/test/resources/org/quorumsgd/ml/model-0.1")
+                .toAbsolutePath()
+                .toString())) {
+            assertThat(program.exitCode()).as(program::logs).isZero();
+            assertThat(program.out()).containsAll(OWN_GPUS);
+        }
+    }
+}

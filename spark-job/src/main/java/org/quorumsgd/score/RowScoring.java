@@ -16,6 +16,7 @@ import org.apache.spark.sql.types.Metadata;
 import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
 import org.jspecify.annotations.Nullable;
+import org.quorumsgd.engine.AssignedGpu;
 import org.quorumsgd.learning.NetworkComputation;
 import org.quorumsgd.model.TrainedModel;
 
@@ -86,7 +87,9 @@ public final class RowScoring {
                 return Collections.emptyIterator();
             }
             TrainedModel trained = model.value();
+            AssignedGpu.ofTask();
             NetworkComputation computation = trained.open();
+            AssignedGpu.warnIfUnused(trained.network().device());
             ScoredRows scored = new ScoredRows(rows, trained, computation, features, labels, kept, added);
             TaskContext.get().addTaskCompletionListener(task -> {
                 if (verdict != null) {

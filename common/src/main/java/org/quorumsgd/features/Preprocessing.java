@@ -84,6 +84,12 @@ public record Preprocessing(
         return (label - targetMean) / targetDeviation;
     }
 
+    /** Returns whether a network for the other preprocessing gives the same kind of output: logits, a number, or the logarithm of a count. */
+    public boolean sharesTargetUnitWith(Preprocessing other) {
+        return loss.isOfClasses() == other.loss.isOfClasses()
+                && (loss == TrainingLoss.POISSON) == (other.loss == TrainingLoss.POISSON);
+    }
+
     /** Returns the label that a regression network's output stands for. */
     public double prediction(float output) {
         return targetMean + targetDeviation * (loss == TrainingLoss.POISSON ? StrictMath.exp(output) : (double) output);

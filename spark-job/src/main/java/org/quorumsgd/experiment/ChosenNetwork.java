@@ -19,6 +19,7 @@ import org.quorumsgd.data.image.AgentImages;
 import org.quorumsgd.dl4j.Dl4jAcceleration;
 import org.quorumsgd.dl4j.Dl4jNetwork;
 import org.quorumsgd.features.Input;
+import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.learning.CrossEntropy;
 import org.quorumsgd.learning.Network;
 import org.quorumsgd.learning.NetworkLoss;
@@ -28,8 +29,8 @@ import org.quorumsgd.model.ModelInput;
 import org.quorumsgd.model.ModelWriter;
 import org.quorumsgd.model.PlannedModel;
 import org.quorumsgd.model.SavedRun;
+import org.quorumsgd.model.TableStart;
 import org.quorumsgd.model.WarmStart;
-import org.quorumsgd.run.QuorumHash;
 
 /**
  * The model that a configuration names, for the inputs and the loss of one data set.
@@ -74,24 +75,53 @@ public record ChosenNetwork(
     }
 
     /**
-     * Returns the same model with agents that start from the run in {@code start.from}, if that is set.
+     * Opens the run in {@code start.from}, if that is set.
+     *
+     * @throws InvalidInputException if that is no finished run
+     */
+    static Optional<SavedRun> earlierRun(Configuration configuration, org.apache.hadoop.conf.Configuration hadoop) {
+        try {
+            Optional<String> run = configuration.value(Keys.START_FROM);
+            return run.isEmpty() ? Optional.empty() : Optional.of(SavedRun.open(run.get(), hadoop, List.of()));
+        } catch (IOException e) {
+            throw unreadable(configuration, e);
+        }
+    }
+
+    /**
+     * Returns the same model with agents that start from the run in {@code start.from}, if that is set. Arrays are matched by name.
      *
      * @param classes the names of the outputs; none if the model predicts a number
      * @throws InvalidInputException if that is no finished run
      */
     ChosenNetwork started(List<String> classes, org.apache.hadoop.conf.Configuration hadoop) {
-        Optional<String> run = configuration.value(Keys.START_FROM);
-        if (run.isEmpty()) {
-            return this;
-        }
+        Optional<SavedRun> run = earlierRun(configuration, hadoop);
         try {
-            WarmStart from =
-                    WarmStart.of(SavedRun.open(run.get(), hadoop, List.of()).model(), network(), classes);
-            return new ChosenNetwork(configuration, inputs, loss, model, from);
+            return run.isEmpty()
+                    ? this
+                    : with(WarmStart.of(run.get().model(), network(), classes, configuration.value(Keys.GROUPS)));
         } catch (IOException e) {
-            throw InvalidInputException.of("Invalid " + Keys.START_FROM.name() + ": " + run.get()
-                    + " (expected the directory of a finished run: " + e.getMessage() + ")");
+            throw unreadable(configuration, e);
         }
+    }
+
+    /** Returns the same model with agents that start from a run on a table. Features are matched by column and category name. */
+    ChosenNetwork started(SavedRun run, Preprocessing earlier, Preprocessing later) {
+        try {
+            return with(TableStart.of(run, earlier, model, later, configuration.value(Keys.GROUPS)));
+        } catch (IOException e) {
+            throw unreadable(configuration, e);
+        }
+    }
+
+    private ChosenNetwork with(WarmStart from) {
+        return new ChosenNetwork(configuration, inputs, loss, model, from);
+    }
+
+    private static InvalidInputException unreadable(Configuration configuration, IOException e) {
+        return InvalidInputException.of("Invalid " + Keys.START_FROM.name() + ": "
+                + configuration.value(Keys.START_FROM).orElseThrow() + " (expected the directory of a finished run: "
+                + e.getMessage() + ")");
     }
 
     Network network() {
@@ -134,9 +164,7 @@ public record ChosenNetwork(
     Map<String, String> sha256() {
         Map<String, String> sha256 = new LinkedHashMap<>(model.sha256());
         if (start != null) {
-            sha256.put(
-                    configuration.value(Keys.START_FROM).orElseThrow(),
-                    QuorumHash.sha256(start.model().parameters().hostValues()));
+            sha256.put(configuration.value(Keys.START_FROM).orElseThrow(), start.sha256());
         }
         return sha256;
     }

@@ -18,6 +18,7 @@ import org.quorumsgd.decentralized.Topology;
 import org.quorumsgd.engine.DeadlineRule;
 import org.quorumsgd.engine.NextGradient;
 import org.quorumsgd.ensemble.QuorumRules;
+import org.quorumsgd.run.Manifest;
 import org.quorumsgd.selection.SelectionRules;
 
 /**
@@ -47,6 +48,11 @@ public record Experiment(
         }
         problems.throwIfAny();
         return new Experiment(configuration, Objects.requireNonNull(workload, "workload"), topology);
+    }
+
+    /** Returns this experiment as the version that wrote a manifest set it up, to resume or replay that run. */
+    public Experiment asRecordedIn(Manifest manifest) {
+        return new Experiment(configuration, workload.asRecordedIn(manifest), topology);
     }
 
     public int agents() {

@@ -12,23 +12,28 @@ import org.quorumsgd.agent.EvaluationSums;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
+import org.quorumsgd.config.Secrets;
 import org.quorumsgd.data.PerCommand;
 import org.quorumsgd.data.io.HadoopFiles;
 import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.learning.LearningProblem;
 import org.quorumsgd.model.ModelInput;
 import org.quorumsgd.model.ModelWriter;
+import org.quorumsgd.model.SavedRun;
+import org.quorumsgd.run.Manifest;
 import org.quorumsgd.table.TableData;
 
 /**
  * A network on the rows of a table.
  *
+ * @param earlierSha256 the SHA-256 of the preprocessing that a warm start continues, by its path
  * @param hadoop the command's
  */
 record TableWorkload(
         Configuration configuration,
         TableData table,
         ChosenNetwork network,
+        Map<String, String> earlierSha256,
         org.apache.hadoop.conf.Configuration hadoop)
         implements Workload {
     private static final PerCommand<List<Object>, TableData> LOOKS = new PerCommand<>();
@@ -50,12 +55,41 @@ record TableWorkload(
                     + " (expected more, so that at least one row is left to judge agents by)");
         }
 
+        SavedRun run = ChosenNetwork.earlierRun(configuration, hadoop).orElse(null);
+        Preprocessing earlier = run == null ? null : run.preparation();
+        if (run == null || earlier == null) {
+            return byArrays(configuration, table, hadoop);
+        }
+        if (TableData.isBinned(run.configuration()) != TableData.isBinned(configuration)) {
+            throw InvalidInputException.of("Invalid " + Keys.MODEL_PRESET.name() + ": "
+                    + configuration.value(Keys.MODEL_PRESET).label() + " (expected "
+                    + run.configuration().value(Keys.MODEL_PRESET).label() + ", as in the run in "
+                    + Keys.START_FROM.name() + ", because the two make different features of a table)");
+        }
+        TableData continued = table.continuing(earlier);
+        ChosenNetwork network = ChosenNetwork.of(configuration, continued.inputs(), continued.loss(), hadoop);
+        String path = configuration.value(Keys.START_FROM).orElseThrow() + "/" + Preprocessing.FILE;
         return new TableWorkload(
                 configuration,
-                table,
-                ChosenNetwork.of(configuration, table.inputs(), table.loss(), hadoop)
-                        .started(table.classes(), hadoop),
+                continued,
+                network.started(run, earlier, continued.preprocessing()),
+                Map.of(path, run.sha256(Preprocessing.FILE)),
                 hadoop);
+    }
+
+    /** Plans a run that fits its own preprocessing. If it is a warm start, it copies whole arrays. */
+    private static TableWorkload byArrays(
+            Configuration configuration, TableData table, org.apache.hadoop.conf.Configuration hadoop) {
+        ChosenNetwork network = ChosenNetwork.of(configuration, table.inputs(), table.loss(), hadoop);
+        return new TableWorkload(configuration, table, network.started(table.classes(), hadoop), Map.of(), hadoop);
+    }
+
+    /** Earlier versions copied whole arrays in a warm start, and their manifests do not name the earlier preprocessing. */
+    @Override
+    public Workload asRecordedIn(Manifest manifest) {
+        boolean recorded =
+                earlierSha256.keySet().stream().map(Secrets::masked).allMatch(manifest.dataSha256()::containsKey);
+        return recorded ? this : byArrays(configuration, table.withoutEarlier(), hadoop);
     }
 
     @Override
@@ -132,7 +166,7 @@ record TableWorkload(
         SparkSession session = SparkSession.builder().sparkContext(context.sc()).getOrCreate();
         TableData.Dealt dealt = DEALT.get(
                 hadoop,
-                List.of(TableData.lookOf(configuration), configuration.value(Keys.AGENTS), scratch),
+                List.of(TableData.lookOf(configuration), configuration.value(Keys.AGENTS), scratch, earlierSha256),
                 keys -> table.deal(session, HadoopFiles.of(context.hadoopConfiguration()), scratch));
         LearningProblem problem = new LearningProblem(
                 network.network(),
@@ -143,6 +177,7 @@ record TableWorkload(
         Map<String, String> sha256 = new LinkedHashMap<>();
         sha256.put(name(), dealt.sha256());
         sha256.putAll(network.sha256());
+        sha256.putAll(earlierSha256);
         byte[] preparation = dealt.table().preprocessing().toJson().getBytes(StandardCharsets.UTF_8);
         Map<String, ModelWriter> files = new LinkedHashMap<>();
         files.put(Preprocessing.FILE, (out, parameters, statistics) -> out.write(preparation));

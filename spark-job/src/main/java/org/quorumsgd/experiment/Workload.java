@@ -7,6 +7,7 @@ import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.DataFormat;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
+import org.quorumsgd.run.Manifest;
 
 /** What the agents of a run train on, as far as it is known and checked without reading the data. */
 public interface Workload {
@@ -88,5 +89,10 @@ public interface Workload {
      */
     default LoadedWorkload loadHere() {
         throw new UnsupportedOperationException(description());
+    }
+
+    /** Returns this workload as the version that wrote a manifest set it up, to resume or replay that run. */
+    default Workload asRecordedIn(Manifest manifest) {
+        return this;
     }
 }

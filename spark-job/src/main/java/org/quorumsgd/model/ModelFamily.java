@@ -2,6 +2,7 @@ package org.quorumsgd.model;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.quorumsgd.agent.Model;
 import org.quorumsgd.config.Backend;
@@ -12,6 +13,7 @@ import org.quorumsgd.config.ModelPreset;
 import org.quorumsgd.features.Input;
 import org.quorumsgd.learning.Network;
 import org.quorumsgd.learning.NetworkLoss;
+import org.quorumsgd.network.Architecture;
 import org.quorumsgd.run.ModelCard;
 
 /** A kind of model, which knows how to plan one for a run and how to load one that a run has saved. */
@@ -36,6 +38,11 @@ public interface ModelFamily {
      * @throws InvalidInputException if its files are damaged
      */
     Loaded load(SavedRun run, NetworkLoss loss) throws IOException;
+
+    /** Returns the description of a finished run's network, if the family has descriptions. */
+    default Optional<Architecture> description(SavedRun run, NetworkLoss loss) {
+        return Optional.empty();
+    }
 
     /** A network and its trained values. The values of an ensemble are those of its members one after another. */
     record Loaded(Network network, Model model) {}

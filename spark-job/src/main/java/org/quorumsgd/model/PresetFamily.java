@@ -1,5 +1,6 @@
 package org.quorumsgd.model;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.EnumSet;
@@ -82,9 +83,7 @@ final class PresetFamily implements ModelFamily {
     public Loaded load(SavedRun run, NetworkLoss loss) throws IOException {
         Configuration configuration = run.configuration();
         ModelCard card = run.card();
-        Architecture architecture = card.architecture() == null
-                ? Presets.of(configuration, List.of(run.denseInput()), loss.outputs())
-                : ArchitectureJson.read(run.path(ModelCard.NAME), card.architecture());
+        Architecture architecture = description(run, loss).orElseThrow();
         if (card.file().equals(Dl4jFamily.FILE)) {
             Loaded saved = new Dl4jFamily().load(run, loss);
             return new Loaded(ported(configuration, saved.network(), architecture), saved.model());
@@ -94,6 +93,21 @@ final class PresetFamily implements ModelFamily {
             Model model = StateDict.read(run.path(card.file()), in, architecture, members);
             return new Loaded(network(configuration, architecture), model);
         }
+    }
+
+    /** Version 1 of the card has no description, but the run's configuration gives the same one. */
+    @Override
+    public Optional<Architecture> description(SavedRun run, NetworkLoss loss) {
+        JsonNode json = run.card().architecture();
+        Architecture architecture = json == null
+                ? Presets.of(run.configuration(), run.inputs(), loss.outputs())
+                : ArchitectureJson.read(run.path(ModelCard.NAME), json);
+        if (architecture.outputs() != loss.outputs() || !architecture.inputs().equals(run.inputs())) {
+            throw InvalidInputException.of("Invalid architecture in " + run.path(ModelCard.NAME) + ": "
+                    + architecture.inputs() + " to " + architecture.outputs() + " outputs (expected " + run.inputs()
+                    + " to " + loss.outputs() + ", as the run's preprocessing and classes have it)");
+        }
+        return Optional.of(architecture);
     }
 
     private static Network ported(Configuration configuration, Network translation, Architecture architecture) {

@@ -3,8 +3,10 @@ package org.quorumsgd.model;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.ConfigurationLoader;
@@ -18,8 +20,10 @@ import org.quorumsgd.files.HadoopDirectory;
 import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.learning.Losses;
 import org.quorumsgd.learning.NetworkLoss;
+import org.quorumsgd.network.Architecture;
 import org.quorumsgd.run.Manifest;
 import org.quorumsgd.run.ModelCard;
+import org.quorumsgd.run.QuorumHash;
 
 /**
  * The directory of a finished run, to use its model.
@@ -87,8 +91,7 @@ public record SavedRun(
 
     /** The model, ready to travel. */
     public TrainedModel model() throws IOException {
-        NetworkLoss loss =
-                Losses.of(configuration.value(Keys.MODEL_LOSS), card.classes().size(), false);
+        NetworkLoss loss = loss();
         ModelFamily.Loaded loaded = ModelFamily.of(this).load(this, loss);
         ModelInput rows = preparation == null
                 ? new ModelInput.Pixels(
@@ -104,10 +107,31 @@ public record SavedRun(
                 configuration.value(Keys.EVALUATION_BATCH_SIZE));
     }
 
-    /** Returns the dense input of the network, as the card gives it. */
+    /** Returns the description of the network, if it has one. */
+    Optional<Architecture> description() {
+        return ModelFamily.of(this).description(this, loss());
+    }
+
+    private NetworkLoss loss() {
+        return Losses.of(configuration.value(Keys.MODEL_LOSS), card.classes().size(), false);
+    }
+
+    /** Returns the inputs of the network. */
+    List<Input> inputs() {
+        return preparation == null ? List.of(new Input.Floats(Input.DENSE, card.input())) : preparation.inputs();
+    }
+
     Input.Floats denseInput() {
-        return new Input.Floats(
-                Input.DENSE, preparation == null ? card.input() : card.input().subList(0, 1));
+        return Input.dense(inputs());
+    }
+
+    /** Returns the SHA-256 of a file in the run's directory. */
+    public String sha256(String file) {
+        try {
+            return QuorumHash.sha256(bytes(directory, file));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** Returns the path of a file in the run's directory. */

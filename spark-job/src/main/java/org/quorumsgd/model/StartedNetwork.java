@@ -8,8 +8,8 @@ import org.quorumsgd.learning.Network;
 import org.quorumsgd.learning.NetworkComputation;
 import org.quorumsgd.learning.NetworkLoss;
 
-/** A network whose agents all start at a given model. */
-record StartedNetwork(Network network, Model start) implements Network {
+/** A network whose agent i starts from member (i mod groups) mod k of k given models. */
+record StartedNetwork(Network network, List<Model> members, int groups) implements Network {
     @Override
     public int dimension() {
         return network.dimension();
@@ -22,6 +22,7 @@ record StartedNetwork(Network network, Model start) implements Network {
 
     @Override
     public AgentState start(int agent) {
+        Model start = members.get(agent % groups % members.size());
         return new AgentState(agent, 0, start.parameters(), start.parameters().zeros(), start.statistics());
     }
 

@@ -75,11 +75,13 @@ public record PlannedRun(
         }
         if (replayed.isPresent()) {
             replayed.get().checkLength(experiment.plannedRounds(), problems);
+            experiment = experiment.asRecordedIn(replayed.get().manifest());
         }
         if (resumed) {
             Manifest manifest = RunDirectory.open(hadoop, output, id).manifest();
             checkReplay(manifest.replays(), replayed, problems);
             checkLength(manifest, experiment, problems);
+            experiment = experiment.asRecordedIn(manifest);
         }
         problems.throwIfAny();
         ChosenPlacement placement = ChosenPlacement.of(experiment, SparkSettings.current());

@@ -3,6 +3,9 @@ package org.quorumsgd.table;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import org.quorumsgd.features.Column;
 import org.quorumsgd.features.Transform;
 
@@ -16,16 +19,7 @@ final class StandardColumns {
         for (int i = 0; i < selected.features().size(); i++) {
             SelectedColumns.Feature feature = selected.features().get(i);
             if (feature.kind() == SelectedColumns.Kind.TEXT) {
-                List<String> categories = scan.categories(i);
-                columns.add(new Column(
-                        feature.name(),
-                        Column.Kind.CATEGORY,
-                        1,
-                        categories,
-                        0,
-                        new float[0],
-                        new float[0],
-                        new Transform.OneHot(categories.size())));
+                columns.add(oneHot(feature.name(), scan.categories(i)));
             } else {
                 float[] ones = new float[scan.column(i).length()];
                 Arrays.fill(ones, 1);
@@ -35,12 +29,55 @@ final class StandardColumns {
         return columns;
     }
 
+    /** Returns the columns with the categories of an earlier model beside their own, as far as the limits on one-hot encoding allow. */
+    static List<Column> withCategoriesOf(List<Column> earlier, List<Column> columns) {
+        int room = SelectedColumns.MOST_DENSE
+                - columns.stream()
+                        .mapToInt(column -> column.transform().denseFeatures())
+                        .sum();
+        List<Column> joined = new ArrayList<>();
+        for (Column column : columns) {
+            SortedSet<String> all = new TreeSet<>(column.categories());
+            named(earlier, column).ifPresent(before -> all.addAll(before.categories()));
+            int added = all.size() - column.categories().size();
+            if (column.transform() instanceof Transform.OneHot
+                    && added > 0
+                    && added <= room
+                    && all.size() <= TableScan.MOST_CATEGORIES) {
+                room -= added;
+                joined.add(oneHot(column.name(), List.copyOf(all)));
+            } else {
+                joined.add(column);
+            }
+        }
+        return joined;
+    }
+
+    private static Column oneHot(String name, List<String> categories) {
+        return new Column(
+                name,
+                Column.Kind.CATEGORY,
+                1,
+                categories,
+                0,
+                new float[0],
+                new float[0],
+                new Transform.OneHot(categories.size()));
+    }
+
+    private static Optional<Column> named(List<Column> columns, Column column) {
+        return columns.stream()
+                .filter(each -> each.name().equals(column.name()))
+                .findFirst();
+    }
+
     /**
      * Returns the columns with their means and deviations.
      *
      * @param moments of the values that {@link RecordCoder} writes
+     * @param earlier the columns of an earlier model, whose means and deviations are kept where it has any
      */
-    static List<Column> scaled(List<Column> columns, Moments moments) {
+    static List<Column> scaled(List<Column> columns, Moments moments, List<Column> earlier) {
         List<Column> scaled = new ArrayList<>();
         int at = RecordCoder.HEADER;
         for (Column column : columns) {
@@ -51,6 +88,7 @@ final class StandardColumns {
                     mean[j] = moments.mean(at + j);
                     deviation[j] = column.minimum()[j] > column.maximum()[j] ? 0 : moments.deviation(at + j);
                 }
+                named(earlier, column).ifPresent(before -> keep(before.transform(), mean, deviation));
                 scaled.add(column.with(new Transform.Standardize(mean, deviation)));
             } else {
                 scaled.add(column);
@@ -58,5 +96,16 @@ final class StandardColumns {
             at += column.numbers();
         }
         return scaled;
+    }
+
+    private static void keep(Transform earlier, float[] mean, float[] deviation) {
+        if (earlier instanceof Transform.Standardize scaling && scaling.mean().length == mean.length) {
+            for (int j = 0; j < mean.length; j++) {
+                if (scaling.deviation()[j] != 0) {
+                    mean[j] = scaling.mean()[j];
+                    deviation[j] = scaling.deviation()[j];
+                }
+            }
+        }
     }
 }

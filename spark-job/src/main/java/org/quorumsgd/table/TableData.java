@@ -15,6 +15,7 @@ import org.quorumsgd.config.ClassWeights;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
+import org.quorumsgd.config.ModelPreset;
 import org.quorumsgd.config.TrainingLoss;
 import org.quorumsgd.data.io.HadoopFiles;
 import org.quorumsgd.features.Column;
@@ -81,7 +82,7 @@ public final class TableData {
         return new TableData(configuration, source, fit(source, loss, List.of()), null);
     }
 
-    private static boolean isBinned(Configuration configuration) {
+    public static boolean isBinned(Configuration configuration) {
         return configuration.value(Keys.MODEL_PRESET).label().equals("table");
     }
 
@@ -100,7 +101,7 @@ public final class TableData {
                                 source.scan,
                                 new Vocabularies(source.rows, source.scan, source.hash, source.split))
                         .columns(earlier)
-                : StandardColumns.of(source.columns, source.scan);
+                : StandardColumns.withCategoriesOf(earlier, StandardColumns.of(source.columns, source.scan));
         Preprocessing preprocessing = new Preprocessing(
                 loss, source.columns.label(), loss.isOfClasses() ? source.scan.labels() : List.of(), 0, 1, columns);
         int dense = Input.dense(preprocessing.inputs()).size();
@@ -134,11 +135,18 @@ public final class TableData {
         return new TableData(other, source, preprocessing, earlier);
     }
 
-    /** Returns the same table for a warm start of the table preset, which keeps the earlier bins and scaling and adds new categories. */
+    /** Returns the same table for a warm start, which keeps the earlier scaling, bins and categories and adds new categories. */
     public TableData continuing(Preprocessing from) {
-        return source.columns.binned()
-                ? new TableData(configuration, source, fit(source, preprocessing.loss(), from.columns()), from)
-                : this;
+        // A network from a file has a fixed number of inputs, so there is no room for categories that have left the
+        // table.
+        boolean fixed = configuration.value(Keys.MODEL_PRESET) == ModelPreset.FILE;
+        return new TableData(
+                configuration, source, fit(source, preprocessing.loss(), fixed ? List.of() : from.columns()), from);
+    }
+
+    /** Returns the same table without anything of an earlier model. */
+    public TableData withoutEarlier() {
+        return new TableData(configuration, source, fit(source, preprocessing.loss(), List.of()), null);
     }
 
     /** Returns what is allowed but probably not meant. */
@@ -292,7 +300,7 @@ public final class TableData {
         float deviation = loss.isOfClasses()
                 ? 1
                 : loss == TrainingLoss.POISSON ? Math.max(moments.mean(0), Float.MIN_NORMAL) : moments.deviation(0);
-        if (earlier != null && earlier.loss() == loss) {
+        if (earlier != null && earlier.sharesTargetUnitWith(preprocessing)) {
             mean = earlier.targetMean();
             deviation = earlier.targetDeviation();
         }
@@ -302,6 +310,7 @@ public final class TableData {
                 classes(),
                 mean,
                 deviation,
-                StandardColumns.scaled(preprocessing.columns(), moments));
+                StandardColumns.scaled(
+                        preprocessing.columns(), moments, earlier == null ? List.of() : earlier.columns()));
     }
 }

@@ -1,0 +1,90 @@
+package org.quorumsgd.model;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.quorumsgd.config.Keys;
+import org.quorumsgd.features.Column;
+import org.quorumsgd.features.Preprocessing;
+import org.quorumsgd.network.Architecture;
+
+/**
+ * A warm start from one table to another. The later preprocessing has kept the earlier one's scaling, so only the places of features can
+ * differ. A described network has its weights moved to those places and then predicts what the earlier model predicts.
+ */
+public final class TableStart {
+    private static final int SHOWN_NAMES = 5;
+
+    private TableStart() {}
+
+    /**
+     * Matches a planned model with the model of a run on a table.
+     *
+     * @param earlier the run's preprocessing
+     * @param later the preprocessing of the planned model
+     */
+    public static WarmStart of(
+            SavedRun run, Preprocessing earlier, PlannedModel planned, Preprocessing later, int groups)
+            throws IOException {
+        TrainedModel model = run.model();
+        Architecture from = run.description().orElse(null);
+        Architecture to = planned.description().orElse(null);
+        List<String> notes = changes(earlier, later);
+        if (from == null || to == null) {
+            if (!FeatureWeights.keepsPlaces(earlier, later)) {
+                notes.add(
+                        "the meaning of the inputs: columns or categories have changed their places, and the weights of a network from model.file cannot follow them");
+            }
+            return WarmStart.of(model, planned.network(), later.classes(), groups)
+                    .noting(notes);
+        }
+        FeatureWeights weights = new FeatureWeights(from, earlier, to, later);
+        return WarmStart.of(model, planned.network(), to.blocks(), later.classes(), groups, weights)
+                .noting(notes);
+    }
+
+    private static List<String> changes(Preprocessing earlier, Preprocessing later) {
+        List<String> notes = new ArrayList<>();
+        Map<String, Column> known = new LinkedHashMap<>();
+        earlier.columns().forEach(column -> known.put(column.name(), column));
+        List<String> added = new ArrayList<>();
+        for (Column column : later.columns()) {
+            Column before = known.remove(column.name());
+            if (before == null) {
+                added.add(column.name());
+            } else if (before.transform().getClass() != column.transform().getClass()
+                    || before.numbers() != column.numbers()) {
+                notes.add("the column " + column.name() + ", whose type or length has changed");
+            } else {
+                note(notes, "categories of " + column.name() + " that the run does not know", without(column, before));
+                note(notes, "categories of " + column.name() + " that are gone", without(before, column));
+            }
+        }
+        note(notes, "columns that the run does not know", added);
+        note(notes, "columns that are gone", List.copyOf(known.keySet()));
+        if (!later.sharesTargetUnitWith(earlier)) {
+            notes.add("the meaning of the output, because the run has " + Keys.MODEL_LOSS.name() + " = "
+                    + earlier.loss().label());
+        }
+        return notes;
+    }
+
+    private static List<String> without(Column column, Column other) {
+        Set<String> others = new HashSet<>(other.categories());
+        return column.categories().stream()
+                .filter(category -> !others.contains(category))
+                .toList();
+    }
+
+    private static void note(List<String> notes, String what, List<String> names) {
+        if (!names.isEmpty()) {
+            int shown = Math.min(SHOWN_NAMES, names.size());
+            notes.add(what + ": " + String.join(", ", names.subList(0, shown))
+                    + (names.size() > shown ? " and " + (names.size() - shown) + " more" : ""));
+        }
+    }
+}

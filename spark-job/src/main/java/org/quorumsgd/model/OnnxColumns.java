@@ -1,69 +1,153 @@
 package org.quorumsgd.model;
 
+import static onnx.Onnx.TensorProto.DataType.FLOAT;
+import static onnx.Onnx.TensorProto.DataType.INT64;
+
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
-import onnx.Onnx.TensorProto;
 import org.quorumsgd.features.Column;
 import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.features.Transform;
 
-/** What {@link Preprocessing} does to a row, as nodes of an ONNX graph. */
+/**
+ * A {@link Preprocessing} as nodes of an ONNX graph; {@link FeatureWriter} is its counterpart in the JVM. The graph's input
+ * {@value OnnxModel#INPUT} holds the first part of a record. Each column of text or sparse vectors has the inputs {@code NAME.indices} and
+ * {@code NAME.values}.
+ */
 final class OnnxColumns {
+    /** A value beyond this limit is clipped to 3 anyway, and its square might overflow. */
+    private static final double FAR = 1e9;
 
-    private OnnxColumns() {}
+    private final OnnxGraph graph;
+    private final List<String> dense = new ArrayList<>();
+    private final Map<String, List<OnnxInputs.Entries>> sparse = new HashMap<>();
+    private final OnnxBins bins;
 
-    /**
-     * From numbers, [batch, numbers], to features, [batch, features].
-     *
-     * @return name of the features
-     */
-    static String features(OnnxGraph graph, String numbers, Preprocessing preparation) {
-        List<String> features = new ArrayList<>();
-        int from = 0;
-        for (int i = 0; i < preparation.columns().size(); i++) {
-            Column column = preparation.columns().get(i);
-            String name = "column_" + i;
-            String places = graph.places(
-                    name + ".places",
-                    LongStream.range(from, (long) from + column.numbers()).toArray());
-            String values = graph.node("Gather", List.of(numbers, places), OnnxGraph.integer("axis", 1));
-            features.add(
-                    column.transform() instanceof Transform.Standardize scaling
-                            ? scaled(graph, name, values, scaling)
-                            : oneHot(graph, name, values, column));
-            from += column.numbers();
-        }
-        return graph.node("Concat", features, OnnxGraph.integer("axis", 1));
+    /** The shared lookups of categories, each of shape [batch, 1]. */
+    private final List<OnnxInputs.Entries> categories = new ArrayList<>();
+
+    private OnnxColumns(OnnxGraph graph) {
+        this.graph = graph;
+        this.bins = new OnnxBins(graph);
     }
 
-    private static String scaled(OnnxGraph graph, String name, String values, Transform.Standardize scaling) {
-        float[] divisors = scaling.deviation().clone();
-        for (int j = 0; j < divisors.length; j++) {
-            divisors[j] = divisors[j] == 0 ? Float.POSITIVE_INFINITY : divisors[j];
+    /** Declares the graph's inputs and adds the nodes that make the network's inputs of them. */
+    static OnnxInputs features(OnnxGraph graph, Preprocessing preprocessing) {
+        OnnxColumns features = new OnnxColumns(graph);
+        String any = preprocessing.numbers() > 0
+                ? graph.input(preprocessing.numbers())
+                : preprocessing.columns().get(0).name() + ".values";
+        int first = 0;
+        int firstLookup = 0;
+        for (int i = 0; i < preprocessing.columns().size(); i++) {
+            Column column = preprocessing.columns().get(i);
+            features.add(column, Preprocessing.ownInput(i), first, firstLookup);
+            first += column.numbers();
+            firstLookup += column.transform().lookups();
         }
-        String mean = graph.constant(name + ".mean", scaling.mean(), 1, divisors.length);
-        String deviation = graph.constant(name + ".deviation", divisors, 1, divisors.length);
-        String missing = graph.node("IsNaN", List.of(values));
-        String whole = graph.node("Where", List.of(missing, mean, values));
-        return graph.node("Div", List.of(graph.node("Sub", List.of(whole, mean)), deviation));
+        return features.finish(any);
     }
 
-    /** NaN equals no place, so what is missing or new is none of the categories. */
-    private static String oneHot(OnnxGraph graph, String name, String values, Column column) {
-        float[] each = new float[column.categories().size()];
-        for (int c = 0; c < each.length; c++) {
-            each[c] = c;
+    private void add(Column column, String ownInput, int first, int firstLookup) {
+        Transform transform = column.transform();
+        if (transform instanceof Transform.Entries entries) {
+            sparse.put(ownInput, List.of(entries(column.name(), entries)));
+            return;
         }
-        String categories = graph.constant(name + ".categories", each, 1, each.length);
-        String equal = graph.node("Equal", List.of(values, categories));
-        return graph.node("Cast", List.of(equal), OnnxGraph.integer("to", TensorProto.DataType.FLOAT_VALUE));
+        if (transform.denseFeatures() == 0 && !(transform instanceof Transform.Lookup)) {
+            return;
+        }
+        String values = graph.columns(OnnxModel.INPUT, LongStream.range(first, (long) first + column.numbers()));
+        if (transform instanceof Transform.Standardize scaling) {
+            dense.add(standardized(values, scaling));
+        } else if (transform instanceof Transform.OneHot oneHot) {
+            // NaN and -1 equal no index, so a missing or unseen value is none of the categories.
+            String indices = graph.floats(
+                    IntStream.range(0, oneHot.size()).asDoubleStream().toArray());
+            dense.add(graph.cast(graph.apply("Equal", values, indices), FLOAT));
+        } else if (transform instanceof Transform.Bins binning) {
+            dense.add(softClip(bins.add(values, binning.binned(), firstLookup)));
+        } else if (transform instanceof Transform.Lookup lookup && lookup.embedded()) {
+            sparse.put(ownInput, List.of(lookup(values, lookup, 0)));
+        } else {
+            categories.add(lookup(values, (Transform.Lookup) transform, firstLookup));
+        }
+    }
+
+    /** @param any a float input of the graph, which gives the size of the batch */
+    private OnnxInputs finish(String any) {
+        List<OnnxInputs.Entries> lookups = new ArrayList<>();
+        bins.lookups().ifPresent(lookups::add);
+        if (!categories.isEmpty()) {
+            lookups.add(new OnnxInputs.Entries(
+                    graph.concat(
+                            categories.stream().map(OnnxInputs.Entries::indices).toList()),
+                    graph.concat(
+                            categories.stream().map(OnnxInputs.Entries::values).toList())));
+        }
+        if (!lookups.isEmpty()) {
+            sparse.put(Preprocessing.LOOKUPS, lookups);
+        }
+        if (dense.isEmpty()) {
+            String counts = graph.apply("ReduceSum", graph.cast(graph.apply("IsNaN", any), FLOAT), graph.whole(1));
+            dense.add(graph.apply("Mul", counts, graph.floats(0)));
+        }
+        return new OnnxInputs(graph.concat(dense), sparse);
+    }
+
+    private String standardized(String values, Transform.Standardize scaling) {
+        int length = scaling.mean().length;
+        String mean = graph.floats(
+                IntStream.range(0, length).mapToDouble(j -> scaling.mean()[j]).toArray());
+        String deviation = graph.floats(IntStream.range(0, length)
+                .mapToDouble(j -> scaling.deviation()[j] == 0 ? Double.POSITIVE_INFINITY : scaling.deviation()[j])
+                .toArray());
+        String imputed = graph.apply("Where", graph.missing(values), mean, values);
+        return graph.apply("Div", graph.apply("Sub", imputed, mean), deviation);
+    }
+
+    /** An index that is out of range counts as unseen, so it never selects a row of another column. */
+    private OnnxInputs.Entries lookup(String value, Transform.Lookup lookup, int first) {
+        String known = graph.apply(
+                "And",
+                graph.apply("GreaterOrEqual", value, graph.floats(0)),
+                graph.apply("Less", value, graph.floats(lookup.size())));
+        String missing = graph.apply("IsNaN", value);
+        String otherIndex = graph.apply(
+                "Where",
+                missing,
+                graph.floats(Transform.Lookup.MISSING - Transform.Lookup.FIRST),
+                graph.floats(Transform.Lookup.OTHER - Transform.Lookup.FIRST));
+        String otherValue = graph.apply(
+                "Where", missing, graph.floats(lookup.gaps() ? 1 : 0), graph.floats(lookup.pooled() ? 1 : 0));
+        String index = graph.cast(graph.apply("Where", known, value, otherIndex), INT64);
+        return new OnnxInputs.Entries(
+                graph.apply("Add", index, graph.whole((long) first + Transform.Lookup.FIRST)),
+                graph.apply("Where", known, graph.floats(1), otherValue));
+    }
+
+    private OnnxInputs.Entries entries(String column, Transform.Entries entries) {
+        String indices = graph.raggedInput(column + ".indices", INT64, column + ".entries");
+        String values = graph.raggedInput(column + ".values", FLOAT, column + ".entries");
+        String finite = graph.apply("Where", graph.missing(values), graph.floats(0), values);
+        return new OnnxInputs.Entries(indices, softClip(graph.apply("Div", finite, graph.floats(entries.scale()))));
+    }
+
+    /** See {@link Transform#softClip}. */
+    private String softClip(String values) {
+        String z = graph.clamp(values, -FAR, FAR);
+        String square = graph.apply("Div", graph.apply("Mul", z, z), graph.floats(9));
+        return graph.apply("Div", z, graph.apply("Sqrt", graph.apply("Add", square, graph.floats(1))));
     }
 
     /** Converts a predicted number from the unit of the training targets to that of the label. */
-    static void label(OnnxGraph graph, String number, Preprocessing preparation) {
-        String deviation = graph.constant("label.deviation", new float[] {preparation.targetDeviation()}, 1, 1);
-        String mean = graph.constant("label.mean", new float[] {preparation.targetMean()}, 1, 1);
-        graph.node("Add", List.of(graph.node("Mul", List.of(number, deviation)), mean));
+    static void label(OnnxGraph graph, String number, Preprocessing preprocessing) {
+        String deviation = graph.constant("label.deviation", new float[] {preprocessing.targetDeviation()}, 1, 1);
+        String mean = graph.constant("label.mean", new float[] {preprocessing.targetMean()}, 1, 1);
+        graph.apply("Add", graph.apply("Mul", number, deviation), mean);
     }
 }

@@ -18,7 +18,7 @@ import onnx.Onnx.TypeProto;
 import onnx.Onnx.ValueInfoProto;
 import org.nd4j.shade.protobuf.ByteString;
 
-/** An ONNX graph of one input and one output, [batch, ...] both, put together node by node. */
+/** An ONNX graph that is built node by node. The first axis of its inputs and of its only output is the batch. */
 final class OnnxGraph {
     private static final int IR_VERSION = 7; // the one that came with the opset
     private static final String BATCH = "batch";
@@ -29,6 +29,62 @@ final class OnnxGraph {
     String input(long... extents) {
         graph.addInput(value(OnnxModel.INPUT, extents));
         return OnnxModel.INPUT;
+    }
+
+    /** Declares an input of shape [batch, K], where K has this name and may differ from call to call. Returns the input's name. */
+    String raggedInput(String name, TensorProto.DataType type, String length) {
+        ValueInfoProto.Builder input = value(name).toBuilder();
+        input.getTypeBuilder()
+                .getTensorTypeBuilder()
+                .setElemType(type.getNumber())
+                .getShapeBuilder()
+                .addDimBuilder()
+                .setDimParam(length);
+        graph.addInput(input);
+        return name;
+    }
+
+    /** Adds a vector of floats, which operators broadcast over the batch. Returns its name. */
+    String floats(double... values) {
+        float[] rounded = new float[values.length];
+        for (int j = 0; j < values.length; j++) {
+            rounded[j] = (float) values[j];
+        }
+        return constant("constant_" + graph.getInitializerCount(), rounded, values.length);
+    }
+
+    /** Adds a vector of int64. Returns its name. */
+    String whole(long... values) {
+        return places("constant_" + graph.getInitializerCount(), values);
+    }
+
+    /** Adds a node without attributes. Returns the name of its output. */
+    String apply(String operator, String... inputs) {
+        return node(operator, List.of(inputs));
+    }
+
+    /** Selects columns of a matrix. */
+    String columns(String matrix, LongStream columns) {
+        return node("Gather", List.of(matrix, whole(columns.toArray())), integer("axis", 1));
+    }
+
+    /** Puts matrices side by side. */
+    String concat(List<String> matrices) {
+        return node("Concat", matrices, integer("axis", 1));
+    }
+
+    String cast(String tensor, TensorProto.DataType type) {
+        return node("Cast", List.of(tensor), integer("to", type.getNumber()));
+    }
+
+    /** Limits each value to an interval. */
+    String clamp(String tensor, double least, double most) {
+        return apply("Min", apply("Max", tensor, floats(least)), floats(most));
+    }
+
+    /** Returns where a tensor is NaN or infinite. */
+    String missing(String tensor) {
+        return apply("Or", apply("IsNaN", tensor), apply("IsInf", tensor));
     }
 
     /** Adds an array of constants; returns its name. */

@@ -1,18 +1,19 @@
 package org.quorumsgd.model;
 
+import java.util.List;
 import java.util.Map;
 
 /**
  * The names of the tensors in an ONNX graph that hold a network's inputs, after preprocessing.
  *
  * @param dense floats of shape [batch, ...]
- * @param sparse the inputs of indices and the sparse inputs by name
+ * @param sparse the inputs of indices and the sparse inputs by name, each as one or more sets of entries that add up
  */
-record OnnxInputs(String dense, Map<String, Entries> sparse) {
+record OnnxInputs(String dense, Map<String, List<Entries>> sparse) {
     /**
-     * Up to K entries for each example. An unused entry has any valid index and the value 0.
+     * K entries for each example. An unused entry has any valid index and the value 0.
      *
-     * @param indices int64 of shape [batch, K]
+     * @param indices int64 of shape [batch, K], or [K] if all examples have the same indices
      * @param values floats of shape [batch, K]
      */
     record Entries(String indices, String values) {}

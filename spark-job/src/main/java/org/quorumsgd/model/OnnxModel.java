@@ -31,8 +31,8 @@ final class OnnxModel {
         OnnxGraph graph = new OnnxGraph();
         if (input instanceof ModelInput.Columns columns) {
             Preprocessing preparation = columns.preparation();
-            String features = OnnxColumns.features(graph, graph.input(preparation.numbers()), preparation);
-            String prediction = predict(graph, OnnxInputs.of(features), members, loss);
+
+            String prediction = predict(graph, OnnxColumns.features(graph, preparation), members, loss);
             if (preparation.classes().isEmpty()) {
                 OnnxColumns.label(graph, prediction, preparation);
             }

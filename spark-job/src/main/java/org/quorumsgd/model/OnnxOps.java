@@ -3,6 +3,7 @@ package org.quorumsgd.model;
 import static org.quorumsgd.model.OnnxGraph.integer;
 import static org.quorumsgd.model.OnnxGraph.integers;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -86,16 +87,17 @@ final class OnnxOps {
         throw new IllegalArgumentException("ONNX cannot express " + op);
     }
 
-    /** Gathers rows [batch, K, width], multiplies them by the values [batch, K, 1], and sums over K. */
+    /** Multiplies the values [batch, 1, K] by the rows that the indices select, [batch, K, width] or [K, width]. */
     private String embedding(Layer layer) {
-        OnnxInputs.Entries entries =
-                Objects.requireNonNull(inputs.sparse().get(layer.inputs().get(0)), layer.name());
         String weight = withArrays(List.of(), layer).get(0);
-        String rows = graph.node("Gather", List.of(weight, entries.indices()));
-        String values = graph.node("Unsqueeze", List.of(entries.values(), graph.places(weight + ".width_axis", 2)));
-        String products = graph.node("Mul", List.of(rows, values));
-        return graph.node(
-                "ReduceSum", List.of(products, graph.places(weight + ".entry_axis", 1)), integer("keepdims", 0));
+        String axis = graph.whole(1);
+        List<String> sums = new ArrayList<>();
+        for (OnnxInputs.Entries entries :
+                Objects.requireNonNull(inputs.sparse().get(layer.inputs().get(0)), layer.name())) {
+            String rows = graph.apply("Gather", weight, entries.indices());
+            sums.add(graph.apply("MatMul", graph.apply("Unsqueeze", entries.values(), axis), rows));
+        }
+        return graph.apply("Squeeze", graph.node("Sum", sums), axis);
     }
 
     /** Adds a layer's arrays to the graph and returns the operator's inputs. */

@@ -21,9 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import onnx.Onnx.ModelProto;
 import onnx.Onnx.TensorProto;
-import onnx.Onnx.ValueInfoProto;
 import org.apache.commons.rng.UniformRandomProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -156,7 +154,7 @@ final class DescribedModelTest {
         feeds.put(
                 dense,
                 OnnxTensor.createTensor(environment, FloatBuffer.wrap(batch.dense()), new long[] {BATCH, 2, 9, 8}));
-        Map<String, OnnxInputs.Entries> sparse = new HashMap<>();
+        Map<String, List<OnnxInputs.Entries>> sparse = new HashMap<>();
         for (String name : batch.sparse().keySet()) {
             SparseRows rows = batch.sparse(name);
             long[][] indices = new long[BATCH][ENTRIES];
@@ -167,29 +165,22 @@ final class DescribedModelTest {
                     values[b][j - rows.begin(b)] = rows.values()[j];
                 }
             }
-            sparse.put(name, new OnnxInputs.Entries(name + ".indices", name + ".values"));
+            sparse.put(
+                    name,
+                    List.of(new OnnxInputs.Entries(
+                            graph.raggedInput(name + ".indices", TensorProto.DataType.INT64, "k"),
+                            graph.raggedInput(name + ".values", TensorProto.DataType.FLOAT, "k"))));
             feeds.put(name + ".indices", OnnxTensor.createTensor(environment, indices));
             feeds.put(name + ".values", OnnxTensor.createTensor(environment, values));
         }
         OnnxModel.predict(graph, new OnnxInputs(dense, sparse), members, loss);
-        ModelProto.Builder model = graph.finish(loss.outputs()).toBuilder();
-        for (OnnxInputs.Entries entries : sparse.values()) {
-            model.getGraphBuilder()
-                    .addInput(input(entries.indices(), TensorProto.DataType.INT64_VALUE))
-                    .addInput(input(entries.values(), TensorProto.DataType.FLOAT_VALUE));
-        }
-        try (OrtSession session = environment.createSession(model.build().toByteArray());
+        try (OrtSession session =
+                        environment.createSession(graph.finish(loss.outputs()).toByteArray());
                 OrtSession.Result result = session.run(feeds)) {
             return ((OnnxTensor) result.get(0)).getFloatBuffer().array();
         } finally {
             feeds.values().forEach(OnnxTensor::close);
         }
-    }
-
-    private static ValueInfoProto.Builder input(String name, int type) {
-        ValueInfoProto.Builder input = ValueInfoProto.newBuilder().setName(name);
-        input.getTypeBuilder().getTensorTypeBuilder().setElemType(type);
-        return input;
     }
 
     @Test

@@ -1,0 +1,126 @@
+package org.quorumsgd.model;
+
+import static onnx.Onnx.TensorProto.DataType.FLOAT;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.ToDoubleFunction;
+import java.util.function.UnaryOperator;
+import org.quorumsgd.features.BinnedNumber;
+import org.quorumsgd.features.CalendarPart;
+
+/**
+ * The features of {@link BinnedNumber}s as nodes of an ONNX graph. Each example gets a value for every bin, point and gap, so all examples
+ * have the same indices and their embedding is one matrix product.
+ */
+final class OnnxBins {
+    private final OnnxGraph graph;
+    private final List<String> values = new ArrayList<>();
+    private final List<Integer> indices = new ArrayList<>();
+
+    /**
+     * One sparse feature.
+     *
+     * @param number which of the column's binned numbers it belongs to
+     * @param index its index among the shared lookups
+     * @param position which of that number's bins or points it is
+     */
+    private record Feature(int number, int index, BinnedNumber binned, int position) {
+        float edge(int step) {
+            return binned.edges()[position + step];
+        }
+    }
+
+    OnnxBins(OnnxGraph graph) {
+        this.graph = graph;
+    }
+
+    /**
+     * Adds the sparse features of one column.
+     *
+     * @param column the column's numbers, [batch, numbers]
+     * @param first the index of its first feature among the shared lookups
+     * @return (x - median) / scale of each binned number, and 0 where x is missing
+     */
+    String add(String column, List<BinnedNumber> binned, int first) {
+        List<Feature> bins = new ArrayList<>();
+        List<Feature> points = new ArrayList<>();
+        List<Feature> gaps = new ArrayList<>();
+        int index = first;
+        for (int i = 0; i < binned.size(); i++) {
+            BinnedNumber number = binned.get(i);
+            for (int j = 0; j < number.bins(); j++) {
+                bins.add(new Feature(i, index++, number, j));
+            }
+            for (int j = 0; j < number.points().length; j++) {
+                points.add(new Feature(i, index++, number, j));
+            }
+            if (number.gaps()) {
+                gaps.add(new Feature(i, index++, number, 0));
+            }
+        }
+        String x = numbers(column, binned);
+        add(x, bins, each -> shares(each, bins));
+        add(
+                x,
+                points,
+                each -> graph.cast(
+                        graph.apply(
+                                "Equal",
+                                each,
+                                floats(points, point -> point.binned().points()[point.position()])),
+                        FLOAT));
+        add(x, gaps, each -> graph.cast(graph.missing(each), FLOAT));
+        String median = floats(binned, BinnedNumber::median);
+        String imputed = graph.apply("Where", graph.missing(x), median, x);
+        return graph.apply("Div", graph.apply("Sub", imputed, median), floats(binned, BinnedNumber::scale));
+    }
+
+    /** Returns the sparse features of all columns, if there are any. */
+    Optional<OnnxInputs.Entries> lookups() {
+        return values.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new OnnxInputs.Entries(
+                        graph.whole(
+                                indices.stream().mapToLong(Integer::longValue).toArray()),
+                        graph.concat(values)));
+    }
+
+    /** Selects the numbers; neighbors that are the same calendar part share their nodes. */
+    private String numbers(String column, List<BinnedNumber> binned) {
+        List<String> runs = new ArrayList<>();
+        int begin = 0;
+        for (int end = 1; end <= binned.size(); end++) {
+            CalendarPart part = binned.get(begin).part();
+            if (end == binned.size() || binned.get(end).part() != part) {
+                String run = graph.columns(
+                        column, binned.subList(begin, end).stream().mapToLong(BinnedNumber::index));
+                runs.add(OnnxCalendar.part(graph, run, part));
+                begin = end;
+            }
+        }
+        return graph.concat(runs);
+    }
+
+    /** @param value computes the features from a matrix that has, for each of them, the number that it belongs to */
+    private void add(String numbers, List<Feature> features, UnaryOperator<String> value) {
+        if (!features.isEmpty()) {
+            values.add(value.apply(graph.columns(numbers, features.stream().mapToLong(Feature::number))));
+            features.forEach(feature -> indices.add(feature.index()));
+        }
+    }
+
+    private String shares(String x, List<Feature> bins) {
+        String above = graph.apply("Sub", x, floats(bins, bin -> bin.edge(0)));
+        String share =
+                graph.clamp(graph.apply("Div", above, floats(bins, bin -> (double) bin.edge(1) - bin.edge(0))), 0, 1);
+        String centered = graph.apply(
+                "Sub", share, floats(bins, bin -> bin.position() < bin.binned().origin() ? 1 : 0));
+        return graph.apply("Where", graph.missing(x), graph.floats(0), centered);
+    }
+
+    private <T> String floats(List<T> items, ToDoubleFunction<T> value) {
+        return graph.floats(items.stream().mapToDouble(value).toArray());
+    }
+}

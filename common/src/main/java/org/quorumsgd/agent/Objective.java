@@ -1,6 +1,8 @@
 package org.quorumsgd.agent;
 
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
 import org.quorumsgd.vector.Vector;
 
 /**
@@ -34,6 +36,11 @@ public interface Objective extends AutoCloseable {
 
     /** Evaluates a model on this agent's shard of a split; shards of all agents together are the whole split. */
     EvaluationSums evaluate(Split split, Model model);
+
+    /** Applies a function to a model's predictions on this agent's shard of a split. Returns nothing if there are no examples to predict. */
+    default <R> Optional<R> predicting(Split split, Model model, Function<Predictor, R> work) {
+        return Optional.empty();
+    }
 
     /**
      * The statistics that the model's parameters have over one pass through this agent's training data, shape (m,): mean over

@@ -80,6 +80,17 @@ public final class Scores implements Serializable {
         return isOfNumbers() ? Math.sqrt(sums[SQUARED] / count) : Double.NaN;
     }
 
+    /** Returns sum t / n, or NaN if the sums are not of numbers. */
+    public double targetMean(long count) {
+        return isOfNumbers() ? sums[TARGET] / count : Double.NaN;
+    }
+
+    /** Returns sqrt(sum (t - mean t)^2 / n), or NaN if the sums are not of numbers. */
+    public double targetDeviation(long count) {
+        double mean = targetMean(count);
+        return isOfNumbers() ? Math.sqrt(Math.max(0, sums[TARGET_SQUARED] / count - mean * mean)) : Double.NaN;
+    }
+
     /** sum |o - t| / n; NaN where it is not of numbers. */
     public double meanAbsolute(long count) {
         return isOfNumbers() ? sums[ABSOLUTE] / count : Double.NaN;

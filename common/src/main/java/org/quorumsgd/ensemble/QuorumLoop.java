@@ -130,6 +130,11 @@ public final class QuorumLoop implements TrainingLoop {
     /** One round; after a divergence there are no reports. */
     @Override
     public RoundRecord advance() {
+        return advance(Stopwatch.NONE);
+    }
+
+    @Override
+    public RoundRecord advance(Stopwatch evaluation) {
         List<Double> factors = rules.learningRates().factors(state.plateaus());
         List<Double> learningRates = learningRates(factors);
         // One coupling step for all agents, or the pulls would not cancel in the centre (Boffi & Slotine 2020, sec.
@@ -160,15 +165,21 @@ public final class QuorumLoop implements TrainingLoop {
         next.forEach(report -> DivergedException.refuse(state.rounds(), report));
         double lastRate = agentRules.learningRate().at(step + plan.localSteps() - 1)
                 * (factors.isEmpty() ? 1 : Collections.min(factors));
-        return complete(next, learningRates, felt, strength * coupled, lastRate);
+        return complete(next, learningRates, felt, strength * coupled, lastRate, evaluation);
     }
 
     private RoundRecord complete(
-            List<AgentReport> next, List<Double> learningRates, double[] felt, double beta, double lastRate) {
+            List<AgentReport> next,
+            List<Double> learningRates,
+            double[] felt,
+            double beta,
+            double lastRate,
+            Stopwatch evaluation) {
         reports = next;
         long nextStep = step + period.at(state.rounds());
 
-        List<EvaluationSums> verdicts = rules.judging().isDue(step, nextStep) ? judgeAgents() : List.of();
+        List<EvaluationSums> verdicts =
+                rules.judging().isDue(step, nextStep) ? evaluation.time(this::judgeAgents) : List.of();
         Judgement judgement = verdicts.isEmpty() ? state.judgement() : judgement(verdicts, nextStep);
         double[] nextGains = gainsAt(nextStep, judgement);
         List<List<AgentReport>> members = groups.split(next);

@@ -15,6 +15,11 @@ public interface TrainingLoop {
      */
     RoundRecord advance();
 
+    /** Does one round. If it evaluates each agent's own model, that happens on the stopwatch, so that it need not count as training. */
+    default RoundRecord advance(Stopwatch evaluation) {
+        return advance();
+    }
+
     /** Judges the reported model on a whole split; shards are added in agent order. */
     EvaluationSums evaluate(Split split);
 

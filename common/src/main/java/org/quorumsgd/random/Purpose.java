@@ -27,7 +27,9 @@ public enum Purpose {
     /** How long a link takes with one parcel on the virtual clock. */
     LINK(12),
     /** A random graph of agents. */
-    TOPOLOGY(13);
+    TOPOLOGY(13),
+    /** The sample of examples on which permutation importance is measured. */
+    IMPORTANCE(20);
 
     final long code;
 

@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -138,6 +139,32 @@ public record Summary(
                 testMeasures,
                 delivered,
                 beatsConstant);
+    }
+
+    /**
+     * Returns the values that stand for the whole run in place of the last ones of {@code rounds.csv}: the throughput of all rounds and,
+     * if the best model was delivered, its metrics.
+     */
+    public Map<Column, Double> finalValues() {
+        Map<Column, Double> values = new LinkedHashMap<>();
+        BiConsumer<Column, @Nullable Double> put = (column, value) -> {
+            if (value != null) {
+                values.put(column, value);
+            }
+        };
+        if (delivered != null && delivered.best()) {
+            put.accept(RoundsTable.VALIDATION_LOSS, validationLoss);
+            put.accept(RoundsTable.VALIDATION_ERROR, validationError);
+            put.accept(RoundsTable.TEST_LOSS, testLoss);
+            put.accept(RoundsTable.TEST_ERROR, testError);
+        }
+        put.accept(RoundsTable.IMAGES_PER_SECOND, imagesPerSecond);
+        return values;
+    }
+
+    /** Returns the properties of the file, for pages. */
+    public Map<String, @Nullable Object> forPage() {
+        return Json.properties(this);
     }
 
     public byte[] toJson() {

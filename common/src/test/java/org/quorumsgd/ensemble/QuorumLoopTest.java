@@ -3,6 +3,9 @@ package org.quorumsgd.ensemble;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,6 +38,38 @@ class QuorumLoopTest {
                 gradient[0] = x[0] - agent;
                 return (x[0] - agent) * (x[0] - agent) / 2;
             });
+
+    @Test
+    void onlyTheEvaluationOfEachAgentIsOnTheStopwatch() {
+        QuorumRules rules = new QuorumRules(
+                new EqualGains(new ConstantSchedule(1)),
+                0,
+                1,
+                Runs.QSGD,
+                AgentLearningRates.SAME,
+                new Judging(2, false, (report, validation) -> 0),
+                Reporting.QUORUM);
+        QuorumLoop loop = Runs.loop(
+                new NoisyQuadratic(new RandomStreams(1), 1, 1, 1, 1, 1, 0),
+                2,
+                new AgentRules(new Sgd(), new ConstantSchedule(0.1)),
+                rules,
+                1);
+        List<Object> timed = new ArrayList<>();
+        Stopwatch stopwatch = new Stopwatch() {
+            @Override
+            public <T> T time(Supplier<T> work) {
+                T result = work.get();
+                timed.add(result);
+                return result;
+            }
+        };
+
+        loop.advance(stopwatch);
+        RoundRecord evaluated = loop.advance(stopwatch);
+
+        assertThat(timed).containsExactly(evaluated.agentValidation());
+    }
 
     @Test
     void theQuorumBeginsAtTheCentreOfTheStarts() {

@@ -12,7 +12,10 @@ public enum PageFile {
     CHART_SCRIPT("uPlot.iife.min.js"),
     CHART_STYLE("uPlot.min.css"),
     SCRIPT("quorum.js"),
+    /** The section about the delivered model. */
+    MODEL_SCRIPT("model.js"),
     STYLE("quorum.css"),
+    MODEL_STYLE("model.css"),
     /** The terms of the chart library; they go where its script goes. */
     CHART_LICENSE("uPlot.LICENSE");
 

@@ -40,12 +40,13 @@ record RunCurves(RunFacts facts, Map<Column, ThinCurve> curves) {
         return curves.getOrDefault(measure, new ThinCurve());
     }
 
-    /** The newest measured value, of the staleness the mean of the whole run where that is known; NaN where there is none. */
+    /** The value of the whole run or of its delivered model where the summary has one, otherwise the newest; NaN where there is none. */
     double latest(Column measure) {
         Summary summary = facts.summary();
         if (measure == RoundsTable.MEAN_STALENESS && summary != null && summary.meanStaleness() != null) {
             return summary.meanStaleness();
         }
-        return curve(measure).last();
+        double last = curve(measure).last();
+        return summary == null ? last : summary.finalValues().getOrDefault(measure, last);
     }
 }

@@ -14,12 +14,14 @@ import org.quorumsgd.page.AlarmRules;
 import org.quorumsgd.page.KeptRounds;
 import org.quorumsgd.run.AgentsTable;
 import org.quorumsgd.run.Column;
+import org.quorumsgd.run.EvaluationReport;
 import org.quorumsgd.run.Forecast;
 import org.quorumsgd.run.LayersTable;
 import org.quorumsgd.run.OrderTable;
 import org.quorumsgd.run.RoundsTable;
 import org.quorumsgd.run.Row;
 import org.quorumsgd.run.StalenessTable;
+import org.quorumsgd.run.Summary;
 
 /**
  * A run with as many of its rounds as a page can show.
@@ -35,6 +37,7 @@ import org.quorumsgd.run.StalenessTable;
 record RunDetails(
         RunFacts facts,
         @Nullable Forecast forecast,
+        @Nullable EvaluationReport evaluation,
         long logged,
         List<Row> rounds,
         List<Row> last,
@@ -95,6 +98,7 @@ record RunDetails(
         return new RunDetails(
                 facts,
                 forecast,
+                files.evaluation(),
                 logged[0],
                 rounds.stream().map(TableRound::row).toList(),
                 List.copyOf(last),
@@ -116,8 +120,13 @@ record RunDetails(
         return forecast == null ? null : forecast.spreadBound();
     }
 
-    /** The newest measured value, NaN where there is none. */
+    /** The value of the whole run or of its delivered model where the summary has one, otherwise the newest; NaN where there is none. */
     double latest(Column measure) {
+        Summary summary = facts.summary();
+        Double ofRun = summary == null ? null : summary.finalValues().get(measure);
+        if (ofRun != null) {
+            return ofRun;
+        }
         for (int at = rounds.size() - 1; at >= 0; at--) {
             if (rounds.get(at).isMeasured(measure)) {
                 return rounds.get(at).number(measure);

@@ -8,6 +8,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.quorumsgd.config.KeptModel;
 import org.quorumsgd.config.Key;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.TrainingLoss;
@@ -64,11 +65,15 @@ public record RunFacts(
 
     /**
      * All that a run is a function of but its seed: equal for runs that may be averaged. Name and place are no part of it, nor
-     * are keys that say how often to look.
+     * are keys that say how often to look, unless model selection depends on that.
      */
     public Map<String, String> settings() {
         Map<String, String> settings = new TreeMap<>(configuration());
-        settings.keySet().removeAll(WITHOUT_EFFECT);
+        boolean selects = KeptModel.BEST.label().equals(settings.get(Keys.SELECTION_KEEP.name()))
+                || settings.containsKey(Keys.SELECTION_PATIENCE.name());
+        settings.keySet()
+                .removeIf(key ->
+                        WITHOUT_EFFECT.contains(key) && !(selects && key.equals(Keys.EVALUATION_EVERY_EPOCHS.name())));
         settings.put("commit", Objects.requireNonNullElse(manifest.commit(), ""));
         settings.put("data", new TreeMap<>(manifest.dataSha256()).toString());
         return settings;

@@ -15,6 +15,7 @@ import org.quorumsgd.config.Problems;
 import org.quorumsgd.run.AgentsTable;
 import org.quorumsgd.run.BatchCommands;
 import org.quorumsgd.run.Column;
+import org.quorumsgd.run.EvaluationReport;
 import org.quorumsgd.run.Forecast;
 import org.quorumsgd.run.LayersTable;
 import org.quorumsgd.run.Manifest;
@@ -146,6 +147,13 @@ public final class RunFiles {
     /** Null where the run did not ask for it. */
     public @Nullable Forecast forecast() {
         return orProblem(() -> directory.has(THEORY) ? Forecast.fromJson(path(THEORY), directory.read(THEORY)) : null);
+    }
+
+    /** Returns null if the run is not done, has no held-out examples, or is of an earlier version. */
+    public @Nullable EvaluationReport evaluation() {
+        String file = EvaluationReport.FILE;
+        return orProblem(
+                () -> directory.has(file) ? EvaluationReport.fromJson(path(file), directory.read(file)) : null);
     }
 
     /** Hands over the rows of a table as far as it is written; a run that just begins has none yet. */

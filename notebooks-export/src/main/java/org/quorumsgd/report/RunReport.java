@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.quorumsgd.page.Alarm;
 import org.quorumsgd.run.AgentsTable;
 import org.quorumsgd.run.Column;
+import org.quorumsgd.run.EvaluationReport;
 import org.quorumsgd.run.LayersTable;
 import org.quorumsgd.run.Manifest;
 import org.quorumsgd.run.RoundsTable;
@@ -61,6 +62,13 @@ record RunReport(RunDetails run, String title) implements Report {
         Summary summary = run.facts().summary();
         if (summary != null && summary.implicitMomentum() != null) {
             json.put("implicitMomentum", PageJson.number(summary.implicitMomentum()));
+        }
+        if (summary != null && run.facts().manifest().status() != RunStatus.RUNNING) {
+            json.put("summary", summary.forPage());
+        }
+        EvaluationReport evaluation = run.evaluation();
+        if (evaluation != null) {
+            json.put("evaluation", evaluation.forPage());
         }
         json.put("layers", run.layers().stream().map(RunReport::layer).toList());
         json.put("theory", TheoryRows.of(run));

@@ -22,9 +22,9 @@ const Quorum = (() => {
   const varies = values => new Set(values.filter(value => value != null)).size > 1;
   const errorUnit = run => ((valuesOf(run).get('model.loss') ?? 'cross-entropy') === 'cross-entropy' ? 'misclassified fraction' : '1 − R²');
   const CHARTS = [
-    {title: 'Loss', unit: 'loss', alarms: ['Diverging'], series: [
+    {title: 'Loss', unit: 'loss', alarms: ['Diverging'], marksChoice: true, series: [
       measure('train_loss', 'train, mean of agents'), measure('validation_loss', 'validation'), measure('test_loss', 'test')]},
-    {title: 'Error of the quorum model', unitOf: errorUnit, series: [
+    {title: 'Error of the quorum model', unitOf: errorUnit, marksChoice: true, series: [
       {...measure('validation_error', 'validation'), colour: 1}, {...measure('test_error', 'test'), colour: 2}]}, // those of the losses
     {title: 'Spread of the agents', unit: '(1/p) Σ |xⁱ − x̄|²', log: true, alarms: ['Desynchronized', 'Collapsed'], series: [
       measure('spread', 'spread'), {label: 'theory’s bound', dash: [6, 4], of: run => run.spreadBound}]},
@@ -166,8 +166,8 @@ const Quorum = (() => {
     const period = values.get('coupling.period');
     const clock = clockOf(run);
     return [
-      `${run.algorithm.toUpperCase()}: ${run.agents} agents`,
-      ...(clock === 'none' ? [PULLS[run.algorithm]] : [`each in its own time${clock === 'virtual' ? ' on a virtual clock' : ''}`, COMMITS[run.algorithm]]),
+      `${run.algorithm.toUpperCase()}: ${run.agents} agents${values.get('groups') > 1 ? ` in ${values.get('groups')} groups` : ''}`,
+      ...(clock === 'none' ? [values.get('groups') > 1 ? PULLS[run.algorithm]?.replace('of all', 'of its group') : PULLS[run.algorithm]] : [`each in its own time${clock === 'virtual' ? ' on a virtual clock' : ''}`, COMMITS[run.algorithm]]),
       period && !['none', 'dasgd'].includes(run.algorithm) && howOften(period, clock),
       values.get('optimiser.name'), `${run.parameters.toLocaleString('en')} parameters`,
     ].filter(Boolean).join(', ');
@@ -212,9 +212,9 @@ const Quorum = (() => {
 
     /**
      * series: [{label, colour, dash, values, low, high}], values over rounds, in a band where low and high are given; marks: [{from, to}],
-     * rounds to be seen; over: what the horizontal axis is, where that is not the round.
+     * rounds to be seen; chosen: the round of the delivered model; over: what the horizontal axis is, where that is not the round.
      */
-    show(rounds, series, {marks = [], over = 'round'} = {}) {
+    show(rounds, series, {marks = [], chosen = null, over = 'round'} = {}) {
       const lines = (all, x) => [x, ...all.map(s => s.label + s.colour + Boolean(s.low))].join();
       const far = isFar(series);
       const sameLines = this.series && this.far === far && lines(this.series, this.over) === lines(series, over);
@@ -222,6 +222,7 @@ const Quorum = (() => {
       this.far = far;
       this.rounds = rounds;
       this.marks = marks;
+      this.chosen = chosen;
       this.over = over;
       this.series = series;
       if (sameLines && this.plot) this.plot.setData(this.data());
@@ -261,7 +262,7 @@ const Quorum = (() => {
         },
         legend: {show: !many},
         ...(many ? {focus: {alpha: .15}} : {}),
-        hooks: {drawClear: [u => this.mark(u)], setCursor: [u => many && this.name(u)], setSeries: [u => many && this.name(u)], setSelect: [u => {
+        hooks: {drawClear: [u => this.mark(u)], draw: [u => this.markChosen(u)], setCursor: [u => many && this.name(u)], setSeries: [u => many && this.name(u)], setSelect: [u => {
           if (u.select.width < 4) return;
           const range = [u.posToVal(u.select.left, 'x'), u.posToVal(u.select.left + u.select.width, 'x')];
           u.setSelect({left: 0, top: 0, width: 0, height: 0}, false);
@@ -287,6 +288,18 @@ const Quorum = (() => {
     /** Where the upper edge of a band is among the plot's series; the lower one comes next. */
     edgeOf(band) {
       return 1 + this.series.length + 2 * band;
+    }
+
+    /** Draws a labeled line at the round of the delivered model. */
+    markChosen({bbox: {left, top, width, height}, ctx, valToPos}) {
+      const x = this.chosen == null ? NaN : valToPos(this.chosen, 'x', true);
+      if (!(x >= left - 1 && x <= left + width + 1)) return;
+      const side = x > left + width / 2 ? -1 : 1;
+      ctx.save();
+      Object.assign(ctx, {fillStyle: colour('text'), font: `${12 * devicePixelRatio}px system-ui`, textAlign: side > 0 ? 'left' : 'right', textBaseline: 'top'});
+      ctx.fillRect(x, top, devicePixelRatio, height);
+      ctx.fillText('chosen model', x + side * 5 * devicePixelRatio, top + 2);
+      ctx.restore();
     }
 
     /** The part of the chart in which an alarm lasted. */
@@ -490,7 +503,7 @@ const Quorum = (() => {
 
   async function runPage() {
     const id = source.id();
-    const parts = Object.fromEntries(['heading', 'words', 'failure', 'alarms', 'links', 'progress', 'tiles', 'tools', 'charts', 'rows', 'configuration']
+    const parts = Object.fromEntries(['heading', 'words', 'failure', 'alarms', 'links', 'model', 'progress', 'tiles', 'tools', 'charts', 'rows', 'configuration']
       .map(name => [name, el('div', {id: 'quorum-' + name})]));
     main.append(...Object.values(parts));
     parts.charts.className = 'charts';
@@ -527,9 +540,14 @@ const Quorum = (() => {
       parts.alarms.replaceChildren(...(run.alarms.length ? [alarmList(run)] : []));
       parts.links.className = 'links';
       parts.links.replaceChildren(...source.links.of(run).map(([text, address, download]) => el('a', {href: address, download}, text)));
+      if (run.summary && !parts.model.childElementCount) parts.model.append(...DeliveredModel.section(run));
       parts.progress.replaceChildren(progressBar(run));
       const sum = key => (rows[key] ?? []).reduce((total, value) => total + (value ?? 0), 0);
       const [compute, overhead] = [sum('slowest_agent_seconds'), sum('overhead_seconds')];
+      // Of the whole run once it has ended; before that, of its last rounds.
+      const overheadShare = run.summary?.overhead_fraction ?? (compute + overhead > 0 ? overhead / (compute + overhead) : null);
+      const rates = (rows.images_per_second ?? []).filter(value => value > 0);
+      const throughput = run.summary?.images_per_second ?? rates.length / rates.reduce((total, value) => total + 1 / value, 0);
       const shares = run.perAgent.slowestShare;
       const slowest = shares.indexOf(Math.max(...shares));
       const rate = roundsPerSecond(run);
@@ -539,8 +557,8 @@ const Quorum = (() => {
         [run.endMillis ? 'took' : 'running for', duration(latest.wall_seconds)],
         ['still needs', run.status === 'running' && source.live ? duration((run.rounds - roundOf(run)) / rate) : null],
         ['rounds/s', format(rate, 3)],
-        ['examples/s', format(latest.images_per_second, 4)],
-        ['overhead of a round', compute + overhead > 0 ? format(100 * overhead / (compute + overhead), 3) + ' %' : null],
+        ['examples/s', format(throughput >= 1000 ? Math.round(throughput) : throughput, 4)],
+        ['overhead of a round', overheadShare == null ? null : format(100 * overheadShare, 3) + ' %'],
         ['most often slowest', shares.length > 1 && latest.slowest_agent_seconds != null ? `agent ${slowest}${new Set(run.perAgent.host).size > 1 ? ' on ' + run.perAgent.host[slowest] : ''} (${format(100 * shares[slowest], 2)} %)` : null],
         ['train loss', format(latest.train_loss)],
         ['test loss', format(latest.test_loss)],
@@ -565,7 +583,10 @@ const Quorum = (() => {
         charts.get(chart).show(series.round, present.map(s => ({
           label: s.label, colour: colour('c' + (s.colour ?? chart.series.indexOf(s))), dash: s.dash,
           values: s.of ? series.round.map(() => s.of(run)) : series[s.key],
-        })), {marks: run.alarms.filter(alarm => chart.alarms?.includes(alarm.kind))});
+        })), {
+          marks: run.alarms.filter(alarm => chart.alarms?.includes(alarm.kind)),
+          chosen: chart.marksChoice && run.summary?.delivered?.best ? run.summary.delivered.round : null,
+        });
       }
       for (const chart of OF_EACH_AGENT) {
         const lines = run.perAgent[chart.key];

@@ -85,6 +85,9 @@ public final class BatchReport {
             if (delivered != null && delivered.best()) {
                 parts.add("best epoch " + delivered.epochText());
             }
+            if (Boolean.FALSE.equals(summary.beatsConstant())) {
+                parts.add("no better than a constant prediction");
+            }
             parts.add(format("%.1f s", summary.seconds()));
         }
         if (ended < toDo) {

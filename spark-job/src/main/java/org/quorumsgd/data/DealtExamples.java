@@ -14,6 +14,9 @@ public interface DealtExamples extends Serializable {
     /** Of all that is drawn while agents train. */
     RandomStreams streams();
 
+    /** Returns what the targets stand for. */
+    Labels labels();
+
     /** Whether examples have weights of their own. */
     default boolean weighted() {
         return false;

@@ -1,10 +1,12 @@
 package org.quorumsgd.engine;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.AgentState;
@@ -12,6 +14,7 @@ import org.quorumsgd.agent.EvaluationSums;
 import org.quorumsgd.agent.Model;
 import org.quorumsgd.agent.Objective;
 import org.quorumsgd.agent.ParameterBlock;
+import org.quorumsgd.agent.Predictor;
 import org.quorumsgd.agent.Residence;
 import org.quorumsgd.agent.Split;
 import org.quorumsgd.optimise.Optimiser;
@@ -105,6 +108,11 @@ final class PrefetchingObjective implements Objective {
     @Override
     public EvaluationSums evaluate(Split split, Model model) {
         return compute(() -> objective.evaluate(split, model));
+    }
+
+    @Override
+    public <R> Optional<R> predicting(Split split, Model model, Function<Predictor, R> work) {
+        return compute(() -> objective.predicting(split, model, work));
     }
 
     @Override

@@ -9,6 +9,8 @@ import java.util.function.Supplier;
 import org.quorumsgd.agent.EvaluationSums;
 import org.quorumsgd.agent.Problem;
 import org.quorumsgd.ensemble.RoundRecord;
+import org.quorumsgd.evaluation.PredictionTask;
+import org.quorumsgd.learning.LearningProblem;
 import org.quorumsgd.model.ModelWriter;
 import org.quorumsgd.vector.Vector;
 
@@ -38,6 +40,11 @@ public record LoadedWorkload(
     public LoadedWorkload {
         dataSha256 = Collections.unmodifiableMap(new LinkedHashMap<>(dataSha256));
         modelFiles = Collections.unmodifiableMap(new LinkedHashMap<>(modelFiles));
+    }
+
+    /** Returns what the model predicts, or nothing if the problem has no examples. */
+    public Optional<PredictionTask> task() {
+        return problem instanceof LearningProblem learning ? Optional.of(learning.task()) : Optional.empty();
     }
 
     /** Watches one run and then tells theory and measurement side by side. */

@@ -1,12 +1,15 @@
 package org.quorumsgd.learning;
 
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.EvaluationSums;
 import org.quorumsgd.agent.Model;
 import org.quorumsgd.agent.Objective;
 import org.quorumsgd.agent.ParameterBlock;
+import org.quorumsgd.agent.Predictor;
 import org.quorumsgd.agent.Residence;
 import org.quorumsgd.agent.Split;
 import org.quorumsgd.data.AgentExamples;
@@ -56,10 +59,7 @@ final class LearningObjective implements Objective {
 
     @Override
     public EvaluationSums evaluate(Split split, Model model) {
-        Examples shard = switch (split) {
-            case VALIDATION -> examples.validation();
-            case TEST -> examples.test();
-        };
+        Examples shard = shard(split);
         computation.load(model);
         EvaluationSums sums = EvaluationSums.ZERO;
         for (int begin = 0; begin < shard.size(); begin += problem.evaluationBatchSize()) {
@@ -68,6 +68,21 @@ final class LearningObjective implements Objective {
         }
         computation.unload();
         return sums;
+    }
+
+    @Override
+    public <R> Optional<R> predicting(Split split, Model model, Function<Predictor, R> work) {
+        computation.load(model);
+        R result = work.apply(new ExamplesPredictor(problem, computation, shard(split)));
+        computation.unload();
+        return Optional.of(result);
+    }
+
+    private Examples shard(Split split) {
+        return switch (split) {
+            case VALIDATION -> examples.validation();
+            case TEST -> examples.test();
+        };
     }
 
     /** Examples are cut, in their order, into as few minibatches of at most the agent's size as will do, equal in size up to one example. */

@@ -7,6 +7,8 @@ import org.quorumsgd.agent.ParameterBlock;
 import org.quorumsgd.agent.Problem;
 import org.quorumsgd.data.AgentExamples;
 import org.quorumsgd.data.DealtExamples;
+import org.quorumsgd.data.Labels;
+import org.quorumsgd.evaluation.PredictionTask;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,6 +41,15 @@ public record LearningProblem(
     @Override
     public String device() {
         return network.device();
+    }
+
+    /** Describes what the network predicts. */
+    public PredictionTask task() {
+        Labels labels = examples.labels();
+        return loss instanceof CrossEntropy crossEntropy
+                ? PredictionTask.classification(labels.classes(), crossEntropy.weighted())
+                : PredictionTask.regression(
+                        labels.mean(), labels.scale(), loss instanceof Absolute || loss instanceof Huber);
     }
 
     @Override

@@ -13,7 +13,7 @@ import org.quorumsgd.experiment.RunLength;
  *
  * @param epoch passes over the training split so far
  * @param wallSeconds since the run began
- * @param roundSeconds wall time of this round; judging the agents is part of it, evaluating the reported model is not
+ * @param roundSeconds wall time of this round, without any evaluation
  * @param length of the run
  * @param detail where the round is logged, otherwise null
  * @param gradients where the probe batch was used, otherwise null
@@ -62,7 +62,11 @@ record MeasuredRound(
         return record.learningRate() / length.imagesPerStep();
     }
 
+    long examples() {
+        return length.imagesPerStep() * localSteps();
+    }
+
     double imagesPerSecond() {
-        return length.imagesPerStep() * localSteps() / roundSeconds;
+        return examples() / roundSeconds;
     }
 }

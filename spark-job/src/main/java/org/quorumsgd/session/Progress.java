@@ -18,6 +18,11 @@ public final class Progress implements AutoCloseable {
     private final @Nullable ProgressBar bar;
     private double lastLine = Double.NEGATIVE_INFINITY;
 
+    /** Sums over the rounds that were shown since the last line; a single round says little about the throughput. */
+    private long examples;
+
+    private double seconds;
+
     private Progress(Consumer<String> out, long rounds, @Nullable ProgressBar bar) {
         this.out = out;
         this.rounds = rounds;
@@ -44,13 +49,15 @@ public final class Progress implements AutoCloseable {
 
     void show(MeasuredRound round) {
         long done = round.record().round() + 1L;
+        examples += round.examples();
+        seconds += round.roundSeconds();
+        boolean lineIsDue = round.validation().count() > 0
+                || done == rounds
+                || round.wallSeconds() - lastLine >= SECONDS_BETWEEN_LINES;
         if (bar != null) {
             bar.setExtraMessage(measures(round));
             bar.stepTo(done);
-        } else if (round.validation().count() > 0
-                || done == rounds
-                || round.wallSeconds() - lastLine >= SECONDS_BETWEEN_LINES) {
-            lastLine = round.wallSeconds();
+        } else if (lineIsDue) {
             double left = round.wallSeconds() / done * (rounds - done);
             out.accept(String.format(
                     Locale.ROOT,
@@ -61,15 +68,20 @@ public final class Progress implements AutoCloseable {
                     measures(round),
                     duration(left)));
         }
+        if (lineIsDue) {
+            lastLine = round.wallSeconds();
+            examples = 0;
+            seconds = 0;
+        }
     }
 
-    private static String measures(MeasuredRound round) {
+    private String measures(MeasuredRound round) {
         String measures = String.format(
                 Locale.ROOT,
                 "loss %.4f · spread %.2e · %,.0f examples/s",
                 round.record().trainLoss(),
                 round.record().synchronization().spread(),
-                round.imagesPerSecond());
+                examples / seconds);
         if (round.validation().count() == 0) {
             return measures;
         }

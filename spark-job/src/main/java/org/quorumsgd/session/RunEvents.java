@@ -1,7 +1,9 @@
 package org.quorumsgd.session;
 
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.AgentReport;
@@ -11,9 +13,12 @@ import org.quorumsgd.event.RoundCompleted;
 import org.quorumsgd.event.RunEnded;
 import org.quorumsgd.event.RunForecast;
 import org.quorumsgd.event.RunStarted;
+import org.quorumsgd.event.RunSummarized;
+import org.quorumsgd.run.EvaluationReport;
 import org.quorumsgd.run.Forecast;
 import org.quorumsgd.run.Manifest;
 import org.quorumsgd.run.Row;
+import org.quorumsgd.run.Summary;
 
 /** Tells Spark's listener bus about a run. */
 record RunEvents(Home home, String runId) {
@@ -54,6 +59,15 @@ record RunEvents(Home home, String runId) {
         List<RoundCompleted.Agent> agents =
                 record.reports().stream().map(report -> agent(record, report)).toList();
         home.post(RoundCompleted.of(runId, row, agents, layers(detail)));
+    }
+
+    void summarized(Summary summary, Optional<EvaluationReport> evaluation) {
+        home.post(new RunSummarized(
+                runId,
+                new String(summary.toJson(), StandardCharsets.UTF_8),
+                evaluation
+                        .map(report -> new String(report.toJson(), StandardCharsets.UTF_8))
+                        .orElse("")));
     }
 
     void ended(Manifest manifest, long endMillis) {

@@ -20,6 +20,7 @@ import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.files.UnwrittenException;
 import org.quorumsgd.measure.ImplicitMomentum;
 import org.quorumsgd.run.DeliveredModel;
+import org.quorumsgd.run.EvaluationReport;
 import org.quorumsgd.run.Manifest;
 import org.quorumsgd.run.RunStatus;
 import org.quorumsgd.run.StalenessHistogram;
@@ -40,6 +41,7 @@ final class RunRecord {
     private Manifest manifest;
     private String quorumSha256 = "";
     private @Nullable Summary summary;
+    private Optional<EvaluationReport> evaluation = Optional.empty();
     private Optional<StalenessHistogram> staleness = Optional.empty();
     private Optional<ImplicitMomentum.Estimate> momentum = Optional.empty();
 
@@ -104,9 +106,18 @@ final class RunRecord {
         quorumSha256 = saved.sha256();
     }
 
+    /** Writes the final evaluation of the delivered model. */
+    void evaluated(EvaluationReport report) throws IOException {
+        directory.write(EvaluationReport.FILE, out -> out.write(report.toJson()));
+        evaluation = Optional.of(report);
+    }
+
     void end(TrainingRun.Outcome outcome, TrainingLoop loop) throws IOException {
         summary = summary(outcome, loop);
         directory.write(summary);
+        if (outcome.status() == RunStatus.DONE) {
+            events.summarized(summary, evaluation);
+        }
         endManifest(outcome.status(), outcome.failure());
     }
 
@@ -188,6 +199,10 @@ final class RunRecord {
         line(text, "implicit momentum", end.implicitMomentum(), "%.3f");
         text.append(System.lineSeparator())
                 .append(String.format(Locale.ROOT, "  %-18s %s", "quorum SHA-256", end.quorumSha256()));
+        evaluation
+                .flatMap(EvaluationReport::warning)
+                .ifPresent(warning ->
+                        text.append(System.lineSeparator()).append("Warning: ").append(warning));
         return text.toString();
     }
 
@@ -233,7 +248,7 @@ final class RunRecord {
                 momentum.map(ImplicitMomentum.Estimate::standardError).orElse(null),
                 test.count() > 0 ? loaded.measures().apply(test) : Map.of(),
                 outcome.delivery(),
-                null);
+                evaluation.map(EvaluationReport::beatsConstant).orElse(null));
     }
 
     private static @Nullable Double measured(EvaluationSums sums, double value) {

@@ -3,6 +3,7 @@ package org.quorumsgd.session;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.EvaluationSums;
 import org.quorumsgd.agent.Model;
@@ -144,16 +145,16 @@ final class TrainingRun {
 
     private MeasuredRound round() {
         long roundBegin = System.nanoTime();
-        RoundRecord record = loop.advance();
-        double seconds = secondsSince(roundBegin);
+        double evaluatedBefore = evaluationSeconds;
+        RoundRecord record = loop.advance(this::asEvaluation);
+        double seconds = secondsSince(roundBegin) - (evaluationSeconds - evaluatedBefore);
         boolean last = record.round() + 1 == plannedRounds;
-        long evaluationBegin = System.nanoTime();
         boolean judged = last || completesPeriod(record, evaluateEverySteps);
         if (judged) {
             judge();
         }
-        GradientMeasures gradients = completesPeriod(record, probeEverySteps) ? exchange.gradientMeasures() : null;
-        evaluationSeconds += secondsSince(evaluationBegin);
+        GradientMeasures gradients =
+                completesPeriod(record, probeEverySteps) ? asEvaluation(exchange::gradientMeasures) : null;
         boolean logged = judged
                 || gradients != null
                 || !record.agentValidation().isEmpty()
@@ -175,8 +176,8 @@ final class TrainingRun {
 
     /** A run that keeps its best model evaluates the test split only once, at its end. */
     private void judge() {
-        validation = loop.evaluate(Split.VALIDATION);
-        test = rules.keepsBest() ? EvaluationSums.ZERO : loop.evaluate(Split.TEST);
+        validation = asEvaluation(() -> loop.evaluate(Split.VALIDATION));
+        test = rules.keepsBest() ? EvaluationSums.ZERO : asEvaluation(() -> loop.evaluate(Split.TEST));
         selection = rules.next(
                 selection, new Candidate(loop.rounds(), loop.step(), validation.meanLoss(), loop.reported()));
         exchange.retain(selection.parameters());
@@ -184,11 +185,20 @@ final class TrainingRun {
 
     /** Evaluates the selected model, unless a signal asks the run to exit soon. */
     private void evaluateSelected(Model model, RunStatus status) {
-        long evaluationBegin = System.nanoTime();
         boolean hurry = status == RunStatus.INTERRUPTED && interruption.requested();
-        validation = hurry ? EvaluationSums.ZERO : ModelEvaluation.of(exchange.agents(), Split.VALIDATION, model);
-        test = hurry ? EvaluationSums.ZERO : ModelEvaluation.of(exchange.agents(), Split.TEST, model);
-        evaluationSeconds += secondsSince(evaluationBegin);
+        validation = hurry ? EvaluationSums.ZERO : evaluate(Split.VALIDATION, model);
+        test = hurry ? EvaluationSums.ZERO : evaluate(Split.TEST, model);
+    }
+
+    private EvaluationSums evaluate(Split split, Model model) {
+        return asEvaluation(() -> ModelEvaluation.of(exchange.agents(), split, model));
+    }
+
+    private <T extends @Nullable Object> T asEvaluation(Supplier<T> work) {
+        long workBegin = System.nanoTime();
+        T result = work.get();
+        evaluationSeconds += secondsSince(workBegin);
+        return result;
     }
 
     private DeliveredModel delivery(Model model, RunStatus status) {

@@ -3,6 +3,8 @@ package org.quorumsgd.session;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.quorumsgd.agent.EvaluationSums;
+import org.quorumsgd.agent.Split;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.driver.ExitCode;
@@ -11,6 +13,8 @@ import org.quorumsgd.engine.JobLabels;
 import org.quorumsgd.engine.ShardsLostException;
 import org.quorumsgd.ensemble.CurvatureEstimate;
 import org.quorumsgd.ensemble.TrainingLoop;
+import org.quorumsgd.evaluation.FinalEvaluation;
+import org.quorumsgd.evaluation.PredictionTask;
 import org.quorumsgd.experiment.Experiment;
 import org.quorumsgd.experiment.Forecasts;
 import org.quorumsgd.experiment.LoadedWorkload;
@@ -101,7 +105,26 @@ final class TrainingSession {
             forecast(exchange);
             TrainingRun.Outcome outcome = train(exchange, interruption);
             record.fitted(exchange.implicitMomentum());
+            if (outcome.status() == RunStatus.DONE) {
+                evaluate(exchange, outcome);
+            }
             return end(outcome, exchange.loop(), interruption);
+        }
+    }
+
+    /** Evaluates the delivered model on the test split, or on the validation split if there is none. */
+    private void evaluate(Exchange exchange, TrainingRun.Outcome outcome) throws IOException {
+        Split split = outcome.test().count() > 0 ? Split.TEST : Split.VALIDATION;
+        EvaluationSums known = split == Split.TEST ? outcome.test() : outcome.validation();
+        Optional<PredictionTask> task = loaded.task();
+        if (task.isPresent() && known.count() > 0) {
+            RandomStreams streams = new RandomStreams(configuration.value(Keys.SEED));
+            record.evaluated(new FinalEvaluation(
+                            task.get(),
+                            streams,
+                            experiment.agents(),
+                            outcome.delivery().members())
+                    .of(exchange.agents(), outcome.model(), split, known));
         }
     }
 

@@ -13,6 +13,7 @@ import org.quorumsgd.data.BatchSampler;
 import org.quorumsgd.data.DealtExamples;
 import org.quorumsgd.data.DistinctRows;
 import org.quorumsgd.data.Examples;
+import org.quorumsgd.data.Labels;
 import org.quorumsgd.data.image.AgentImages;
 import org.quorumsgd.data.io.HadoopFiles;
 import org.quorumsgd.features.Input;
@@ -101,6 +102,11 @@ public record DealtTable(
     @Override
     public List<Input> inputs() {
         return preprocessing.inputs();
+    }
+
+    @Override
+    public Labels labels() {
+        return new Labels(preprocessing.classes(), preprocessing.targetMean(), preprocessing.targetDeviation());
     }
 
     @Override

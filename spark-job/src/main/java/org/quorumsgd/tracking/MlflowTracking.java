@@ -24,10 +24,12 @@ import org.quorumsgd.config.Secrets;
 import org.quorumsgd.files.HadoopDirectory;
 import org.quorumsgd.report.ConfigurationText;
 import org.quorumsgd.run.Column;
+import org.quorumsgd.run.DeliveredModel;
 import org.quorumsgd.run.Manifest;
 import org.quorumsgd.run.RoundsTable;
 import org.quorumsgd.run.Row;
 import org.quorumsgd.run.RunStatus;
+import org.quorumsgd.run.Summary;
 import org.quorumsgd.run.TableReader;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,6 +46,9 @@ public final class MlflowTracking {
 
     /** In the run's directory: which MLflow run it is. */
     private static final String FILE = "mlflow.json";
+
+    private static final String SUMMARY = "summary.json";
+
     /** Of one call, as MLflow's REST API has it. */
     private static final int MOST_PARAMS = 100;
 
@@ -225,7 +230,27 @@ public final class MlflowTracking {
                 add(metrics, row, manifest.start());
             }
         }
+        if (!rows.isEmpty() && directory.has(SUMMARY)) {
+            addDelivered(
+                    metrics,
+                    Summary.fromJson(SUMMARY, bytes(directory, SUMMARY)),
+                    rows.get(rows.size() - 1),
+                    manifest.start());
+        }
         return metrics;
+    }
+
+    /** MLflow shows a metric's last step, so those of a selected model follow the last round. */
+    private static void addDelivered(List<Map<String, Object>> metrics, Summary summary, Row last, Instant start) {
+        DeliveredModel delivered = summary.delivered();
+        if (delivered != null && delivered.best() && summary.status() == RunStatus.DONE) {
+            Row row = RoundsTable.SCHEMA
+                    .row()
+                    .set(RoundsTable.ROUND, last.whole(RoundsTable.ROUND) + 1)
+                    .set(RoundsTable.WALL_SECONDS, summary.seconds());
+            summary.finalValues().forEach(row::set);
+            add(metrics, row, start);
+        }
     }
 
     /** JSON has no number for what is not finite. */

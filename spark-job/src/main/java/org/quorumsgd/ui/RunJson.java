@@ -8,6 +8,7 @@ import java.math.MathContext;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -35,9 +36,12 @@ final class RunJson {
     }
 
     /** @param rows the kept rounds of the part that is looked at */
-    static void writeRun(Writer out, RunRow run, List<RoundRow> rows, int points) throws IOException {
+    static void writeRun(Writer out, RunRow run, Optional<ResultRow> result, List<RoundRow> rows, int points)
+            throws IOException {
         Map<String, Object> json = head(run);
         json.put("configuration", run.configuration());
+        result.flatMap(ResultRow::readSummary).ifPresent(summary -> json.put("summary", summary.forPage()));
+        result.flatMap(ResultRow::readEvaluation).ifPresent(report -> json.put("evaluation", report.forPage()));
         json.put("series", series(KeptRounds.thin(rows, Measures.ALL.size(), points)));
         json.put("table", series(rows.subList(Math.max(0, rows.size() - TABLE_ROUNDS), rows.size())));
         json.put("perAgent", agents(run, rows));

@@ -20,6 +20,7 @@ import org.quorumsgd.event.RoundCompleted;
 import org.quorumsgd.event.RunEnded;
 import org.quorumsgd.event.RunForecast;
 import org.quorumsgd.event.RunStarted;
+import org.quorumsgd.event.RunSummarized;
 import org.quorumsgd.page.Alarm;
 import org.quorumsgd.page.AlarmRules;
 import org.quorumsgd.page.KeptRounds;
@@ -130,6 +131,13 @@ final class RunListener extends SparkListener {
             Known known = runs.get(forecast.runId());
             if (known != null) {
                 change(known, known.run.with(forecast));
+            }
+        } else if (event instanceof RunSummarized summarized) {
+            Known known = runs.get(summarized.runId());
+            if (known != null) {
+                ResultRow result = ResultRow.of(summarized);
+                write(result);
+                result.readSummary().ifPresent(summary -> change(known, known.run.with(summary)));
             }
         } else if (event instanceof RunEnded ended) {
             Known known = runs.get(ended.runId());

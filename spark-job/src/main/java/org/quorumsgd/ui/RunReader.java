@@ -15,8 +15,17 @@ record RunReader(KVStore store) {
     }
 
     Optional<RunRow> run(String id) {
+        return row(RunRow.class, id);
+    }
+
+    /** Returns the results of a run that is done. */
+    Optional<ResultRow> result(RunRow run) {
+        return run.status().equals("done") ? row(ResultRow.class, run.runId()) : Optional.empty();
+    }
+
+    private <T> Optional<T> row(Class<T> type, String id) {
         try {
-            return Optional.of(store.read(RunRow.class, id));
+            return Optional.of(store.read(type, id));
         } catch (NoSuchElementException e) {
             return Optional.empty();
         } catch (Exception e) { // KVStore declares no narrower one

@@ -9,6 +9,7 @@ import org.quorumsgd.event.RunForecast;
 import org.quorumsgd.event.RunStarted;
 import org.quorumsgd.page.Alarm;
 import org.quorumsgd.run.Column;
+import org.quorumsgd.run.Summary;
 
 /**
  * A run in Spark's store.
@@ -98,6 +99,30 @@ record RunRow(
     RunRow with(RunForecast forecast) {
         double bound = forecast.spreadBound() > 0 ? forecast.spreadBound() : 0;
         return with(bound, alarms, status, failure, endMillis);
+    }
+
+    /** Replaces the newest values by those of the whole run and of its delivered model. */
+    RunRow with(Summary summary) {
+        double[] values = Measures.ALL.stream().mapToDouble(this::latest).toArray();
+        summary.finalValues().forEach((measure, value) -> values[Measures.position(measure.name())] = value);
+        return new RunRow(
+                runId,
+                name,
+                order,
+                algorithm,
+                agents,
+                parameters,
+                rounds,
+                configuration,
+                startMillis,
+                status,
+                failure,
+                endMillis,
+                logged,
+                values,
+                spreadBound,
+                alarms,
+                hosts);
     }
 
     RunRow with(List<Alarm> newest) {

@@ -13,12 +13,24 @@
     return response.json();
   }
 
+  let modelFiles;
+
+  /** Only the page of a run that is done has a section about its model, so only that page loads the section's files. */
+  async function withModelFiles(run) {
+    if (page !== 'run' || !run?.summary) return run;
+    const load = (tag, attributes) => new Promise((onload, failed) =>
+      document.head.append(Quorum.el(tag, {...attributes, onload, onerror: () => failed(new TypeError())})));
+    modelFiles ??= Promise.all([load('script', {src: `${root}/quorum-data/model.js`}), load('link', {rel: 'stylesheet', href: `${root}/quorum-data/model.css`})]);
+    await modelFiles;
+    return run;
+  }
+
   Quorum.show(page, {
     live: live === 'true',
     id: () => chosen.get('id') ?? '',
     ids: () => chosen.getAll('id'),
     runs: () => get('runs.json'),
-    run: (id, query) => get('run.json?' + new URLSearchParams({id, ...query})),
+    run: (id, query) => get('run.json?' + new URLSearchParams({id, ...query})).then(withModelFiles),
     state: run => (run.status === 'running' && live !== 'true' ? 'log ends early' : run.status),
     links: {
       run: runAddress,

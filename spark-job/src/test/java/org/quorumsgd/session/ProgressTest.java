@@ -55,7 +55,20 @@ final class ProgressTest {
         assertThat(lines.get(2)).contains(" · validation error 0.0750 · ");
     }
 
+    @Test
+    void throughputIsThatOfAllRoundsSinceTheLastLine() {
+        progress.show(round(0, 0.1, EvaluationSums.ZERO, 5));
+        progress.show(round(1, 0.2, EvaluationSums.ZERO, 0.1));
+        progress.show(round(2, 0.6, JUDGED, 0.4));
+
+        assertThat(lines.get(1)).contains(" · 512 examples/s · ");
+    }
+
     private static MeasuredRound round(int index, double wallSeconds, EvaluationSums validation) {
+        return round(index, wallSeconds, validation, 0.1);
+    }
+
+    private static MeasuredRound round(int index, double wallSeconds, EvaluationSums validation, double seconds) {
         RoundRecord record = new RoundRecord(
                 index,
                 2L * index + 2,
@@ -71,6 +84,7 @@ final class ProgressTest {
                 List.of(),
                 null);
         RunLength length = new RunLength(1000, 64, 2);
-        return new MeasuredRound(record, 2.5, wallSeconds, 0.1, length, validation, EvaluationSums.ZERO, null, null);
+        return new MeasuredRound(
+                record, 2.5, wallSeconds, seconds, length, validation, EvaluationSums.ZERO, null, null);
     }
 }

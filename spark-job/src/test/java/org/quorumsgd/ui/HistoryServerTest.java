@@ -29,6 +29,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorumsgd.event.RunEnded;
+import org.quorumsgd.event.RunSummarized;
 import scala.Option;
 
 /** A History Server over the kinds of logs that there are. */
@@ -52,6 +53,7 @@ final class HistoryServerTest {
         writeInProgress(logs);
         writeForeign(logs);
         writePlanted(logs);
+        writeSummarized(logs);
         SparkConf conf = new SparkConf(false)
                 .set("spark.history.fs.logDirectory", logs.toUri().toString())
                 .set("spark.history.store.path", directory.resolve("store").toString());
@@ -99,6 +101,18 @@ final class HistoryServerTest {
                 .satisfies(run -> assertThat(run.get("logged").intValue()).isEqualTo(1));
     }
 
+    @Test
+    void aFinishedRunShowsItsDeliveredModelAndLeavesOutWhatALaterVersionWrote() throws IOException {
+        JsonNode run = run("app-summarized", "version-1");
+        assertThat(run.at("/summary/delivered/epoch").doubleValue()).isEqualTo(2.5);
+        assertThat(run.at("/latest/test_loss").doubleValue()).isEqualTo(0.75);
+        assertThat(run.at("/evaluation/warning").textValue()).startsWith("The model is no better than a constant");
+
+        JsonNode later = run("app-summarized", "version-2");
+        assertThat(later.has("summary")).isTrue();
+        assertThat(later.has("evaluation")).isFalse();
+    }
+
     /** Other applications have no use for the tab. */
     @Test
     void applicationWithoutRunsHasNoTab() throws IOException {
@@ -119,6 +133,24 @@ final class HistoryServerTest {
         Planted() {
             BUILT.incrementAndGet();
         }
+    }
+
+    private static void writeSummarized(Path logs) throws IOException {
+        String summary = """
+                {"status": "done", "algorithm": "qsgd", "agents": 4, "rounds": 1, "steps": 1, "seconds": 1, "test_loss": 0.75,
+                 "delivered": {"round": 1, "epoch": 2.5, "best": true, "members": 1, "stopped_early": false}}""";
+        String evaluation = """
+                {"version": %d, "split": "test", "examples": 9, "classes": ["a", "b"], "confusion": [], "roc": [], "calibration": [],
+                 "residuals": [], "metrics": [{"name": "log loss", "model": 0.75, "baseline": 0.5, "higher_is_better": false}]}""";
+        List<String> lines = lines("app-summarized");
+        for (int version = 1; version <= 2; version++) {
+            String id = "version-" + version;
+            lines.add(json(Rounds.started(id, 4, 200)));
+            lines.add(json(Rounds.round(id, 1, 4)));
+            lines.add(json(new RunSummarized(id, summary, evaluation.formatted(version))));
+            lines.add(json(new RunEnded(id, "done", "", 2)));
+        }
+        Files.write(logs.resolve("app-summarized"), lines);
     }
 
     private static void writePlanted(Path logs) throws IOException {

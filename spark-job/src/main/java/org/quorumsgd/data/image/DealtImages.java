@@ -5,6 +5,7 @@ import org.apache.commons.rng.UniformRandomProvider;
 import org.quorumsgd.data.AgentExamples;
 import org.quorumsgd.data.DealtExamples;
 import org.quorumsgd.data.Examples;
+import org.quorumsgd.data.Labels;
 import org.quorumsgd.features.Input;
 import org.quorumsgd.features.InputBatch;
 import org.quorumsgd.random.RandomStreams;
@@ -24,6 +25,11 @@ public record DealtImages(AgentImages images, Normalisation normalisation, Augme
     @Override
     public void augment(float[] dense, UniformRandomProvider random) {
         augmentation.apply(dense, shape(), random);
+    }
+
+    @Override
+    public Labels labels() {
+        return new Labels(images.dataSet().train().labels().all(), 0, 1);
     }
 
     public ImageShape shape() {

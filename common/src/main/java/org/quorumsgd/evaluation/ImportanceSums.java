@@ -1,0 +1,113 @@
+package org.quorumsgd.evaluation;
+
+import java.io.Serializable;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.DoubleStream;
+import java.util.stream.IntStream;
+import org.apache.commons.rng.sampling.PermutationSampler;
+import org.jspecify.annotations.Nullable;
+import org.quorumsgd.agent.Predictor;
+import org.quorumsgd.random.Purpose;
+import org.quorumsgd.random.RandomStreams;
+import org.quorumsgd.run.EvaluationReport.ColumnImportance;
+import org.quorumsgd.run.EvaluationReport.Importance;
+
+/** The sums behind permutation importance: how each sampled example's loss changes when it takes one column from another example. */
+final class ImportanceSums implements Serializable {
+    private static final long serialVersionUID = 1L;
+
+    /** The sample of all agents is chosen to cost about this many forward passes of one example through one network. */
+    private static final int BUDGET = 60_000;
+
+    private static final int FEWEST_EXAMPLES = 200;
+    private static final int MOST_EXAMPLES = 4_000;
+
+    /** The cost grows with the square of the width, so wider tables get no importance. */
+    private static final int MOST_COLUMNS = 300;
+
+    private final String[] columns;
+    private final double[] increases;
+    private final double[] squaredIncreases;
+    private long count;
+    private double lossSum;
+
+    private ImportanceSums(List<String> columns) {
+        this.columns = columns.size() > MOST_COLUMNS ? new String[0] : columns.toArray(String[]::new);
+        this.increases = new double[this.columns.length];
+        this.squaredIncreases = new double[this.columns.length];
+    }
+
+    /**
+     * Measures one agent's part of the sample. The sample is in random order and each example takes the column from the next one, which
+     * is a random permutation without fixed points.
+     *
+     * @param members the number of networks that a prediction costs
+     */
+    static ImportanceSums of(Predictor predictor, PredictionSums kind, int agents, int members, RandomStreams streams) {
+        ImportanceSums sums = new ImportanceSums(predictor.columns());
+        if (sums.columns.length == 0 || predictor.size() < 2) {
+            return sums;
+        }
+        int examples = Math.max(FEWEST_EXAMPLES, Math.min(MOST_EXAMPLES, BUDGET / sums.columns.length / members));
+        int size = Math.min(predictor.size(), Math.max(2, (examples + agents - 1) / agents));
+        int[] sample = new PermutationSampler(
+                        streams.stream(Purpose.IMPORTANCE, 0, predictor.size()), predictor.size(), size)
+                .sample();
+        int[] donors = IntStream.range(0, size).map(i -> (i + 1) % size).toArray();
+        double[] own = losses(kind, consumer -> predictor.predict(sample, consumer));
+        sums.count = size;
+        sums.lossSum = Arrays.stream(own).sum();
+        IntStream.range(0, sums.columns.length).forEach(column -> {
+            double[] permuted = losses(kind, consumer -> predictor.predictPermuted(sample, column, donors, consumer));
+            for (int i = 0; i < size; i++) {
+                double increase = permuted[i] - own[i];
+                sums.increases[column] += increase;
+                sums.squaredIncreases[column] += increase * increase;
+            }
+        });
+        return sums;
+    }
+
+    private static double[] losses(PredictionSums kind, Consumer<Consumer<Predictor.Batch>> predictions) {
+        DoubleStream.Builder losses = DoubleStream.builder();
+        predictions.accept(batch ->
+                IntStream.range(0, batch.targets().length).forEach(example -> losses.add(kind.loss(batch, example))));
+        return losses.build().toArray();
+    }
+
+    void add(ImportanceSums other) {
+        Arrays.setAll(increases, column -> increases[column] + other.increases[column]);
+        Arrays.setAll(squaredIncreases, column -> squaredIncreases[column] + other.squaredIncreases[column]);
+        count += other.count;
+        lossSum += other.lossSum;
+    }
+
+    /** Returns null if nothing was measured. */
+    @Nullable
+    Importance importance(PredictionTask task) {
+        if (count == 0) {
+            return null;
+        }
+        return new Importance(
+                task.isClassification() ? PredictionTask.LOG_LOSS : PredictionTask.RMSE,
+                count,
+                IntStream.range(0, columns.length)
+                        .mapToObj(column -> of(column, task))
+                        .sorted(Comparator.comparingDouble(ColumnImportance::increase)
+                                .reversed())
+                        .toList());
+    }
+
+    /** An increase d of the mean squared error m raises the RMSE by d / (sqrt(m + d) + sqrt(m)); its error is scaled alike. */
+    private ColumnImportance of(int column, PredictionTask task) {
+        double increase = increases[column] / count;
+        double error = Math.sqrt(Math.max(0, squaredIncreases[column] / count - increase * increase) / (count - 1));
+        double loss = lossSum / count;
+        double roots = Math.sqrt(Math.max(0, loss + increase)) + Math.sqrt(loss);
+        double factor = task.isClassification() || roots == 0 ? 1 : task.scale() / roots;
+        return new ColumnImportance(columns[column], factor * increase, factor * error);
+    }
+}

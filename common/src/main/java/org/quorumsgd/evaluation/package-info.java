@@ -1,0 +1,5 @@
+/** The final evaluation of a delivered model: metrics, curves and permutation importance, from sums that each agent computes on its own rows. */
+@NullMarked
+package org.quorumsgd.evaluation;
+
+import org.jspecify.annotations.NullMarked;

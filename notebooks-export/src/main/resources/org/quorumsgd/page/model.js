@@ -1,0 +1,190 @@
+/*
+ * The section of a run's page about the model that it delivered, drawn from summary.json and evaluation.json.
+ * Names of classes and columns enter the page as text nodes only.
+ */
+'use strict';
+
+const DeliveredModel = (() => {
+  const {el, format} = Quorum;
+  const [WIDTH, HEIGHT, LEFT, RIGHT, TOP, BOTTOM] = [420, 290, 62, 14, 10, 44];
+  /** With more classes, a list of the most frequent mistakes replaces the confusion matrix. */
+  const LARGEST_MATRIX = 40;
+  const SHOWN_COLUMNS = 12;
+  const SHOWN_MISTAKES = 12;
+
+  const count = value => value.toLocaleString('en');
+  const percent = share => `${+(100 * share).toFixed(1)}%`;
+  const number = (value, digits = 4) => (Math.abs(value) >= 10 ** (digits - 1) && Math.abs(value) < 1e12 ? count(Math.round(value)) : format(value, digits));
+  const figure = (name, title, note, ...content) =>
+    el('figure', {'data-figure': name}, el('figcaption', null, el('span', null, title, ' ', el('small', null, note))), ...content);
+  const footnote = text => el('p', {class: 'note'}, text);
+
+  // ---- Plots
+
+  function svg(tag, attributes, ...children) {
+    const node = document.createElementNS('http://www.w3.org/2000/svg', tag);
+    Object.entries(attributes ?? {}).forEach(([name, value]) => node.setAttribute(name, value));
+    node.append(...children);
+    return node;
+  }
+
+  /** Round values between two limits, about five of them. */
+  function ticks([low, high]) {
+    const power = 10 ** Math.floor(Math.log10((high - low) / 5));
+    const step = [1, 2, 5, 10].map(factor => factor * power).find(size => (high - low) / size <= 6);
+    const first = Math.ceil(low / step - 1e-9);
+    return Array.from({length: Math.floor(high / step + 1e-9) - first + 1}, (_, at) => +((first + at) * step).toPrecision(12));
+  }
+
+  function tickText(value) {
+    const [size, suffix] = [[1e9, 'G'], [1e6, 'M'], [1e3, 'k']].find(([each]) => Math.abs(value) >= 10 * each) ?? [1, ''];
+    return format(value / size, 6) + suffix;
+  }
+
+  /** Axes with a grid; marks(x, y) returns what is drawn on them, given the functions from values to coordinates. */
+  function plot(xLabel, xRange, yLabel, yRange, marks) {
+    if (![xRange, yRange].every(([low, high]) => Number.isFinite(high - low) && high > low)) return footnote('The values do not vary.');
+    const x = value => LEFT + (value - xRange[0]) / (xRange[1] - xRange[0]) * (WIDTH - LEFT - RIGHT);
+    const y = value => HEIGHT - BOTTOM - (value - yRange[0]) / (yRange[1] - yRange[0]) * (HEIGHT - TOP - BOTTOM);
+    return svg('svg', {class: 'plot', viewBox: `0 0 ${WIDTH} ${HEIGHT}`, role: 'img', 'aria-label': `${yLabel} against ${xLabel}`},
+      ...ticks(xRange).flatMap(at => [svg('path', {class: 'grid', d: `M${x(at)} ${TOP}V${HEIGHT - BOTTOM}`}),
+        svg('text', {x: x(at), y: HEIGHT - BOTTOM + 16, 'text-anchor': 'middle'}, tickText(at))]),
+      ...ticks(yRange).flatMap(at => [svg('path', {class: 'grid', d: `M${LEFT} ${y(at)}H${WIDTH - RIGHT}`}),
+        svg('text', {x: LEFT - 6, y: y(at) + 4, 'text-anchor': 'end'}, tickText(at))]),
+      svg('text', {x: (LEFT + WIDTH - RIGHT) / 2, y: HEIGHT - 6, 'text-anchor': 'middle'}, xLabel),
+      svg('text', {transform: `translate(12 ${(TOP + HEIGHT - BOTTOM) / 2}) rotate(-90)`, 'text-anchor': 'middle'}, yLabel),
+      ...marks(x, y));
+  }
+
+  const diagonal = (x, y, [low, high]) => svg('path', {class: 'reference', d: `M${x(low)} ${y(low)}L${x(high)} ${y(high)}`});
+  const path = points => 'M' + points.map(point => point.join(' ')).join('L');
+
+  // ---- Figures
+
+  function metrics({metrics: rows, classes}) {
+    const cell = (value, kind) => el('td', {class: kind}, classes.length && Number.isFinite(value) ? value.toFixed(4) : number(value));
+    const name = row => el('td', {class: 'text'}, row.name, ' ',
+      el('abbr', {title: `${row.higher_is_better ? 'Higher' : 'Lower'} is better`}, row.higher_is_better ? '↑' : '↓'));
+    const beats = row => (row.higher_is_better ? row.model > row.baseline : row.model < row.baseline);
+    return figure('metrics', 'Metrics', null,
+      el('table', {class: 'rows'},
+        el('thead', null, el('tr', null, ...['metric', 'model', 'baseline'].map((text, at) => el('th', {scope: 'col', class: at ? null : 'text'}, text)))),
+        el('tbody', null, ...rows.map(row => el('tr', null, name(row), cell(row.model, beats(row) ? 'own' : 'own failure'), cell(row.baseline))))),
+      footnote(`The baseline is a constant prediction: ${classes.length ? 'the class frequencies' : 'the mean label'} of these examples. `
+        + 'An arrow shows which direction is better.'));
+  }
+
+  function confusion({classes, confusion: cells}) {
+    if (classes.length > LARGEST_MATRIX) return mistakes(classes, cells);
+    const counts = classes.map(() => classes.map(() => 0));
+    cells.forEach(cell => (counts[cell.actual][cell.predicted] = cell.count));
+    const dense = classes.length > 8;
+    const name = (text, scope) => el('th', {scope, title: text}, el('span', null, text));
+    const row = (actual, at) => {
+      const total = counts[at].reduce((sum, value) => sum + value, 0);
+      return el('tr', null, name(actual, 'row'), ...counts[at].map((value, column) => el('td', {
+        class: [column === at ? 'right' : 'wrong', value ? '' : 'none'].join(' ').trim(), style: `--share: ${total ? Math.sqrt(value / total) : 0}`,
+        title: `${count(value)} of ${count(total)} examples of ${actual} were predicted as ${classes[column]}`,
+      }, dense && !value ? '' : count(value), classes.length <= 4 && total ? el('small', null, percent(value / total)) : null)));
+    };
+    const upright = classes.length > 4 && classes.some(text => text.length > (dense ? 3 : 5));
+    const drawn = figure('confusion', 'Confusion matrix', 'actual ↓, predicted →',
+      el('div', {class: 'scroll', tabindex: 0, role: 'region', 'aria-label': 'Confusion matrix'},
+        el('table', {class: `confusion${dense ? ' dense' : ''}${upright ? ' upright' : ''}`, style: `--classes: ${classes.length}`},
+          el('thead', null, el('tr', null, el('td'), ...classes.map(text => name(text, 'col')))), el('tbody', null, ...classes.map(row)))));
+    drawn.classList.toggle('wide', classes.length > 12);
+    return drawn;
+  }
+
+  function mistakes(classes, cells) {
+    return figure('confusion', 'Most frequent mistakes', `among ${count(classes.length)} classes`, el('table', {class: 'rows'},
+      el('thead', null, el('tr', null, ...['actual', 'predicted', 'examples'].map((name, at) => el('th', {scope: 'col', class: at < 2 ? 'text' : null}, name)))),
+      el('tbody', null, ...cells.filter(cell => cell.actual !== cell.predicted).slice(0, SHOWN_MISTAKES).map(cell => el('tr', null,
+        el('td', {class: 'text'}, classes[cell.actual]), el('td', {class: 'text'}, classes[cell.predicted]), el('td', null, count(cell.count)))))));
+  }
+
+  function roc({classes, roc: curve}) {
+    if (!curve.length) return null;
+    return figure('roc', 'ROC curve', classes.length === 2 ? `positive class: ${classes[1]}` : 'each class against the rest, pooled',
+      plot('false positive rate', [0, 1], 'true positive rate', [0, 1], (x, y) => {
+        const points = curve.map(point => [x(point.false_positive_rate), y(point.true_positive_rate)]);
+        return [svg('path', {class: 'band', d: path([...points, [x(1), y(0)]])}), diagonal(x, y, [0, 1]), svg('path', {class: 'curve', d: path(points)}),
+          ...curve.map((point, at) => svg('circle', {class: 'hover', cx: points[at][0], cy: points[at][1], r: 4}, svg('title', null,
+            `Threshold ${format(point.threshold, 3)}: true positive rate ${percent(point.true_positive_rate)}, false positive rate ${percent(point.false_positive_rate)}`)))];
+      }));
+  }
+
+  function calibration({classes, calibration: all}) {
+    const bins = all.filter(bin => [bin.predicted, bin.observed, bin.deviation].every(Number.isFinite));
+    if (!bins.length) return null;
+    const ends = bins.flatMap(bin => [bin.predicted, bin.observed - bin.deviation, bin.observed + bin.deviation]);
+    const [low, high] = [Math.min(...ends), Math.max(...ends)];
+    const range = classes.length ? [low > 0.5 ? 0.5 : 0, high < 0.5 ? 1.1 * high : 1] : [low - (high - low) / 20, high + (high - low) / 20];
+    const inside = value => Math.max(range[0], Math.min(range[1], value));
+    const [title, note, xLabel, yLabel] = !classes.length ? ['Actual against predicted', 'mean ± standard deviation', 'predicted', 'actual']
+      : classes.length === 2 ? ['Calibration', `probability of ${classes[1]}`, 'predicted probability', 'observed frequency']
+        : ['Calibration', 'of the most probable class', 'predicted probability', 'observed accuracy'];
+    return figure('calibration', title, note, plot(xLabel, range, yLabel, range, (x, y) => {
+      const edge = sign => bins.map(bin => [x(bin.predicted), y(inside(bin.observed + sign * bin.deviation))]);
+      return [svg('path', {class: 'band', d: path([...edge(1), ...edge(-1).reverse()])}), diagonal(x, y, range), svg('path', {class: 'curve', d: path(edge(0))}),
+        ...bins.map(bin => svg('circle', {cx: x(bin.predicted), cy: y(bin.observed), r: 3.5},
+          svg('title', null, `${count(bin.count)} examples: predicted ${number(bin.predicted)}, observed ${number(bin.observed)}`)))];
+    }));
+  }
+
+  function residuals({residuals: bins}) {
+    if (!bins.length) return null;
+    const text = (bin, at) => (at === 0 ? `below ${number(bin.to)}` : at === bins.length - 1 ? `above ${number(bin.from)}` : `from ${number(bin.from)} to ${number(bin.to)}`);
+    return figure('residuals', 'Residuals', 'the outer bars include all beyond them',
+      plot('actual − predicted', [bins[0].from, bins.at(-1).to], 'examples', [0, Math.max(4, 1.05 * Math.max(...bins.map(bin => bin.count)))], (x, y) => [
+        ...bins.map((bin, at) => svg('rect', {x: x(bin.from) + 0.5, width: x(bin.to) - x(bin.from) - 1, y: y(bin.count), height: y(0) - y(bin.count)},
+          svg('title', null, `${count(bin.count)} examples ${text(bin, at)}`))),
+        svg('path', {class: 'reference', d: `M${x(0)} ${TOP}V${y(0)}`})]));
+  }
+
+  function importance({importance: measured, classes}) {
+    const columns = measured?.columns.filter(column => Number.isFinite(column.increase) && Number.isFinite(column.standard_error));
+    if (!columns?.length) return null;
+    const longest = Math.max(...columns.map(column => column.increase + column.standard_error)) || 1;
+    const share = value => `${100 * Math.max(0, value) / longest}%`;
+    const decimals = Math.min(8, Math.max(0, 2 - Math.floor(Math.log10(Math.abs(longest)))));
+    const fixed = value => (+value.toFixed(decimals) + 0).toLocaleString('en', {minimumFractionDigits: decimals});
+    const bars = some => el('div', {class: 'bars'}, ...some.flatMap(({name, increase, standard_error: error}) => [
+      el('span', {class: 'name', title: name}, name),
+      el('span', {class: 'bar', title: `${format(increase, 3)} ± ${format(error, 2)}`}, el('i', {style: `width: ${share(increase)}`}),
+        el('b', {style: `left: ${share(increase - error)}; right: calc(100% - ${share(increase + error)})`})),
+      el('span', null, fixed(increase))]));
+    // A large confusion matrix beside the bars leaves room for more of them.
+    const shown = classes.length > LARGEST_MATRIX ? SHOWN_COLUMNS : Math.max(SHOWN_COLUMNS, classes.length - 6);
+    const rest = columns.length > shown + 2 ? columns.slice(shown) : [];
+    return figure('importance', 'Permutation importance', `increase in ${measured.metric}`, bars(columns.slice(0, columns.length - rest.length)),
+      rest.length ? el('details', null, el('summary', null, `${rest.length} more columns`), bars(rest)) : null,
+      footnote(`Each column was shuffled in turn among ${count(measured.examples)} examples. The lines show one standard error.`));
+  }
+
+  function sentences({delivered, epochs}, evaluation) {
+    const epoch = value => count(+value.toFixed(2));
+    return [
+      delivered && (delivered.best ? `This is the model of epoch ${epoch(delivered.epoch)} of ${epoch(epochs)}, which had the lowest validation loss.`
+        : `This is the last model, that of epoch ${epoch(delivered.epoch)}.`),
+      delivered?.members > 1 && `It is an ensemble that averages ${delivered.members} networks.`,
+      evaluation && `It was evaluated on ${count(evaluation.examples)} ${evaluation.split} examples.`,
+      delivered?.stopped_early && 'Training stopped early because the validation loss no longer fell.',
+    ].filter(Boolean).join(' ');
+  }
+
+  /** Returns the section's nodes; none for a run that has not delivered a model to speak of. */
+  function section({summary, evaluation}) {
+    if (!evaluation && !summary.delivered?.best) return [];
+    return [
+      el('h3', null, 'Model'),
+      el('p', {id: 'quorum-delivered'}, sentences(summary, evaluation)),
+      evaluation?.warning && el('p', {class: 'warning', role: 'alert'}, evaluation.warning),
+      evaluation && el('div', {class: 'charts'}, metrics(evaluation), evaluation.classes.length ? confusion(evaluation) : null,
+        roc(evaluation), calibration(evaluation), residuals(evaluation), importance(evaluation)),
+      el('h3', null, 'Training'),
+    ].filter(Boolean);
+  }
+
+  return {section};
+})();

@@ -15,6 +15,7 @@
   <properties>
     <quorum.jar>${project.build.directory}/quorum.jar</quorum.jar>
     <quorum.spark.home>${project.basedir}/embedded-spark/target/spark-home</quorum.spark.home>
+    <delta.version>3.3.2</delta.version>
     <quorum.minicluster>${project.build.directory}/minicluster</quorum.minicluster>
     <jvm.tests>${jvm.light-tests}</jvm.tests>
   </properties>
@@ -433,6 +434,30 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
+          <!-- Delta's connector, which DeltaDestinationTest alone loads. -->
+          <execution>
+            <id>delta</id>
+            <phase>generate-test-resources</phase>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <configuration>
+              <outputDirectory>${project.build.directory}/delta</outputDirectory>
+              <stripVersion>true</stripVersion>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>io.delta</groupId>
+                  <artifactId>delta-spark_2.12</artifactId>
+                  <version>${delta.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>io.delta</groupId>
+                  <artifactId>delta-storage</artifactId>
+                  <version>${delta.version}</version>
+                </artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
           <execution>
             <id>minicluster</id>
             <phase>pre-integration-test</phase>

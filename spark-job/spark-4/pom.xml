@@ -138,6 +138,8 @@
             <testExclude>**/kubernetes/**</testExclude>
             <testExclude>**/dl4j/spark/**</testExclude>
             <testExclude>**/examples/Rings*</testExclude>
+            <!-- The tests' Delta connector is built for Spark 3.5. -->
+            <testExclude>**/score/DeltaDestinationTest.java</testExclude>
           </testExcludes>
         </configuration>
       </plugin>

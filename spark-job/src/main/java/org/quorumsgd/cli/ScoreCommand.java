@@ -118,7 +118,14 @@ final class ScoreCommand implements Callable<Integer> {
             SparkSession session =
                     SparkSession.builder().sparkContext(context.sc()).getOrCreate();
             if (destination.isPresent()) {
-                destination.get().check(session);
+                destination
+                        .get()
+                        .check(
+                                session,
+                                new RunRows(saved)
+                                        .footprint(
+                                                session,
+                                                Optional.ofNullable(data).map(Table::new)));
             }
             ScoredTable scored = scored(session, saved, model);
             context.setJobDescription("Scoring by " + directory.getName());

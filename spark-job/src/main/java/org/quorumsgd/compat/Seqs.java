@@ -11,6 +11,11 @@ public final class Seqs {
         return JavaConverters.asScalaBuffer(elements).toList();
     }
 
+    /** Returns a view of a Scala sequence. */
+    public static <T> List<T> list(scala.collection.Seq<T> elements) {
+        return JavaConverters.seqAsJavaList(elements);
+    }
+
     /** As a row holds an array; not copied. */
     public static scala.collection.Seq<Object> wrapping(float[] numbers) {
         return scala.Predef.wrapFloatArray(numbers);

@@ -1,6 +1,9 @@
 package org.quorumsgd.score;
 
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
@@ -38,6 +41,34 @@ public record RunRows(SavedRun run) {
         String image = configuration.value(Keys.DATA_IMAGE_COLUMN);
         String label = configuration.value(Keys.DATA_LABEL_COLUMN);
         return new Rows(TestImages.table(session, AgentImages.of(dataSet, configuration), image, label), image, label);
+    }
+
+    /** Returns what the rows are read from, without reading them: the given table, or else the run's own data. */
+    public Footprint footprint(SparkSession session, Optional<Table> data) {
+        Configuration configuration = run.configuration();
+        boolean inCatalog = data.map(table -> !table.isPath(session))
+                .orElse(configuration.value(Keys.DATA_TABLE).isPresent());
+        List<String> sources = data.map(table -> List.of(table.name()))
+                .orElseGet(() -> Stream.of(Keys.DATA_TABLE, Keys.DATA_PATH, Keys.DATA_TEST_PATH)
+                        .flatMap(key -> configuration.value(key).stream())
+                        .toList());
+        Footprint footprint = new Footprint(session.sparkContext().hadoopConfiguration());
+        for (String source : sources) {
+            try {
+                if (inCatalog) {
+                    footprint.addInput(source.strip().contains(" ") ? session.sql(source) : session.table(source));
+                } else {
+                    footprint.addInput(source);
+                }
+            } catch (Exception e) { // Spark throws checked exceptions that it does not declare
+                throw TableOpener.unreadable(
+                        data.isPresent() ? "--data" : "data of the run",
+                        source,
+                        inCatalog ? "a table of Spark's catalog" : "a path that can be listed",
+                        e);
+            }
+        }
+        return footprint;
     }
 
     /** Options that the run's table was read with, where it was files of this format. */

@@ -1,27 +1,19 @@
 package org.quorumsgd.score;
 
-import static org.apache.spark.sql.functions.col;
-import static org.apache.spark.sql.functions.lit;
-import static org.apache.spark.sql.functions.to_json;
-
 import java.io.IOException;
-import java.util.Arrays;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
-import org.apache.hadoop.fs.FileSystem;
-import org.apache.hadoop.fs.Path;
-import org.apache.spark.sql.Column;
 import org.apache.spark.sql.DataFrameWriter;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
-import org.apache.spark.sql.SaveMode;
 import org.apache.spark.sql.SparkSession;
-import org.apache.spark.sql.catalyst.catalog.ExternalCatalogUtils;
-import org.apache.spark.sql.types.ArrayType;
-import org.apache.spark.sql.types.StructField;
+import org.apache.spark.sql.functions;
 import org.quorumsgd.config.InvalidInputException;
 
 /**
- * Where rows are written.
+ * Where scored rows are written. They are computed in a hidden place and published when they are complete.
  *
  * @param table a path of any Hadoop file system, or a table of Spark's catalog
  * @param format one that Spark writes; a table that is there keeps its own
@@ -47,101 +39,80 @@ public record ScoreDestination(Table table, String format, Existing existing, Op
             return new Partition(text.substring(0, equals), text.substring(equals + 1));
         }
 
+        InvalidInputException notAmong(List<String> columns, Table table) {
+            return InvalidInputException.of("Invalid partition: " + this + " (expected a partition column of "
+                    + table.name()
+                    + (columns.isEmpty() ? ", which is not partitioned" : ": " + String.join(", ", columns)) + ")");
+        }
+
         @Override
         public String toString() {
             return column + "=" + value;
         }
     }
 
-    /**
-     * Finds out before any work whether rows may be written.
-     *
-     * @throws InvalidInputException where there is no place for them, or some are there already that nobody has given up
-     */
+    /** Checks the destination by itself; see {@link #check(SparkSession, Footprint)}. */
     public void check(SparkSession session) throws IOException {
-        if (!table.hasPlace(session)) {
-            throw InvalidInputException.of(
-                    "Invalid destination: " + this + " (expected a path, or a table in a database of Spark's catalog)");
+        check(session, new Footprint(session.sparkContext().hadoopConfiguration()));
+    }
+
+    /**
+     * Checks before any work that rows may be written, and recovers from an earlier {@code score} that was killed.
+     *
+     * @throws InvalidInputException if writing would harm the input, a run, a lake table or rows that nobody has given up
+     */
+    public void check(SparkSession session, Footprint input) throws IOException {
+        checked(session, input);
+    }
+
+    private Output checked(SparkSession session, Footprint input) throws IOException {
+        Output output = new Outputs(this, session).resolve();
+        Optional<String> overlap = input.overlap(output.footprint());
+        if (overlap.isPresent()) {
+            throw invalid("a place of its own; it " + overlap.get());
         }
-        if (existing == Existing.REFUSE && isThere(session)) {
-            throw InvalidInputException.of("Invalid destination: " + this
-                    + " (expected none that is there already; --append adds to it, --overwrite replaces it)");
+        output.prepare();
+        checkVacant(output);
+        return output;
+    }
+
+    void checkVacant(Output output) throws IOException {
+        if (existing == Existing.REFUSE && output.exists()) {
+            throw invalid("none that is there already; --append adds to it, --overwrite replaces it");
         }
     }
 
-    private boolean isThere(SparkSession session) throws IOException {
-        if (table.isPath(session)) {
-            Path path = new Path(table.name());
-            Path part = partition
-                    .map(of -> new Path(path, ExternalCatalogUtils.getPartitionPathString(of.column(), of.value())))
-                    .orElse(path);
-            FileSystem files = path.getFileSystem(session.sparkContext().hadoopConfiguration());
-            return files.exists(part);
-        }
-        return session.catalog().tableExists(table.name())
-                && partition
-                        .map(of -> !session.table(table.name())
-                                .where(col(of.column()).cast("string").equalTo(lit(of.value())))
-                                .isEmpty())
-                        .orElse(true);
-    }
-
-    /** Writes all rows, or leaves things as they are. */
+    /** Writes all rows, or leaves the old ones. */
     public void write(Dataset<Row> rows) {
-        Dataset<Row> written = partition
-                .map(of -> rows.withColumn(of.column(), lit(of.value())))
-                .orElse(rows);
+        try {
+            write(rows, Review.NONE);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Writes all rows if the review approves them, or leaves the old ones. */
+    public void write(Dataset<Row> rows, Review review) throws IOException {
         SparkSession session = rows.sparkSession();
-        if (!table.isPath(session)
-                && session.catalog().tableExists(table.name())
-                && (partition.isPresent() || existing == Existing.APPEND)) {
-            insert(session, written);
-            return;
-        }
-        // Rows of one partition replace only what it holds.
-        boolean whole = partition.isEmpty();
-        boolean isText = format.equals("csv");
-        DataFrameWriter<Row> writer = (isText ? withoutLists(written) : written)
-                .write()
-                .format(format)
-                .mode(
-                        existing == Existing.OVERWRITE
-                                ? SaveMode.Overwrite
-                                : whole && existing == Existing.REFUSE ? SaveMode.ErrorIfExists : SaveMode.Append);
-        if (isText) {
-            writer = writer.option("header", true);
-        }
-        if (!whole) {
-            writer = writer.partitionBy(partition.get().column()).option("partitionOverwriteMode", "dynamic");
-        }
-        if (table.isPath(session)) {
-            writer.save(table.name());
-        } else {
-            writer.saveAsTable(table.name());
-        }
+        checked(session, new Footprint(session.sparkContext().hadoopConfiguration()).addInput(rows))
+                .write(rows, review);
     }
 
-    /** CSV has none: probabilities are written as {@code [0.1,0.9]}. */
-    private static Dataset<Row> withoutLists(Dataset<Row> rows) {
-        Dataset<Row> flat = rows;
-        for (StructField field : rows.schema().fields()) {
-            if (field.dataType() instanceof ArrayType) {
-                flat = flat.withColumn(field.name(), to_json(rows.col("`" + field.name() + "`")));
-            }
-        }
-        return flat;
+    /** Returns the writer of a table that does not exist yet, whose partition column is text. */
+    DataFrameWriter<Row> writerOfNewTable(Dataset<Row> rows, String tableFormat) {
+        return partition
+                .map(part -> Formats.writer(rows.withColumn(part.column(), functions.lit(part.value())), tableFormat)
+                        .partitionBy(part.column()))
+                .orElseGet(() -> Formats.writer(rows, tableFormat));
     }
 
-    /** Columns by name, as a table that is there has them in an order of its own. */
-    private void insert(SparkSession session, Dataset<Row> rows) {
-        Column[] columns = Arrays.stream(session.table(table.name()).columns())
-                .map(name -> rows.col("`" + name + "`"))
-                .toArray(Column[]::new);
-        rows.select(columns)
-                .write()
-                .mode(existing == Existing.OVERWRITE ? SaveMode.Overwrite : SaveMode.Append)
-                .option("partitionOverwriteMode", "dynamic")
-                .insertInto(table.name());
+    InvalidInputException invalid(String expected) {
+        return InvalidInputException.of("Invalid destination: " + this + " (expected " + expected + ")");
+    }
+
+    InvalidInputException withoutWriter(String tableFormat) {
+        return invalid("a format that this Spark can write; the " + tableFormat.toLowerCase(Locale.ROOT)
+                + " connector is missing or not configured");
     }
 
     @Override

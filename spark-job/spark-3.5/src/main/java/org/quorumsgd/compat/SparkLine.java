@@ -1,5 +1,6 @@
 package org.quorumsgd.compat;
 
+import java.net.URI;
 import org.apache.spark.SparkConf;
 import org.apache.spark.SparkUserAppException;
 import org.apache.spark.rdd.RDD;
@@ -8,12 +9,17 @@ import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.SparkSession$;
 import org.apache.spark.sql.catalyst.InternalRow;
+import org.apache.spark.sql.catalyst.catalog.CatalogStorageFormat;
+import org.apache.spark.sql.catalyst.catalog.CatalogTable;
+import org.apache.spark.sql.catalyst.catalog.CatalogTablePartition;
+import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.types.StructType;
 import org.apache.spark.storage.BlockId;
 import org.apache.spark.storage.BlockManager;
 import org.apache.spark.storage.StorageLevel;
 import org.apache.spark.util.Utils;
 import org.apache.spark.util.io.ChunkedByteBuffer;
+import scala.Option;
 import scala.reflect.ClassTag$;
 
 /** The releases of Spark that this jar is for, and calls that others do not have. */
@@ -37,6 +43,41 @@ public final class SparkLine {
     /** Of rows that are in Spark's own form already. */
     public static Dataset<Row> table(SparkSession session, RDD<InternalRow> rows, StructType schema) {
         return session.internalCreateDataFrame(rows, schema, false);
+    }
+
+    /** Returns the DataFrame of a logical plan. */
+    public static Dataset<Row> table(SparkSession session, LogicalPlan plan) {
+        return Dataset.ofRows(session, plan);
+    }
+
+    /** Returns a table's definition with another location. */
+    public static CatalogTable located(CatalogTable table, URI location) {
+        CatalogStorageFormat old = table.storage();
+        return table.withNewStorage(
+                Option.apply(location),
+                old.inputFormat(),
+                old.outputFormat(),
+                old.compressed(),
+                old.serde(),
+                old.properties());
+    }
+
+    /** Returns a partition's definition with another location; an empty one stands for the default. */
+    public static CatalogTablePartition located(CatalogTablePartition partition, Option<URI> location) {
+        CatalogStorageFormat old = partition.storage();
+        return partition.copy(
+                partition.spec(),
+                old.copy(
+                        location,
+                        old.inputFormat(),
+                        old.outputFormat(),
+                        old.serde(),
+                        old.compressed(),
+                        old.properties()),
+                partition.parameters(),
+                partition.createTime(),
+                partition.lastAccessTime(),
+                partition.stats());
     }
 
     public static String[] localDirectories(SparkConf conf) {

@@ -1,5 +1,6 @@
 package org.quorumsgd.compat;
 
+import java.net.URI;
 import org.apache.spark.SparkConf;
 import org.apache.spark.SparkUserAppException;
 import org.apache.spark.rdd.RDD;
@@ -7,6 +8,9 @@ import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.catalyst.InternalRow;
+import org.apache.spark.sql.catalyst.catalog.CatalogTable;
+import org.apache.spark.sql.catalyst.catalog.CatalogTablePartition;
+import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.classic.SparkSession$;
 import org.apache.spark.sql.types.StructType;
 import org.apache.spark.storage.BlockId;
@@ -14,6 +18,7 @@ import org.apache.spark.storage.BlockManager;
 import org.apache.spark.storage.StorageLevel;
 import org.apache.spark.util.Utils$;
 import org.apache.spark.util.io.ChunkedByteBuffer;
+import scala.Option;
 
 /** The releases of Spark that this jar is for, and calls that others do not have. */
 public final class SparkLine {
@@ -36,6 +41,23 @@ public final class SparkLine {
     /** Of rows that are in Spark's own form already. */
     public static Dataset<Row> table(SparkSession session, RDD<InternalRow> rows, StructType schema) {
         return ((org.apache.spark.sql.classic.SparkSession) session).internalCreateDataFrame(rows, schema, false);
+    }
+
+    /** Returns the DataFrame of a logical plan. */
+    public static Dataset<Row> table(SparkSession session, LogicalPlan plan) {
+        return org.apache.spark.sql.classic.Dataset$.MODULE$.ofRows(
+                (org.apache.spark.sql.classic.SparkSession) session, plan);
+    }
+
+    /** Returns a table's definition with another location. */
+    public static CatalogTable located(CatalogTable table, URI location) {
+        return (CatalogTable) ByName.call(table, "withNewStorage", Option.apply(location));
+    }
+
+    /** Returns a partition's definition with another location; an empty one stands for the default. */
+    public static CatalogTablePartition located(CatalogTablePartition partition, Option<URI> location) {
+        return (CatalogTablePartition)
+                ByName.call(partition, "copy", partition.spec(), ByName.call(partition.storage(), "copy", location));
     }
 
     public static String[] localDirectories(SparkConf conf) {

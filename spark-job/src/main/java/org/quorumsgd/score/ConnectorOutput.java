@@ -1,0 +1,152 @@
+package org.quorumsgd.score;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import org.apache.hadoop.fs.Path;
+import org.apache.spark.sql.DataFrameWriter;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Row;
+import org.apache.spark.sql.SaveMode;
+import org.apache.spark.sql.SparkSession;
+import org.apache.spark.sql.catalyst.analysis.NoSuchTableException;
+import org.apache.spark.sql.connector.catalog.V1Table;
+import org.apache.spark.sql.connector.expressions.Transform;
+import org.apache.spark.sql.functions;
+import org.apache.spark.storage.StorageLevel;
+import org.quorumsgd.score.ScoreDestination.Existing;
+
+/**
+ * A table whose connector commits a write by itself, as Delta, Iceberg and Hudi do.
+ *
+ * @param name the table's name in SQL, or its path if {@code byPath}
+ * @param table what the catalog knows of it; empty if it does not exist or is written by path
+ */
+record ConnectorOutput(
+        ScoreDestination to,
+        SparkSession session,
+        String name,
+        boolean byPath,
+        Optional<org.apache.spark.sql.connector.catalog.Table> table)
+        implements Output {
+    static final String DELTA = "delta";
+
+    @Override
+    public Footprint footprint() throws IOException {
+        Footprint footprint = new Footprint(session.sparkContext().hadoopConfiguration());
+        if (byPath) {
+            return footprint.add(new Path(name));
+        }
+        return table.isPresent() ? footprint.addInput(session.table(name)) : footprint;
+    }
+
+    @Override
+    public void prepare() throws IOException {
+        if (byPath && to.partition().isPresent() && to.existing() != Existing.APPEND) {
+            throw to.invalid("its name in the catalog, or --append: a partition of " + to.format()
+                    + " cannot be replaced by path");
+        }
+        if (byPath) {
+            Path path =
+                    Footprint.resolved(new Path(name), session.sparkContext().hadoopConfiguration());
+            Occupants occupants =
+                    new Occupants(path.getFileSystem(session.sparkContext().hadoopConfiguration()));
+            Optional<String> occupant = occupants.lakeFormat(path).isPresent() ? Optional.empty() : occupants.of(path);
+            if (occupant.isPresent()) {
+                throw to.invalid("a place of its own; it " + occupant.get());
+            }
+        }
+        if (table.isPresent()) {
+            columns().checkPartition();
+        }
+    }
+
+    private TableColumns columns() {
+        List<String> partitionColumns = new ArrayList<>();
+        for (Transform transform : table.orElseThrow().partitioning()) {
+            if (!transform.name().equals("bucket")) {
+                Arrays.stream(transform.references())
+                        .forEach(column -> partitionColumns.add(String.join(".", column.fieldNames())));
+            }
+        }
+        return new TableColumns(to, session, session.table(name).schema(), partitionColumns);
+    }
+
+    @Override
+    public boolean exists() throws IOException {
+        if (byPath) {
+            Path path = new Path(name);
+            return path.getFileSystem(session.sparkContext().hadoopConfiguration())
+                    .exists(path);
+        }
+        return table.isPresent()
+                && to.partition()
+                        .map(partition -> !session.table(name)
+                                .where(columns().condition(partition))
+                                .isEmpty())
+                        .orElse(true);
+    }
+
+    @Override
+    public void write(Dataset<Row> rows, Review review) throws IOException {
+        if (!review.canReject()) {
+            commit(rows);
+            return;
+        }
+        rows.persist(StorageLevel.DISK_ONLY());
+        try {
+            rows.write().format("noop").mode(SaveMode.Append).save();
+            review.approve();
+            commit(rows);
+        } finally {
+            rows.unpersist();
+        }
+    }
+
+    private void commit(Dataset<Row> rows) throws IOException {
+        boolean overwrite = to.existing() == Existing.OVERWRITE;
+        if (table.isEmpty()) {
+            create(rows);
+        } else if (overwrite && to.partition().isEmpty() && !columns().isShapedLike(rows)) {
+            String provider = table.get().properties().getOrDefault("provider", to.format());
+            rows.writeTo(name).using(provider).createOrReplace();
+        } else if (table.get() instanceof V1Table) {
+            if (overwrite && to.partition().isPresent()) {
+                throw to.invalid("a table whose connector can replace one partition");
+            }
+            columns()
+                    .align(rows)
+                    .write()
+                    .mode(overwrite ? SaveMode.Overwrite : SaveMode.Append)
+                    .insertInto(name);
+        } else if (overwrite) {
+            try {
+                columns()
+                        .align(rows)
+                        .writeTo(name)
+                        .overwrite(to.partition().map(columns()::condition).orElse(functions.lit(true)));
+            } catch (NoSuchTableException e) {
+                throw new IOException(e);
+            }
+        } else {
+            columns().align(rows).write().mode(SaveMode.Append).insertInto(name);
+        }
+    }
+
+    private void create(Dataset<Row> rows) {
+        DataFrameWriter<Row> writer = to.writerOfNewTable(rows, to.format())
+                .mode(
+                        switch (to.existing()) {
+                            case REFUSE -> SaveMode.ErrorIfExists;
+                            case APPEND -> SaveMode.Append;
+                            case OVERWRITE -> byPath ? SaveMode.Overwrite : SaveMode.ErrorIfExists;
+                        });
+        if (byPath) {
+            writer.save(name);
+        } else {
+            writer.saveAsTable(name);
+        }
+    }
+}

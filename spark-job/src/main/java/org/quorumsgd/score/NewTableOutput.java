@@ -1,0 +1,80 @@
+package org.quorumsgd.score;
+
+import java.io.IOException;
+import java.util.List;
+import org.apache.hadoop.fs.Path;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Row;
+import org.apache.spark.sql.SparkSession;
+import org.apache.spark.sql.catalyst.TableIdentifier;
+import org.apache.spark.sql.catalyst.catalog.SessionCatalog;
+
+/**
+ * A new managed table of plain files in the session catalog, which is written under a temporary name and then renamed. An old table of
+ * its name, which has other columns, is renamed out of the way just before and dropped afterwards.
+ */
+record NewTableOutput(ScoreDestination to, SparkSession session, TableIdentifier table, String format)
+        implements Output {
+    /** Gives the old table its name back if a {@code score} was killed between the two renames, and drops it if after them. */
+    static void recover(ScoreDestination to, SparkSession session, TableIdentifier table) {
+        SessionCatalog catalog = session.sessionState().catalog();
+        TemporaryTables temporary = new TemporaryTables(to, session, table);
+        if (catalog.tableExists(temporary.displaced())) {
+            if (catalog.tableExists(table)) {
+                temporary.drop(temporary.displaced());
+            } else {
+                catalog.renameTable(temporary.displaced(), table);
+            }
+        }
+    }
+
+    @Override
+    public Footprint footprint() throws IOException {
+        return new Footprint(session.sparkContext().hadoopConfiguration()).add(location());
+    }
+
+    @Override
+    public void prepare() throws IOException {
+        Path location = location();
+        if (!new Occupants(location.getFileSystem(session.sessionState().newHadoopConf()))
+                .list(location)
+                .isEmpty()) {
+            throw to.invalid("a new table whose directory is free; " + Footprint.shown(location) + " has files");
+        }
+    }
+
+    @Override
+    public boolean exists() {
+        return false;
+    }
+
+    @Override
+    public void write(Dataset<Row> rows, Review review) throws IOException {
+        SessionCatalog catalog = session.sessionState().catalog();
+        TemporaryTables temporary = new TemporaryTables(to, session, table);
+        temporary.dropAll();
+        boolean replacing = catalog.tableExists(table);
+        try {
+            // The table exists before it has files, so that dropping it always removes them.
+            String staging = temporary.newName().quotedString();
+            to.writerOfNewTable(rows.limit(0), format).saveAsTable(staging);
+            new TableColumns(to, session, temporary.definition().schema(), List.of())
+                    .align(Formats.writable(rows, format))
+                    .write()
+                    .insertInto(staging);
+            review.approve();
+            TableIdentifier written = temporary.definition().identifier();
+            if (replacing) {
+                catalog.renameTable(table, temporary.displaced());
+            }
+            catalog.renameTable(written, table);
+            session.catalog().refreshTable(table.quotedString());
+        } finally {
+            temporary.cleanUp(() -> recover(to, session, table));
+        }
+    }
+
+    private Path location() {
+        return new Path(session.sessionState().catalog().defaultTablePath(table));
+    }
+}

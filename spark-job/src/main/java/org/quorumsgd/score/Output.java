@@ -1,0 +1,24 @@
+package org.quorumsgd.score;
+
+import java.io.IOException;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Row;
+
+/** One kind of destination: a directory, a table of files in the session catalog, or a table that a connector writes. */
+interface Output {
+    /** What the destination occupies. */
+    Footprint footprint() throws IOException;
+
+    /**
+     * Recovers from a {@code score} that was killed, and checks that rows can be written without harm.
+     *
+     * @throws org.quorumsgd.config.InvalidInputException if they cannot
+     */
+    void prepare() throws IOException;
+
+    /** Whether the table, or the requested partition of it, exists. */
+    boolean exists() throws IOException;
+
+    /** Computes the rows and publishes them. A failure leaves the old rows. */
+    void write(Dataset<Row> rows, Review review) throws IOException;
+}

@@ -1,0 +1,121 @@
+package org.quorumsgd.score;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import org.apache.spark.sql.Column;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Encoders;
+import org.apache.spark.sql.Row;
+import org.apache.spark.sql.SparkSession;
+import org.apache.spark.sql.catalyst.expressions.Cast;
+import org.apache.spark.sql.functions;
+import org.apache.spark.sql.types.DataType;
+import org.apache.spark.sql.types.StructField;
+import org.apache.spark.sql.types.StructType;
+import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.config.Problems;
+import org.quorumsgd.score.ScoreDestination.Partition;
+
+/** The columns of an existing table, to which the scored rows and {@code --partition} are matched by name. */
+record TableColumns(ScoreDestination to, SparkSession session, StructType schema, List<String> partitionColumns) {
+    /** Checks that {@code --partition} names a partition column and a value of its type. */
+    void checkPartition() {
+        to.partition().ifPresent(partition -> {
+            if (partitionColumns.stream().noneMatch(partition.column()::equalsIgnoreCase)) {
+                throw partition.notAmong(partitionColumns, to.table());
+            }
+            if (matching(partition, List.of(partition.value())).isEmpty()) {
+                throw InvalidInputException.of("Invalid partition: " + partition + " (expected a value of type "
+                        + field(partition).dataType().simpleString() + ")");
+            }
+        });
+    }
+
+    /** Returns those spellings that mean the partition's value in its column's type, as 01 and 1 do in an integer column. */
+    List<String> matching(Partition partition, List<String> spellings) {
+        Column typed = functions.expr(
+                "try_cast(value as " + field(partition).dataType().sql() + ")");
+        if (session.createDataset(List.of(partition.value()), Encoders.STRING())
+                .where(typed.isNotNull())
+                .isEmpty()) {
+            return List.of();
+        }
+        return session.createDataset(spellings, Encoders.STRING())
+                .where(typed.equalTo(value(partition)))
+                .collectAsList();
+    }
+
+    StructField field(Partition partition) {
+        return find(schema, partition.column()).orElseThrow();
+    }
+
+    /** Selects the rows of the partition. */
+    Column condition(Partition partition) {
+        return Names.column(field(partition).name()).equalTo(value(partition));
+    }
+
+    private Column value(Partition partition) {
+        return functions.lit(partition.value()).cast(field(partition).dataType());
+    }
+
+    /** Whether the table has the rows' columns and no others, in types that lose nothing. */
+    boolean isShapedLike(Dataset<Row> rows) {
+        return rows.schema().size() == schema.size()
+                && Arrays.stream(rows.schema().fields())
+                        .allMatch(given -> find(schema, given.name())
+                                .filter(own -> Cast.canUpCast(
+                                        given.dataType(), own.dataType().asNullable()))
+                                .isPresent());
+    }
+
+    /**
+     * Gives the rows the table's columns, in its order.
+     *
+     * @throws InvalidInputException if the rows lack a column, or have one that the table cannot store
+     */
+    Dataset<Row> align(Dataset<Row> rows) {
+        Dataset<Row> all = to.partition()
+                .map(partition -> rows.withColumn(field(partition).name(), value(partition)))
+                .orElse(rows);
+        Problems problems = new Problems();
+        List<Column> columns = new ArrayList<>();
+        for (StructField own : schema.fields()) {
+            Optional<StructField> given = find(all.schema(), own.name());
+            if (given.isEmpty()) {
+                problems.invalid(
+                        "column of " + to.table().name(), own.name(), "one of " + String.join(", ", all.columns()));
+            } else if (!Cast.canANSIStoreAssign(
+                    given.get().dataType(), own.dataType().asNullable())) {
+                problems.invalid(
+                        "type of column " + own.name() + " of " + to.table().name(),
+                        own.dataType().simpleString(),
+                        "one that can store " + given.get().dataType().simpleString());
+            } else {
+                columns.add(stored(given.get(), own.dataType()).as(own.name()));
+            }
+        }
+        problems.throwIfAny();
+        return all.select(columns.toArray(Column[]::new));
+    }
+
+    /** Casts a column, since not every connector does. A value that does not fit is an error, also without ANSI mode. */
+    private static Column stored(StructField field, DataType type) {
+        Column value = Names.column(field.name());
+        if (Cast.canUpCast(field.dataType(), type.asNullable())) {
+            return value.cast(type.asNullable());
+        }
+        Column cast = functions.expr("try_cast(" + Names.quoted(field.name()) + " as " + type.sql() + ")");
+        String misfit = "A value of column " + field.name() + " does not fit the table's type " + type.simpleString();
+        return functions
+                .when(value.isNotNull().and(cast.isNull()), functions.raise_error(functions.lit(misfit)))
+                .otherwise(cast);
+    }
+
+    private static Optional<StructField> find(StructType schema, String name) {
+        return Arrays.stream(schema.fields())
+                .filter(field -> field.name().equalsIgnoreCase(name))
+                .findFirst();
+    }
+}

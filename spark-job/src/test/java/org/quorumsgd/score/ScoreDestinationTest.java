@@ -1,0 +1,259 @@
+package org.quorumsgd.score;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.quorumsgd.score.Destinations.failing;
+import static org.quorumsgd.score.Destinations.lines;
+import static org.quorumsgd.score.Destinations.to;
+import static org.quorumsgd.score.ScoreDestination.Existing.APPEND;
+import static org.quorumsgd.score.ScoreDestination.Existing.OVERWRITE;
+import static org.quorumsgd.score.ScoreDestination.Existing.REFUSE;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Row;
+import org.apache.spark.sql.SparkSession;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.files.HaltingFileSystem;
+
+/** Writing scores loses neither old scores nor anything else. */
+final class ScoreDestinationTest {
+    @TempDir
+    private static Path warehouse;
+
+    private static SparkSession spark;
+
+    @TempDir
+    private Path directory;
+
+    @BeforeAll
+    static void open() {
+        spark = Destinations.session(warehouse).getOrCreate();
+        HaltingFileSystem.install(spark.sparkContext().hadoopConfiguration(), "hdfs", "s3a");
+    }
+
+    @AfterAll
+    static void close() {
+        spark.stop();
+    }
+
+    private static Dataset<Row> row(int id) {
+        return spark.sql("select " + id + " id");
+    }
+
+    private static void assertRejected(ScoreDestination destination, Footprint input, String reason) {
+        assertThatThrownBy(() -> destination.check(spark, input))
+                .isInstanceOf(InvalidInputException.class)
+                .hasMessageContaining(reason);
+    }
+
+    private static Footprint input() {
+        return new Footprint(spark.sparkContext().hadoopConfiguration());
+    }
+
+    @Test
+    void onlyTheNamedPartitionOfATableIsReplaced() {
+        spark.sql("create table default.nights (night date, id bigint) using parquet partitioned by (night)");
+        spark.sql("insert into default.nights values (1, date'2026-12-16'), (2, date'2026-12-17')");
+        to("default.nights", REFUSE, "night=2026-12-18").write(row(3));
+        to("default.nights", OVERWRITE, "NIGHT=2026-12-17").write(row(4));
+        to("default.nights", APPEND, "night=2026-12-18").write(row(5));
+        assertThatThrownBy(
+                () -> to("default.nights", OVERWRITE, "night=2026-12-16").write(failing(spark)));
+
+        assertThat(lines(spark.table("default.nights")))
+                .containsExactly("1 2026-12-16", "3 2026-12-18", "4 2026-12-17", "5 2026-12-18");
+        assertThat(spark.catalog().listTables().collectAsList())
+                .noneMatch(table -> table.name().contains("__"));
+        assertRejected(to("default.nights", REFUSE, "night=2026-12-18"), input(), "there already");
+        assertRejected(to("default.nights", OVERWRITE, "id=1"), input(), "a partition column of default.nights: night");
+        assertRejected(to("default.nights", OVERWRITE, "night=today"), input(), "a value of type date");
+    }
+
+    @Test
+    void oneOfSeveralPartitionColumnsSelectsAllItsDirectories() {
+        spark.sql("create table default.shops (id int, shop string, night int) using orc partitioned by (shop, night)");
+        spark.sql("insert into default.shops values (1, 'a', 1), (2, 'a', 2), (3, 'b', 2)");
+        to("default.shops", OVERWRITE, "night=02")
+                .write(spark.sql("select * from values (4, 'a'), (5, 'c/d'), (6, null) t(id, shop)"));
+        List<String> expected = List.of("1 a 1", "4 a 2", "5 c/d 2", "6 null 2");
+        assertThat(lines(spark.table("default.shops"))).isEqualTo(expected);
+        assertThat(lines(spark.read().orc(warehouse.resolve("shops").toString())))
+                .isEqualTo(expected);
+    }
+
+    @Test
+    void aTableIsCreatedAndReplacedOnlyByCompleteRows() {
+        assertThatThrownBy(() -> to("default.whole", REFUSE, "").write(failing(spark)));
+        assertThat(spark.catalog().tableExists("default.whole")).isFalse();
+        to("default.whole", REFUSE, "").write(row(1));
+        assertThatThrownBy(() -> to("default.whole", OVERWRITE, "").write(failing(spark)));
+        assertThat(lines(spark.table("default.whole"))).containsExactly("1");
+        to("default.whole", OVERWRITE, "").write(row(2));
+        assertThat(lines(spark.table("default.whole"))).containsExactly("2");
+        assertRejected(to("default.whole", OVERWRITE, "night=1"), input(), "default.whole, which is not partitioned");
+
+        to("default.whole", OVERWRITE, "").write(spark.sql("select 3 id, 'other' columns"));
+        assertThat(lines(spark.table("default.whole"))).containsExactly("3 other");
+        assertThatThrownBy(() -> to("default.whole", APPEND, "").write(row(4)))
+                .hasMessageStartingWith("Invalid column of default.whole: columns");
+        to("default.first", OVERWRITE, "night=1").write(row(1));
+        to("default.first", OVERWRITE, "night=2").write(row(2));
+        assertThat(lines(spark.table("default.first"))).containsExactly("1 1", "2 2");
+    }
+
+    @Test
+    void rowsThatFailLeaveADirectoryAsItWas() throws IOException {
+        Path scores = directory.resolve("scores");
+        assertThatThrownBy(() -> to(scores, REFUSE, "night=1").write(failing(spark)));
+        assertThat(directory).isEmptyDirectory();
+        to(scores, REFUSE, "").write(row(1));
+        assertThatThrownBy(() -> to(scores, OVERWRITE, "").write(failing(spark)));
+        assertThatThrownBy(() -> to(scores, APPEND, "").write(failing(spark)));
+        Path link = Files.createSymbolicLink(directory.resolve("latest"), scores);
+        to(link, APPEND, "").write(row(2));
+
+        assertThat(lines(spark.read().parquet(scores.toString()))).containsExactly("1", "2");
+        assertThat(directory.toFile().list()).containsExactlyInAnyOrder("scores", "latest");
+        assertRejected(to(scores, OVERWRITE, "night=1"), input(), "which is not partitioned");
+    }
+
+    @Test
+    void theInputIsNoDestinationUnderAnyName() throws IOException {
+        Path rows = directory.resolve("in/rows");
+        row(1).write().parquet(rows.toString());
+        Path link = Files.createSymbolicLink(directory.resolve("link"), rows);
+        Path links = Files.createDirectory(directory.resolve("links"));
+        Files.createSymbolicLink(links.resolve("all"), rows);
+        for (String data : List.of(
+                rows.toString(),
+                link.toString(),
+                links.toString(),
+                directory + "/i?/{rows,more}",
+                "file:" + rows + "/")) {
+            Footprint input = input().addInput(data);
+            assertRejected(to(directory + "/in/../in/rows", OVERWRITE, ""), input, "it is the input " + rows);
+            assertRejected(to(rows.getParent(), OVERWRITE, ""), input, "it holds the input");
+            assertRejected(to(link.resolve("scores"), REFUSE, ""), input, "it lies inside the input");
+            to(directory.resolve("in/rows2"), REFUSE, "").check(spark, input);
+        }
+        assertRejected(
+                to(directory.resolve("scores.csv"), REFUSE, ""),
+                input().addInput(directory + "/*.csv"),
+                "it matches the input");
+
+        spark.sql("create table default.given (id int) using parquet location '" + rows + "'");
+        spark.sql("create view default.seen as select id from range(2) where id in (select id from default.given)");
+        assertRejected(to(rows, OVERWRITE, ""), input().addInput(spark.table("default.seen")), "it is the input");
+        assertRejected(to("default.given", OVERWRITE, ""), input().addInput(link.toString()), "it is the input");
+        assertRejected(to("default.seen", OVERWRITE, ""), input(), "it is a view");
+        assertThatThrownBy(() -> to("default.given", OVERWRITE, "").write(spark.table("default.seen")))
+                .hasMessageContaining("it is the input");
+    }
+
+    @Test
+    void runsAndLakeTablesAreNoDestinations() throws IOException {
+        Path run = Files.createDirectories(directory.resolve("runs/night/a"));
+        Files.writeString(run.resolve("manifest.json"), "{\"configuration\": {}}");
+        Files.writeString(run.resolve("rounds.csv"), "round");
+        assertRejected(to(run, APPEND, ""), input(), "it is the run");
+        assertRejected(to(run, OVERWRITE, "night=1"), input(), "it is the run");
+        assertRejected(to(directory.resolve("runs"), OVERWRITE, ""), input(), "it holds the run " + run);
+        assertRejected(to(run.resolve("rounds.csv"), OVERWRITE, ""), input(), "it is a part of the run");
+        to(run.resolve("scores"), OVERWRITE, "").check(spark);
+
+        Map<String, String> lakes = Map.of(
+                "delta",
+                "_delta_log/0.json",
+                "hudi",
+                ".hoodie/hoodie.properties",
+                "iceberg",
+                "metadata/v1.metadata.json");
+        for (Map.Entry<String, String> lake : lakes.entrySet()) {
+            Path table = directory.resolve("lake").resolve(lake.getKey());
+            Files.createDirectories(table.resolve(lake.getValue()).getParent());
+            Files.createFile(table.resolve(lake.getValue()));
+            spark.sql("create table default." + lake.getKey() + " (id int) using parquet location '" + table + "'");
+            assertRejected(to(table, APPEND, ""), input(), "the " + lake.getKey() + " connector is missing");
+            assertRejected(to("default." + lake.getKey(), OVERWRITE, ""), input(), "connector is missing");
+            assertRejected(
+                    to(table.resolve("night=1"), OVERWRITE, ""),
+                    input(),
+                    "lies inside the " + lake.getKey() + " table");
+            assertRejected(to(table.getParent(), OVERWRITE, ""), input(), "it holds the");
+        }
+    }
+
+    @Test
+    void aPartitionOfATableIsOldOrNewWheneverScoreIsKilled() throws IOException {
+        killedAtEveryStep("hdfs", "night=1", 4);
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @CsvSource({"hdfs, night=1", "hdfs, ''", "s3a, night=1", "s3a, ''"})
+    void aTableIsOldOrNewWheneverScoreIsKilled(String scheme, String partition) throws IOException {
+        killedAtEveryStep(scheme, partition, 1);
+    }
+
+    /** The table is read as the killed process has left it, and the next process has to cope with that state. */
+    private void killedAtEveryStep(String scheme, String partition, int stride) throws IOException {
+        String table = "default.killed_" + scheme + partition.length() + stride;
+        Path location = directory.resolve("table");
+        spark.sql("create table " + table + " (id int, night int) using parquet "
+                + (partition.isEmpty() ? "" : "partitioned by (night)") + " location '" + scheme + "://" + location
+                + "'");
+        spark.sql("insert into " + table + " values (0, 1)" + (partition.isEmpty() ? "" : ", (-1, 2)"));
+        ScoreDestination destination = to(table, OVERWRITE, partition);
+        Set<Boolean> outcomes = new HashSet<>();
+        boolean struck = true;
+        for (int step = 0; struck; step += stride) {
+            destination.write(spark.sql("select 0 id, 1 night"));
+            try {
+                destination.write(spark.sql("select 1 id, 1 night"), haltingAfter(step));
+            } catch (Exception e) {
+                assertThat(e).hasStackTraceContaining("halted");
+            }
+            struck = HaltingFileSystem.heal();
+            List<String> found = new ArrayList<>(lines(spark.table(table)));
+            assertThat(found.remove("-1 2")).isEqualTo(!partition.isEmpty());
+            assertThat(found).as("killed at step %d", step).isIn(List.of("0 1"), List.of("1 1"));
+            outcomes.add(found.contains("1 1"));
+        }
+        assertThat(outcomes).containsExactlyInAnyOrder(false, true);
+        assertThat(lines(spark.read().parquet(location.toString()))).isEqualTo(lines(spark.table(table)));
+        try (java.util.stream.Stream<Path> all = Files.walk(directory)) {
+            assertThat(all).noneMatch(file -> file.toString().contains(".staging"));
+        }
+    }
+
+    private static Review haltingAfter(int steps) {
+        return new Review() {
+            @Override
+            public boolean canReject() {
+                return false;
+            }
+
+            @Override
+            public Optional<String> approve() {
+                HaltingFileSystem.failAfter(steps, true);
+                return Optional.empty();
+            }
+        };
+    }
+}

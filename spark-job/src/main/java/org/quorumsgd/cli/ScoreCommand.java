@@ -8,9 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.api.java.JavaSparkContext;
-import org.apache.spark.api.java.function.ForeachPartitionFunction;
-import org.apache.spark.sql.Dataset;
-import org.apache.spark.sql.Row;
+import org.apache.spark.sql.SaveMode;
 import org.apache.spark.sql.SparkSession;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.InvalidInputException;
@@ -18,8 +16,11 @@ import org.quorumsgd.driver.EventLogs;
 import org.quorumsgd.driver.ExitCode;
 import org.quorumsgd.model.SavedRun;
 import org.quorumsgd.model.TrainedModel;
+import org.quorumsgd.score.Footprint;
+import org.quorumsgd.score.ReportFile;
 import org.quorumsgd.score.RunRows;
 import org.quorumsgd.score.ScoreDestination;
+import org.quorumsgd.score.ScoreReview;
 import org.quorumsgd.score.ScoredTable;
 import org.quorumsgd.score.Table;
 import org.quorumsgd.session.RunLauncher;
@@ -32,7 +33,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "score",
         description =
-                "Writes rows with what the model of a finished run says of them, and judges it where labels are known.",
+                "Writes the predictions of a finished run's model, and reports on the data and, where labels are known, on the model.",
         mixinStandardHelpOptions = true)
 final class ScoreCommand implements Callable<Integer> {
     /** What happens to rows that are there; at most one of them. */
@@ -76,7 +77,8 @@ final class ScoreCommand implements Callable<Integer> {
     @Option(
             names = "--to",
             paramLabel = "TABLE",
-            description = "Where to write: a path, or a table of Spark's catalog. Without it the model is only judged.")
+            description =
+                    "Where to write: a path, or a table of Spark's catalog. Without it only the report is printed.")
     private @Nullable String to;
 
     @Option(
@@ -94,6 +96,16 @@ final class ScoreCommand implements Callable<Integer> {
     @ArgGroup
     private @Nullable ExistingRows existing;
 
+    @Option(names = "--report", paramLabel = "FILE", description = "Also write the data report to this JSON file.")
+    private @Nullable String report;
+
+    @Option(
+            names = "--max-unseen",
+            paramLabel = "SHARE",
+            description = "Write no rows and end with an error if more than this share (0 to 1) of a column's values"
+                    + " are categories that training has not seen.")
+    private @Nullable Double maxUnseen;
+
     @Option(
             names = "--set",
             paramLabel = "path=value",
@@ -106,6 +118,9 @@ final class ScoreCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         Optional<ScoreDestination> destination = destination();
+        if (maxUnseen != null && !(maxUnseen >= 0 && maxUnseen <= 1)) {
+            throw InvalidInputException.of("Invalid --max-unseen: " + maxUnseen + " (expected a share from 0 to 1)");
+        }
         org.apache.hadoop.conf.Configuration hadoop = RunLauncher.hadoop();
         SavedRun saved = SavedRun.open(run, hadoop, overrides);
         TrainedModel model = saved.model();
@@ -117,21 +132,35 @@ final class ScoreCommand implements Callable<Integer> {
                 JavaSparkContext context = RunLauncher.openContext("score " + directory.getName(), logs)) {
             SparkSession session =
                     SparkSession.builder().sparkContext(context.sc()).getOrCreate();
+            RunRows source = new RunRows(saved);
+            Optional<Table> table = Optional.ofNullable(data).map(Table::new);
+            Footprint input = source.footprint(session, table);
             if (destination.isPresent()) {
-                destination
-                        .get()
-                        .check(
-                                session,
-                                new RunRows(saved)
-                                        .footprint(
-                                                session,
-                                                Optional.ofNullable(data).map(Table::new)));
+                destination.get().check(session, input);
             }
-            ScoredTable scored = scored(session, saved, model);
+            Optional<ReportFile> file = report == null
+                    ? Optional.empty()
+                    : Optional.of(ReportFile.checked(report, session, input, destination));
+            RunRows.Rows rows = table.isEmpty() ? source.testRows(session) : read(session, source, table.get());
+            ScoredTable scored = new ScoredTable(
+                    rows, model, keep != null ? keep : destination.isPresent() ? rows.keptByDefault() : List.of());
             context.setJobDescription("Scoring by " + directory.getName());
-            compute(scored, destination);
-            destination.ifPresent(written -> console.println("Written to " + written));
-            scored.verdict().forEach(console::println);
+            ScoreReview review = new ScoreReview(scored, Optional.ofNullable(maxUnseen), file);
+            if (destination.isPresent()) {
+                destination.get().write(scored.rows(), review);
+                console.println("Written to " + destination.get());
+            } else {
+                scored.rows().write().format("noop").mode(SaveMode.Append).save();
+                review.approve();
+            }
+            scored.report().lines().forEach(console::println);
+        } catch (Exception e) { // Spark throws checked exceptions that it does not declare
+            for (Throwable cause = e; cause != null; cause = cause.getCause()) {
+                if (cause instanceof InvalidInputException invalid) {
+                    throw invalid;
+                }
+            }
+            throw e;
         }
         return ExitCode.DONE.code;
     }
@@ -151,41 +180,8 @@ final class ScoreCommand implements Callable<Integer> {
                 Optional.ofNullable(partition).map(ScoreDestination.Partition::parse)));
     }
 
-    private ScoredTable scored(SparkSession session, SavedRun saved, TrainedModel model) throws IOException {
-        RunRows.Rows rows;
-        List<String> given;
-        if (data == null) {
-            rows = new RunRows(saved).testRows(session);
-            given = List.of(rows.table().columns());
-        } else {
-            Table table = new Table(data);
-            String format = dataFormat == null ? table.format() : dataFormat;
-            Dataset<Row> read = table.read(session, format, new RunRows(saved).readerOptions(format));
-            rows = new RunRows(saved).rows(read);
-            given = List.of(read.columns());
-        }
-        List<String> kept = keep != null
-                ? keep
-                : given.stream().filter(name -> !name.equals(rows.features())).toList();
-        Optional<String> known = Optional.of(rows.label()).filter(given::contains);
-        return ScoredTable.of(rows.table(), model, rows.features(), known, kept);
-    }
-
-    private static void compute(ScoredTable scored, Optional<ScoreDestination> destination) {
-        try {
-            if (destination.isPresent()) {
-                destination.get().write(scored.rows());
-            } else {
-                ForeachPartitionFunction<Row> every = rows -> rows.forEachRemaining(row -> {});
-                scored.rows().foreachPartition(every);
-            }
-        } catch (Exception e) { // Spark's, some of them checked and not declared
-            for (Throwable cause = e; cause != null; cause = cause.getCause()) {
-                if (cause instanceof InvalidInputException invalid) {
-                    throw invalid;
-                }
-            }
-            throw e;
-        }
+    private RunRows.Rows read(SparkSession session, RunRows source, Table table) {
+        String format = dataFormat == null ? table.format() : dataFormat;
+        return source.rows(table.read(session, format, source.readerOptions(format)));
     }
 }

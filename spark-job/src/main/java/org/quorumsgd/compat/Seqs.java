@@ -1,5 +1,6 @@
 package org.quorumsgd.compat;
 
+import java.util.ArrayList;
 import java.util.List;
 import scala.collection.JavaConverters;
 
@@ -14,6 +15,13 @@ public final class Seqs {
     /** Returns a view of a Scala sequence. */
     public static <T> List<T> list(scala.collection.Seq<T> elements) {
         return JavaConverters.seqAsJavaList(elements);
+    }
+
+    public static <T> scala.collection.immutable.Seq<T> concat(
+            scala.collection.Seq<T> first, scala.collection.Seq<T> second) {
+        List<T> both = new ArrayList<>(list(first));
+        both.addAll(list(second));
+        return of(both);
     }
 
     /** As a row holds an array; not copied. */

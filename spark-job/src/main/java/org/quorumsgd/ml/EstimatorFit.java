@@ -23,7 +23,6 @@ import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.driver.ExitCode;
-import org.quorumsgd.score.RowScoring;
 import org.quorumsgd.session.GuestTraining;
 import org.quorumsgd.session.PlannedRun;
 
@@ -107,13 +106,6 @@ final class EstimatorFit {
 
     private static Column quoted(String name) {
         return col("`" + name.replace("`", "``") + "`");
-    }
-
-    /** A model's pass over rows whose features are a vector. */
-    static RowScoring scoring(Dataset<?> rows, TrainedRun run, String features) {
-        String numbers = "_quorum_numbers";
-        Dataset<Row> with = rows.toDF().withColumn(numbers, vector_to_array(quoted(features), "float32"));
-        return RowScoring.of(with, run.model(), numbers);
     }
 
     static float[] floats(Vector features) {

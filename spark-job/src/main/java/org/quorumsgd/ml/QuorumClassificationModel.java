@@ -1,6 +1,5 @@
 package org.quorumsgd.ml;
 
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.apache.spark.ml.classification.ProbabilisticClassificationModel;
@@ -13,10 +12,10 @@ import org.apache.spark.ml.util.MLWritable;
 import org.apache.spark.ml.util.MLWriter;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
-import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.EvaluationSums;
+import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.run.Summary;
 import org.quorumsgd.score.OutputColumns;
 
@@ -90,32 +89,30 @@ public final class QuorumClassificationModel extends ProbabilisticClassification
     @Override
     public Dataset<Row> transform(Dataset<?> rows) {
         StructType schema = transformSchema(rows.schema());
-        List<StructField> added = new ArrayList<>();
-        for (String name : List.of(getRawPredictionCol(), getProbabilityCol(), getPredictionCol())) {
-            if (!name.isEmpty()) {
-                added.add(schema.apply(name));
-            }
-        }
         boolean raw = !getRawPredictionCol().isEmpty();
         boolean probability = !getProbabilityCol().isEmpty();
         boolean prediction = !getPredictionCol().isEmpty();
         double[] thresholds = isDefined(thresholds()) ? getThresholds() : new double[0];
         int[] places = places();
-        OutputColumns values = given -> {
+        if (thresholds.length > 0 && thresholds.length != numClasses()) {
+            throw InvalidInputException.of("Invalid thresholds: " + Arrays.toString(thresholds)
+                    + " (expected one for each of the " + numClasses() + " classes)");
+        }
+        OutputColumns columns = (model, given, values) -> {
             float[] outputs = byClass(given, places);
-            List<Object> row = new ArrayList<>(3);
+            int next = 0;
             if (raw) {
-                row.add(logarithms(outputs));
+                values[next++] = Transformation.vector(logarithms(outputs));
             }
             if (probability) {
-                row.add(Vectors.dense(doubles(outputs)));
+                values[next++] = Transformation.vector(doubles(outputs));
             }
             if (prediction) {
-                row.add((double) predicted(outputs, thresholds));
+                values[next] = (double) predicted(outputs, thresholds);
             }
-            return row.toArray();
         };
-        return EstimatorFit.scoring(rows, run, getFeaturesCol()).with(List.of(rows.columns()), added, values);
+        List<String> names = List.of(getRawPredictionCol(), getProbabilityCol(), getPredictionCol());
+        return Transformation.of(rows, run.model(), getFeaturesCol(), schema, names, columns);
     }
 
     /** The class with the largest ratio of probability and threshold, as Spark ML has it. */
@@ -140,18 +137,18 @@ public final class QuorumClassificationModel extends ProbabilisticClassification
         return doubles;
     }
 
-    private static Vector logarithms(float[] probabilities) {
+    private static double[] logarithms(float[] probabilities) {
         double[] logarithms = doubles(probabilities);
         for (int c = 0; c < logarithms.length; c++) {
             logarithms[c] = Math.log(Math.max(logarithms[c], EvaluationSums.SMALLEST_PROBABILITY));
         }
-        return Vectors.dense(logarithms);
+        return logarithms;
     }
 
     /** Of one row; a table goes through {@link #transform}, many rows at a time. */
     @Override
     public Vector predictRaw(Vector features) {
-        return logarithms(byClass(run.model().outputs(EstimatorFit.floats(features)), places()));
+        return Vectors.dense(logarithms(byClass(run.model().outputs(EstimatorFit.floats(features)), places())));
     }
 
     @Override

@@ -59,11 +59,13 @@ public final class QuorumRegressionModel extends RegressionModel<Vector, QuorumR
 
     @Override
     public Dataset<Row> transform(Dataset<?> rows) {
-        return EstimatorFit.scoring(rows, run, getFeaturesCol())
-                .with(
-                        List.of(rows.columns()),
-                        List.of(transformSchema(rows.schema()).apply(getPredictionCol())),
-                        OutputColumns.predictions(run.model()));
+        return Transformation.of(
+                rows,
+                run.model(),
+                getFeaturesCol(),
+                transformSchema(rows.schema()),
+                List.of(getPredictionCol()),
+                OutputColumns.regression());
     }
 
     /** Of one row; a table goes through {@link #transform}, many rows at a time. */

@@ -1,42 +1,100 @@
 package org.quorumsgd.score;
 
-import java.io.Serializable;
+import java.util.HashMap;
 import java.util.List;
-import org.apache.spark.sql.Row;
+import java.util.Locale;
+import java.util.Map;
+import org.apache.commons.lang3.StringUtils;
+import org.apache.commons.lang3.math.NumberUtils;
+import org.apache.spark.sql.Column;
+import org.apache.spark.sql.catalyst.InternalRow;
+import org.apache.spark.sql.functions;
+import org.apache.spark.sql.types.BooleanType;
+import org.apache.spark.sql.types.DataType;
+import org.apache.spark.sql.types.DateType;
+import org.apache.spark.sql.types.NumericType;
+import org.apache.spark.sql.types.StructField;
+import org.apache.spark.sql.types.TimestampNTZType;
+import org.apache.spark.sql.types.TimestampType;
+import org.apache.spark.unsafe.types.UTF8String;
 import org.quorumsgd.data.ComposedText;
+import org.quorumsgd.table.LabelName;
 
 /**
- * What is known of rows: a column of classes, by name or number, or of numbers.
- *
- * @param index of the column in its rows
- * @param classes in the order of the model's outputs; none where it gives numbers
+ * Reads labels of any type as training does: text as it is, and everything else as a number, with booleans as 0 and 1 and dates as days
+ * since 1970. A label may also arrive in another type than it had in training, such as the text "1.0" for the number 1.
  */
-record Labels(int index, List<String> classes) implements Serializable {
-    Labels {
-        classes = classes.stream().map(ComposedText::of).toList();
+final class Labels {
+    static final int UNKNOWN = -1;
+
+    private final Map<UTF8String, Integer> byText = new HashMap<>();
+    private final Map<String, Integer> byName = new HashMap<>();
+    private final int text;
+    private final int number;
+
+    /** @param first the position of the {@link #columns} in a row */
+    Labels(List<String> classes, int first) {
+        for (int c = 0; c < classes.size(); c++) {
+            byName.put(ComposedText.of(classes.get(c)), c);
+            byText.put(UTF8String.fromString(classes.get(c)), c);
+        }
+        this.text = first;
+        this.number = first + 1;
     }
 
-    /** The target that a loss takes; NaN where nothing, or nothing that the model knows, is there. */
-    float target(Row row) {
-        Object value = row.get(index);
-        if (value == null) {
-            return Float.NaN;
+    /** Returns a label column as text and as a number; either is null where it has no such value. */
+    static List<Column> columns(StructField label) {
+        DataType type = label.dataType();
+        Column column = Names.column(label.name());
+        String quoted = Names.quoted(label.name());
+        Column number;
+        if (type instanceof DateType) {
+            number = functions.expr("unix_date(" + quoted + ")");
+        } else if (type instanceof TimestampType || type instanceof TimestampNTZType) {
+            number = functions
+                    .expr("unix_micros(cast(" + quoted + " as timestamp))")
+                    .divide(86_400e6);
+        } else if (type instanceof NumericType || type instanceof BooleanType) {
+            number = column;
+        } else {
+            number = functions.lit(null);
         }
-        if (classes.isEmpty()) {
-            return value instanceof Number number ? number.floatValue() : Float.NaN;
-        }
-        int known = classes.indexOf(name(value));
-        return known < 0 ? Float.NaN : known;
+        return List.of(column.cast("string"), number.cast("double"));
     }
 
-    /** A class counted as 1.0, as Spark ML does, is the class 1. */
-    private static String name(Object value) {
-        if (value instanceof Double || value instanceof Float) {
-            double number = ((Number) value).doubleValue();
-            if (number == Math.rint(number)) {
-                return Long.toString((long) number);
+    boolean isMissing(InternalRow row) {
+        return row.isNullAt(text) || (!row.isNullAt(number) && !Double.isFinite(row.getDouble(number)));
+    }
+
+    String text(InternalRow row) {
+        return row.getUTF8String(text).toString();
+    }
+
+    /** Returns the index of the label's class, or {@link #UNKNOWN}. */
+    int index(InternalRow row) {
+        Integer index = byText.get(row.getUTF8String(text));
+        if (index == null) {
+            index = byName.get(LabelName.of(number(row)));
+        }
+        if (index == null) {
+            String name = ComposedText.of(text(row));
+            index = byName.get(name);
+            if (index == null && !row.isNullAt(number)) { // true where training had the text True or TRUE
+                index = byName.getOrDefault(StringUtils.capitalize(name), byName.get(name.toUpperCase(Locale.ROOT)));
             }
         }
-        return ComposedText.of(value.toString());
+        return index == null ? UNKNOWN : index;
+    }
+
+    /** Returns the label as a number; NaN if it is text that spells none. */
+    double number(InternalRow row) {
+        if (!row.isNullAt(number)) {
+            return row.getDouble(number);
+        }
+        String written = text(row).strip();
+        if (written.equalsIgnoreCase("true") || written.equalsIgnoreCase("false")) {
+            return Boolean.parseBoolean(written) ? 1 : 0;
+        }
+        return NumberUtils.toDouble(written, Double.NaN);
     }
 }

@@ -1,22 +1,22 @@
 package org.quorumsgd.score;
 
 import java.io.Serializable;
-import org.quorumsgd.model.ModelInput;
+import org.jspecify.annotations.Nullable;
 import org.quorumsgd.model.TrainedModel;
 
-/** What stands behind the kept values of a row. */
+/** Computes the columns that scoring adds to a row. */
 @FunctionalInterface
 public interface OutputColumns extends Serializable {
-    /** Returns the number that a model predicts as a column. It goes with every task, so it does not hold the model's parameters. */
-    static OutputColumns predictions(TrainedModel model) {
-        ModelInput input = model.input();
-        return outputs -> new Object[] {input.prediction(outputs[0])};
-    }
-
     /**
-     * The values of the columns.
+     * Writes the columns' values in Spark SQL's internal form: {@code UTF8String} for text, {@code ArrayData} for an array.
      *
-     * @param outputs of the network for this row alone
+     * @param outputs of the network for this row; the array is used again for the next row
+     * @param values one place for each column
      */
-    Object[] of(float[] outputs);
+    void write(TrainedModel model, float[] outputs, @Nullable Object[] values);
+
+    /** The prediction of a regression model, in the label's unit. */
+    static OutputColumns regression() {
+        return (model, outputs, values) -> values[0] = model.prediction(outputs[0]);
+    }
 }

@@ -33,7 +33,7 @@ public interface Review {
      *
      * @throws org.quorumsgd.config.InvalidInputException if the rows must not be published
      */
-    Optional<String> approve();
+    Optional<String> approve() throws IOException;
 
     /** Approves the rows in a staged directory and stores the report with them. */
     default void approveIn(FileSystem files, Path staged) throws IOException {

@@ -1,9 +1,11 @@
 package org.quorumsgd.score;
 
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
@@ -17,14 +19,10 @@ import org.quorumsgd.data.io.HadoopFiles;
 import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.model.SavedRun;
 import org.quorumsgd.reading.TableOpener;
-import org.quorumsgd.table.RowNumbers;
 import org.quorumsgd.table.TableData;
 
 /** Finds the rows that a finished run's model is applied to. */
 public record RunRows(SavedRun run) {
-    /** The name of a temporary column. */
-    private static final String NUMBERS = "_quorum_numbers";
-
     /**
      * The run's own test data, as its agents hold them, so that judging the model gives the run's own test error: number, label and pixels
      * of images, or label and numbers of rows.
@@ -32,15 +30,18 @@ public record RunRows(SavedRun run) {
     public Rows testRows(SparkSession session) {
         Configuration configuration = run.configuration();
         if (run.preparation() != null) {
-            return new Rows(
+            return Rows.ofRecords(
                     TableData.open(session, configuration).test(session, run.preparation()),
                     TableData.NUMBERS,
-                    TableData.LABEL);
+                    Optional.of(TableData.LABEL));
         }
         ImageDataSet dataSet = ImageDataSets.open(DataSettings.of(configuration), HadoopFiles.of(run.hadoop()));
         String image = configuration.value(Keys.DATA_IMAGE_COLUMN);
         String label = configuration.value(Keys.DATA_LABEL_COLUMN);
-        return new Rows(TestImages.table(session, AgentImages.of(dataSet, configuration), image, label), image, label);
+        return Rows.ofRecords(
+                TestImages.table(session, AgentImages.of(dataSet, configuration), image, label),
+                image,
+                Optional.of(label));
     }
 
     /** Returns what the rows are read from, without reading them: the given table, or else the run's own data. */
@@ -76,23 +77,49 @@ public record RunRows(SavedRun run) {
         return TableOpener.options(run.configuration(), format);
     }
 
-    /** Any rows with the columns that the run was trained on; its label may be missing. */
+    /** Any rows with the columns that the run was trained on; they need not have its label. */
     public Rows rows(Dataset<Row> table) {
         Configuration configuration = run.configuration();
-        Preprocessing preparation = run.preparation();
-        String label = configuration.value(Keys.DATA_LABEL_COLUMN);
-        if (preparation == null) {
-            return new Rows(table, configuration.value(Keys.DATA_IMAGE_COLUMN), label);
+        Preprocessing preprocessing = run.preparation();
+        Optional<String> label = Optional.of(
+                        preprocessing == null ? configuration.value(Keys.DATA_LABEL_COLUMN) : preprocessing.label())
+                .filter(List.of(table.columns())::contains);
+        if (preprocessing == null) {
+            return Rows.ofRecords(table, configuration.value(Keys.DATA_IMAGE_COLUMN), label);
         }
         return new Rows(
-                table.withColumn(NUMBERS, RowNumbers.of(table.schema(), preparation)), NUMBERS, preparation.label());
+                table,
+                ModelColumns.ofTable(table.schema(), preprocessing),
+                label,
+                Rows.byName(table),
+                List.of(table.columns()));
     }
 
     /**
      * Rows that a model can be applied to.
      *
-     * @param features name of the column that it takes
-     * @param label name of the column with what is known; it may be missing
+     * @param label the name of the label column, if they have one
+     * @param asWritten the columns that can be written beside the predictions, by their names
+     * @param keptByDefault the names of those that are written unless the user chooses
      */
-    public record Rows(Dataset<Row> table, String features, String label) {}
+    public record Rows(
+            Dataset<Row> table,
+            ModelColumns features,
+            Optional<String> label,
+            Map<String, Column> asWritten,
+            List<String> keptByDefault) {
+        /** Rows that have the model's whole input, such as an image, in one column. */
+        static Rows ofRecords(Dataset<Row> table, String features, Optional<String> label) {
+            List<String> others = Stream.of(table.columns())
+                    .filter(name -> !name.equals(features))
+                    .toList();
+            return new Rows(table, ModelColumns.ofRecords(table.schema(), features), label, byName(table), others);
+        }
+
+        private static Map<String, Column> byName(Dataset<Row> table) {
+            Map<String, Column> columns = new LinkedHashMap<>();
+            Stream.of(table.columns()).forEach(name -> columns.put(name, Names.column(name)));
+            return columns;
+        }
+    }
 }

@@ -11,6 +11,7 @@ import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.functions;
 import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.files.UnwrittenException;
 
 /**
  * Where scored rows are written. They are computed in a hidden place and published when they are complete.
@@ -62,7 +63,15 @@ public record ScoreDestination(Table table, String format, Existing existing, Op
      * @throws InvalidInputException if writing would harm the input, a run, a lake table or rows that nobody has given up
      */
     public void check(SparkSession session, Footprint input) throws IOException {
-        checked(session, input);
+        try {
+            checked(session, input);
+        } catch (IOException e) {
+            throw invalid("a place that can be written; " + firstLine(e));
+        }
+    }
+
+    private static String firstLine(IOException e) {
+        return String.valueOf(e.getMessage()).lines().findFirst().orElse("");
     }
 
     private Output checked(SparkSession session, Footprint input) throws IOException {
@@ -94,8 +103,14 @@ public record ScoreDestination(Table table, String format, Existing existing, Op
     /** Writes all rows if the review approves them, or leaves the old ones. */
     public void write(Dataset<Row> rows, Review review) throws IOException {
         SparkSession session = rows.sparkSession();
-        checked(session, new Footprint(session.sparkContext().hadoopConfiguration()).addInput(rows))
-                .write(rows, review);
+        try {
+            checked(session, new Footprint(session.sparkContext().hadoopConfiguration()).addInput(rows))
+                    .write(rows, review);
+        } catch (UnwrittenException e) {
+            throw e;
+        } catch (IOException e) {
+            throw new UnwrittenException("Could not write " + this + ": " + firstLine(e));
+        }
     }
 
     /** Returns the writer of a table that does not exist yet, whose partition column is text. */

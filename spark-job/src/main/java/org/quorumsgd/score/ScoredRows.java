@@ -1,118 +1,149 @@
 package org.quorumsgd.score;
 
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
-import org.apache.spark.sql.Row;
-import org.apache.spark.sql.RowFactory;
+import java.util.function.Function;
+import org.apache.spark.TaskContext;
+import org.apache.spark.rdd.InputFileBlockHolder$;
+import org.apache.spark.sql.catalyst.InternalRow;
+import org.apache.spark.sql.catalyst.expressions.GenericInternalRow;
+import org.apache.spark.sql.catalyst.expressions.JoinedRow;
+import org.apache.spark.sql.catalyst.expressions.UnsafeProjection;
+import org.apache.spark.unsafe.types.UTF8String;
+import org.apache.spark.util.TaskCompletionListener;
 import org.jspecify.annotations.Nullable;
-import org.quorumsgd.agent.EvaluationSums;
+import org.quorumsgd.engine.AssignedGpu;
 import org.quorumsgd.learning.ExampleBatch;
 import org.quorumsgd.learning.NetworkComputation;
-import org.quorumsgd.model.ModelInput;
 import org.quorumsgd.model.TrainedModel;
 
-/** The rows of a partition with what a model makes of them, batch by batch. */
-final class ScoredRows implements Iterator<Row> {
-    private final Iterator<Row> rows;
+/** The rows of one partition with a model's predictions, computed batch by batch. The network is opened once, for the first batch. */
+final class ScoredRows implements Iterator<InternalRow> {
+    private final Iterator<InternalRow> rows;
+    private final ScoringPass pass;
     private final TrainedModel model;
-    private final NetworkComputation computation;
-    private final FeatureColumn features;
-    private final @Nullable Labels labels;
-    private final int[] kept;
-    private final OutputColumns added;
-    private final Deque<Row> ready = new ArrayDeque<>();
-    private EvaluationSums sums = EvaluationSums.ZERO;
-    private long taken;
+    private final Function<InternalRow, float[]> reader;
+    private final UnsafeProjection inputs;
+    private final UnsafeProjection result;
+    private final @Nullable Object[] values;
+    private final InternalRow added;
+    private final JoinedRow joined = new JoinedRow();
+    private final Tally.@Nullable OfTask tally;
 
-    /** @param computation of the model; closed by whoever opened it */
+    private final List<InternalRow> batch = new ArrayList<>();
+    private final List<Source> sources = new ArrayList<>();
+    private @Nullable NetworkComputation computation;
+    private float[] outputs = new float[0];
+    private float[] ofRow = new float[0];
+    private Source reading = Source.current();
+    private Source shown = reading;
+    private int next;
+    private long scored;
+    private boolean ended;
+
+    /** The file that a row came from. Spark keeps it in the thread for {@code input_file_name()}, and a batch reads ahead. */
+    private record Source(UTF8String path, long start, long length) {
+        static Source current() {
+            InputFileBlockHolder$ holder = InputFileBlockHolder$.MODULE$;
+            return new Source(holder.getInputFilePath(), holder.getStartOffset(), holder.getLength());
+        }
+    }
+
+    /**
+     * @param inputs selects the columns that the pass reads
+     * @param width the number of added columns
+     * @param result copies a row and its added columns into one
+     */
     ScoredRows(
-            Iterator<Row> rows,
-            TrainedModel model,
-            NetworkComputation computation,
-            FeatureColumn features,
-            @Nullable Labels labels,
-            int[] kept,
-            OutputColumns added) {
+            Iterator<InternalRow> rows,
+            ScoringPass pass,
+            int partition,
+            UnsafeProjection inputs,
+            int width,
+            UnsafeProjection result) {
         this.rows = rows;
-        this.model = model;
-        this.computation = computation;
-        this.features = features;
-        this.labels = labels;
-        this.kept = kept;
-        this.added = added;
+        this.pass = pass;
+        this.model = pass.model().value();
+        this.reader = pass.reader().open(model);
+        this.inputs = inputs;
+        this.result = result;
+        this.values = new Object[width];
+        this.added = new GenericInternalRow(values);
+        Tally.Counter counter = pass.counter();
+        this.tally = counter == null ? null : counter.open(model, partition);
     }
 
     @Override
     public boolean hasNext() {
-        if (ready.isEmpty() && rows.hasNext()) {
+        if (next == batch.size() && !ended) {
             nextBatch();
         }
-        return !ready.isEmpty();
+        return next < batch.size();
     }
 
     @Override
-    public Row next() {
+    public InternalRow next() {
         if (!hasNext()) {
             throw new NoSuchElementException();
         }
-        return ready.remove();
-    }
-
-    /** Of the rows so far that have a label which the model knows. */
-    EvaluationSums sums() {
-        return sums;
+        System.arraycopy(outputs, next * ofRow.length, ofRow, 0, ofRow.length);
+        pass.outputs().write(model, ofRow, values);
+        show(sources.get(next));
+        return result.apply(joined.apply(batch.get(next++), added));
     }
 
     private void nextBatch() {
-        List<Row> taking = new ArrayList<>(model.batchSize());
-        while (taking.size() < model.batchSize() && rows.hasNext()) {
-            taking.add(rows.next());
-        }
-        ModelInput input = model.input();
-        ExampleBatch batch = new ExampleBatch(
-                input.batch(taking.stream()
-                        .map(row -> features.numbers(row, input.numbers()))
-                        .toList()),
-                new float[taking.size()]);
-        float[] outputs = computation.outputs(batch, taken);
-        taken += taking.size();
-        int each = outputs.length / taking.size();
-        for (int b = 0; b < taking.size(); b++) {
-            ready.add(row(taking.get(b), Arrays.copyOfRange(outputs, b * each, (b + 1) * each)));
-        }
-        if (labels != null) {
-            judge(taking, labels, outputs, each);
-        }
-    }
-
-    private Row row(Row from, float[] outputs) {
-        Object[] more = added.of(outputs);
-        Object[] values = new Object[kept.length + more.length];
-        for (int i = 0; i < kept.length; i++) {
-            values[i] = from.get(kept[i]);
-        }
-        System.arraycopy(more, 0, values, kept.length, more.length);
-        return RowFactory.create(values);
-    }
-
-    private void judge(List<Row> taken, Labels labels, float[] outputs, int each) {
-        float[] targets = new float[taken.size()];
-        float[] judged = new float[outputs.length];
-        int known = 0;
-        for (int b = 0; b < taken.size(); b++) {
-            float target = labels.target(taken.get(b));
-            if (!Float.isNaN(target)) {
-                targets[known] = model.classes().isEmpty() ? model.input().target(target) : target;
-                System.arraycopy(outputs, b * each, judged, known * each, each);
-                known++;
+        show(reading);
+        batch.clear();
+        sources.clear();
+        next = 0;
+        List<float[]> records = new ArrayList<>();
+        while (batch.size() < model.batchSize() && rows.hasNext()) {
+            InternalRow row = rows.next();
+            InternalRow read = inputs.apply(row);
+            float[] record = reader.apply(read);
+            if (tally != null) {
+                tally.count(record, read);
             }
+            records.add(record);
+            batch.add(row.copy());
+            sources.add(Source.current());
         }
-        ExampleBatch batch = new ExampleBatch(new float[0], Arrays.copyOf(targets, known));
-        sums = sums.plus(model.loss().evaluate(Arrays.copyOf(judged, known * each), batch));
+        if (batch.isEmpty()) {
+            ended = true;
+            if (tally != null) {
+                tally.finish();
+            }
+            return;
+        }
+        reading = Source.current();
+        shown = reading;
+        outputs = computation()
+                .outputs(new ExampleBatch(model.input().batch(records), new float[records.size()]), scored);
+        ofRow = new float[outputs.length / records.size()];
+        scored += records.size();
+        if (tally != null) {
+            tally.evaluate(outputs);
+        }
+    }
+
+    private void show(Source source) {
+        if (!source.equals(shown)) {
+            shown = source;
+            InputFileBlockHolder$.MODULE$.set(source.path.toString(), Math.max(0, source.start), source.length);
+        }
+    }
+
+    private NetworkComputation computation() {
+        if (computation == null) {
+            AssignedGpu.ofTask();
+            NetworkComputation opened = model.open();
+            TaskContext.get().addTaskCompletionListener((TaskCompletionListener) task -> opened.close());
+            computation = opened;
+            AssignedGpu.warnIfUnused(model.network().device());
+        }
+        return computation;
     }
 }

@@ -1,91 +1,102 @@
 package org.quorumsgd.score;
 
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
-import org.apache.spark.sql.types.DataType;
+import org.apache.spark.sql.catalyst.expressions.UnsafeArrayData;
 import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructField;
-import org.apache.spark.sql.types.StructType;
+import org.apache.spark.unsafe.types.UTF8String;
 import org.quorumsgd.agent.EvaluationSums;
-import org.quorumsgd.compat.Seqs;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.model.TrainedModel;
 
-/** A table with what a model says of its rows: {@code prediction} and, of a classifier, {@code probability}, one for each class. */
+/** Rows with a model's {@code prediction} and, for a classifier, the {@code probability} of each class. Nothing is computed before they are used. */
 public final class ScoredTable {
     private static final String PREDICTION = "prediction";
     private static final String PROBABILITY = "probability";
 
+    private final TrainedModel model;
+    private final Optional<String> label;
+    private final PartitionTallies tallies = new PartitionTallies();
     private final Dataset<Row> rows;
-    private final PartitionSums verdict;
 
-    private ScoredTable(Dataset<Row> rows, PartitionSums verdict) {
-        this.rows = rows;
-        this.verdict = verdict;
+    /**
+     * @param kept the names of the columns to write beside the predictions
+     * @throws InvalidInputException with every problem of the columns
+     */
+    public ScoredTable(RunRows.Rows given, TrainedModel model, List<String> kept) {
+        check(given, kept);
+        this.model = model;
+        this.label = given.label();
+        given.table().sparkSession().sparkContext().register(tallies);
+        List<StructField> fields = fields(model.classes());
+        List<Column> columns = new ArrayList<>();
+        kept.forEach(name ->
+                columns.add(Objects.requireNonNull(given.asWritten().get(name)).as(name)));
+        // The rows may have columns of the same names, such as earlier predictions, that are not kept.
+        List<StructField> added = new ArrayList<>();
+        for (StructField field : fields) {
+            added.add(DataTypes.createStructField("_quorum_" + field.name(), field.dataType(), field.nullable()));
+            columns.add(Names.column("_quorum_" + field.name()).as(field.name()));
+        }
+        List<Column> labelColumns = label.map(
+                        name -> Labels.columns(given.table().schema().apply(name)))
+                .orElse(List.of());
+        Tally.Counter counter = new Tally.Counter(
+                tallies, label.isPresent() ? given.features().columns().size() : -1);
+        this.rows = RowScoring.append(
+                        given.table(),
+                        model,
+                        given.features().and(labelColumns),
+                        added,
+                        outputs(model.classes()),
+                        counter)
+                .select(columns.toArray(Column[]::new));
     }
 
     /**
-     * Nothing is computed before somebody takes the rows.
+     * Scores rows that have the model's whole input in one column.
      *
-     * @param features name of the column that the model takes
-     * @param label name of the column with what is known, if there is one
-     * @param kept columns to keep
-     * @throws org.quorumsgd.config.InvalidInputException with every problem of the columns
+     * @param features the name of that column
+     * @param label the name of the label column, if there is one
      */
     public static ScoredTable of(
             Dataset<Row> rows, TrainedModel model, String features, Optional<String> label, List<String> kept) {
-        check(rows.schema(), features, label, kept);
-        PartitionSums verdict = new PartitionSums();
-        rows.sparkSession().sparkContext().register(verdict, "verdict");
-        RowScoring scoring = RowScoring.of(rows, model, features);
-        label.ifPresent(name -> scoring.judging(name, verdict));
-        return new ScoredTable(scoring.with(kept, fields(model.classes()), columns(model)), verdict);
+        return new ScoredTable(RunRows.Rows.ofRecords(rows, features, label), model, kept);
     }
 
-    /** Kept columns first. */
+    /** Returns the kept columns, followed by the model's. */
     public Dataset<Row> rows() {
         return rows;
     }
 
-    /** In lines for people, once every row has been computed: how the model did on rows whose label it knows; none without such rows. */
-    public List<String> verdict() {
-        EvaluationSums sums = verdict.value();
-        List<String> lines = new ArrayList<>();
-        if (sums.count() > 0) {
-            lines.add(String.format(Locale.ROOT, "%,d rows with a label", sums.count()));
-            if (!Double.isNaN(sums.errorRate())) {
-                lines.add(String.format(Locale.ROOT, "  %-18s %.4f", "error", sums.errorRate()));
-            }
-            lines.add(String.format(Locale.ROOT, "  %-18s %.4f", "loss", sums.meanLoss()));
-        }
-        return lines;
+    /** Returns the report of the rows, once all of them have been computed. */
+    public DataReport report() {
+        return new DataReport(tallies.value(), model, label);
     }
 
-    private static void check(StructType schema, String features, Optional<String> label, List<String> kept) {
-        List<String> names = Arrays.asList(schema.fieldNames());
+    private static void check(RunRows.Rows given, List<String> kept) {
         Problems problems = new Problems();
-        List<String> wanted = new ArrayList<>(kept);
-        wanted.add(features);
-        label.ifPresent(wanted::add);
-        for (String name : wanted) {
-            if (!names.contains(name)) {
-                problems.invalid("column", name, "one of " + String.join(", ", names));
-            }
-        }
-        if (names.contains(features)) {
-            DataType type = schema.apply(features).dataType();
-            if (!FeatureColumn.takes(type)) {
-                problems.invalid("type of column " + features, type.simpleString(), FeatureColumn.TYPES);
-            }
-        }
-        for (String name : List.of(PREDICTION, PROBABILITY)) {
-            if (kept.contains(name)) {
-                problems.invalid("column to keep", name, "another name: this one is for what the model says");
+        Set<String> seen = new HashSet<>();
+        for (String name : kept) {
+            if (!given.asWritten().containsKey(name)) {
+                problems.invalid(
+                        "column",
+                        name,
+                        "one of " + String.join(", ", given.asWritten().keySet()));
+            } else if (name.equalsIgnoreCase(PREDICTION) || name.equalsIgnoreCase(PROBABILITY)) {
+                problems.invalid(
+                        "column to keep", name, "another name: score writes this one itself; --keep can leave it out");
+            } else if (!seen.add(name)) {
+                problems.invalid("column to keep", name, "each column once");
             }
         }
         problems.throwIfAny();
@@ -101,26 +112,21 @@ public final class ScoredTable {
                 DataTypes.createStructField(PROBABILITY, DataTypes.createArrayType(DataTypes.FloatType, false), false));
     }
 
-    private static OutputColumns columns(TrainedModel model) {
-        List<String> classes = model.classes();
+    private static OutputColumns outputs(List<String> classes) {
         if (classes.isEmpty()) {
-            return OutputColumns.predictions(model);
+            return OutputColumns.regression();
         }
         boolean numbered = isNumbered(classes);
-        return outputs -> {
+        UTF8String[] names = classes.stream().map(UTF8String::fromString).toArray(UTF8String[]::new);
+        return (model, outputs, values) -> {
             int best = EvaluationSums.mostProbable(outputs);
-            Object prediction = best < 0 ? null : numbered ? (Object) best : classes.get(best);
-            return new Object[] {prediction, Seqs.wrapping(outputs)};
+            values[0] = best < 0 ? null : numbered ? (Object) best : names[best];
+            values[1] = UnsafeArrayData.fromPrimitiveArray(outputs);
         };
     }
 
     /** Whether the classes are called 0, 1, ... */
     private static boolean isNumbered(List<String> classes) {
-        for (int c = 0; c < classes.size(); c++) {
-            if (!classes.get(c).equals(Integer.toString(c))) {
-                return false;
-            }
-        }
-        return true;
+        return IntStream.range(0, classes.size()).allMatch(c -> classes.get(c).equals(Integer.toString(c)));
     }
 }

@@ -1,0 +1,201 @@
+package org.quorumsgd.score;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.DoubleStream;
+import java.util.stream.Stream;
+import org.quorumsgd.agent.EvaluationSums;
+import org.quorumsgd.config.PlainLine;
+import org.quorumsgd.config.Problems;
+import org.quorumsgd.features.Column;
+import org.quorumsgd.features.Column.Status;
+import org.quorumsgd.model.ModelInput;
+import org.quorumsgd.model.TrainedModel;
+
+/** How scored rows differ from the training rows, and how the model did on those with a label. */
+public final class DataReport {
+    private static final int FORMAT = 1;
+    private static final int SHOWN_COLUMNS = 10;
+    private static final int SHOWN_LABELS = 5;
+    private static final double MOSTLY = 0.5;
+
+    private final Tally tally;
+    private final List<Shares> columns = new ArrayList<>();
+    private final Optional<String> label;
+    private final boolean isRegression;
+
+    /**
+     * The shares of all rows, from 0 to 1; NaN where one does not apply to the column or the run has not saved its range.
+     *
+     * @param novel the share of the values present that are unseen, beyond the rare categories that training itself pooled
+     */
+    private record Shares(String name, double missing, double unseen, double outOfRange, double novel) {
+        double largest() {
+            return DoubleStream.of(missing, unseen, outOfRange)
+                    .filter(Double::isFinite)
+                    .max()
+                    .orElse(0);
+        }
+    }
+
+    private record Metric(String title, String key, double value) {}
+
+    DataReport(Tally tally, TrainedModel model, Optional<String> label) {
+        this.tally = tally;
+        this.label = label;
+        this.isRegression = model.classes().isEmpty();
+        if (model.input() instanceof ModelInput.Columns table) {
+            for (Column column : table.preparation().columns()) {
+                columns.add(shares(columns.size(), column));
+            }
+        }
+    }
+
+    private Shares shares(int index, Column column) {
+        double rows = Math.max(1, tally.rows);
+        long missing = tally.count(index, Status.MISSING);
+        long unseen = tally.count(index, Status.UNSEEN);
+        double ofPresent = (double) unseen / Math.max(1, tally.rows - missing);
+        return new Shares(
+                column.name(),
+                missing / rows,
+                column.kind() == Column.Kind.CATEGORY ? unseen / rows : Double.NaN,
+                column.minimum().length > 0 ? tally.count(index, Status.OUT_OF_RANGE) / rows : Double.NaN,
+                (ofPresent - column.pooledShare()) / (1 - column.pooledShare()));
+    }
+
+    private List<Metric> metrics() {
+        EvaluationSums sums = tally.sums;
+        RegressionSums regression = tally.regression;
+        return Stream.of(
+                        new Metric("error", "error", sums.errorRate()),
+                        new Metric("loss", "loss", sums.meanLoss()),
+                        new Metric("log loss", "log_loss", isRegression ? Double.NaN : sums.meanLoss()),
+                        new Metric("AUC", "auc", sums.scores().areaUnderCurve()),
+                        new Metric("RMSE", "rmse", regression.rootMeanSquaredError()),
+                        new Metric("MAE", "mae", regression.meanAbsoluteError()),
+                        new Metric("R²", "r2", regression.r2()))
+                .filter(metric -> sums.count() > 0 && (Double.isFinite(metric.value) || metric.key.equals("loss")))
+                .toList();
+    }
+
+    /**
+     * Rejects the rows if a column has too many unseen categories.
+     *
+     * @param limit the largest share of a column's values that may be unseen, from 0 to 1
+     */
+    public void requireUnseenAtMost(double limit) {
+        Problems problems = new Problems();
+        for (Shares column : columns) {
+            if (column.novel > limit) {
+                problems.invalid(
+                        "column " + column.name,
+                        percent(column.unseen) + " of the rows have a category that training has not seen",
+                        "at most " + percent(limit) + " by --max-unseen");
+            }
+        }
+        problems.throwIfAny();
+    }
+
+    /** Returns the report for the terminal. */
+    public List<String> lines() {
+        List<String> lines = new ArrayList<>();
+        if (tally.sums.count() > 0) {
+            lines.add(format("%,d rows with a label", tally.sums.count()));
+            metrics().forEach(metric -> lines.add(format("  %-18s %.4f", metric.title, metric.value)));
+        }
+        List<Shares> differing = columns.stream()
+                .filter(column -> column.largest() > 0)
+                .sorted(Comparator.comparingDouble(Shares::largest).reversed())
+                .toList();
+        lines.add(format("%,d rows scored", tally.rows)
+                + (differing.isEmpty() && !columns.isEmpty() ? "; no missing, unseen or out-of-range values" : ""));
+        if (!differing.isEmpty()) {
+            List<Shares> shown = differing.subList(0, Math.min(SHOWN_COLUMNS, differing.size()));
+            int width = shown.stream().mapToInt(column -> column.name.length()).reduce(16, Math::max);
+            String row = "  %-" + width + "s %8s %8s %13s";
+            lines.add(format(row, "column", "missing", "unseen", "out of range"));
+            for (Shares column : shown) {
+                lines.add(format(
+                        row, column.name, percent(column.missing), percent(column.unseen), percent(column.outOfRange)));
+            }
+            if (differing.size() > shown.size()) {
+                lines.add(format("  and %,d more in the JSON report", differing.size() - shown.size()));
+            }
+        }
+        warnings().forEach(warning -> lines.add("Warning: " + warning));
+        return lines.stream().map(PlainLine::of).toList();
+    }
+
+    private List<String> warnings() {
+        List<String> warnings = new ArrayList<>();
+        for (Shares column : columns) {
+            if (column.novel > MOSTLY) {
+                warnings.add("column " + column.name + " has a category that training has not seen in "
+                        + percent(column.unseen) + " of the rows; check its spelling and type");
+            }
+        }
+        if (tally.rowsWithUnseenLabel > 0) {
+            List<String> names =
+                    tally.unseenLabels.keySet().stream().limit(SHOWN_LABELS).toList();
+            warnings.add(format(
+                    "%,d of %,d rows have a label in column %s that %s (%s%s); the metrics leave them out",
+                    tally.rowsWithUnseenLabel,
+                    tally.rows,
+                    label.orElseThrow(),
+                    isRegression ? "is not a number" : "training has not seen",
+                    String.join(", ", names),
+                    names.size() < tally.unseenLabels.size() ? ", ..." : ""));
+        }
+        return warnings;
+    }
+
+    /** Returns the whole report as JSON. */
+    public String toJson() {
+        ObjectNode report =
+                JsonNodeFactory.instance.objectNode().put("format", FORMAT).put("rows", tally.rows);
+        ArrayNode all = report.putArray("columns");
+        for (Shares column : columns) {
+            ObjectNode node = all.addObject().put("name", column.name);
+            put(node, "missing", column.missing);
+            put(node, "unseen", column.unseen);
+            put(node, "out_of_range", column.outOfRange);
+        }
+        if (label.isPresent()) {
+            ObjectNode node = report.putObject("label")
+                    .put("name", label.get())
+                    .put("evaluated_rows", tally.sums.count())
+                    .put("missing_rows", tally.rows - tally.sums.count() - tally.rowsWithUnseenLabel)
+                    .put("unseen_rows", tally.rowsWithUnseenLabel);
+            ObjectNode values = node.putObject("unseen_values");
+            tally.unseenLabels.forEach(values::put);
+        }
+        ObjectNode metrics = report.putObject("metrics");
+        metrics().forEach(metric -> put(metrics, metric.key, metric.value));
+        warnings().forEach(report.putArray("warnings")::add);
+        return report.toPrettyString() + "\n";
+    }
+
+    private static void put(ObjectNode node, String key, double value) {
+        if (Double.isFinite(value)) {
+            node.put(key, value);
+        }
+    }
+
+    private static String percent(double share) {
+        if (Double.isNaN(share)) {
+            return "-";
+        }
+        return share > 0 && share < 0.001 ? "<0.1%" : format("%.1f%%", 100 * share);
+    }
+
+    private static String format(String pattern, Object... values) {
+        return String.format(Locale.ROOT, pattern, values);
+    }
+}

@@ -1,0 +1,57 @@
+package org.quorumsgd.score;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import org.apache.hadoop.conf.Configuration;
+import org.apache.hadoop.fs.FileSystem;
+import org.apache.hadoop.fs.Path;
+import org.apache.spark.sql.SparkSession;
+import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.files.TextFile;
+
+/** The file of {@code score --report}. */
+public record ReportFile(Path path, Configuration hadoop) {
+    /** @throws InvalidInputException if the report would replace or be mixed with the input, the scores, a run or a lake table */
+    public static ReportFile checked(
+            String name, SparkSession session, Footprint input, Optional<ScoreDestination> scores) throws IOException {
+        Configuration hadoop = session.sparkContext().hadoopConfiguration();
+        Path path = Footprint.resolved(new Path(name), hadoop);
+        FileSystem files = path.getFileSystem(hadoop);
+        Footprint own = new Footprint(hadoop).add(path);
+        Optional<String> problem = input.overlap(own);
+        if (files.exists(path) && files.getFileStatus(path).isDirectory()) {
+            problem = Optional.of("is a directory");
+        } else if (scores.isPresent()
+                && new Outputs(scores.get(), session)
+                        .resolve()
+                        .footprint()
+                        .overlap(own)
+                        .isPresent()) {
+            problem = Optional.of("lies inside --to");
+        } else if (problem.isEmpty() && !isReport(files, path)) {
+            problem = new Occupants(files).of(path);
+        }
+        if (problem.isPresent()) {
+            throw InvalidInputException.of(
+                    "Invalid --report: " + name + " (expected a file of its own; it " + problem.get() + ")");
+        }
+        return new ReportFile(path, hadoop);
+    }
+
+    /** An earlier report may be replaced even in a run's directory. */
+    private static boolean isReport(FileSystem files, Path path) throws IOException {
+        if (!files.exists(path)) {
+            return false;
+        }
+        try (InputStream in = files.open(path)) {
+            return new String(in.readNBytes(100), StandardCharsets.UTF_8)
+                    .matches("(?s)\\{\\s*\"format\" : \\d+,\\s*\"rows\".*");
+        }
+    }
+
+    void write(String json) throws IOException {
+        TextFile.replace(path, hadoop, json);
+    }
+}

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.Test;
@@ -98,7 +99,7 @@ final class PresetPinsTest {
         Map<String, ModelWriter> writers = ModelFiles.of(configuration, model, input, data, loss, List.of());
         for (String file : files) {
             ByteArrayOutputStream out = new ByteArrayOutputStream();
-            writers.get(file).write(out, start.position(), start.statistics());
+            Objects.requireNonNull(writers.get(file)).write(out, start.position(), start.statistics());
             hashes.add(QuorumHash.sha256(file.endsWith(".zip") ? firstEntry(out.toByteArray()) : out.toByteArray()));
         }
         return hashes.stream().map(hash -> hash.substring(0, 16)).toList();

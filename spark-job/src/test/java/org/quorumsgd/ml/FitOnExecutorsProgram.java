@@ -44,7 +44,7 @@ public final class FitOnExecutorsProgram {
         JavaSparkContext.fromSparkContext(spark.sparkContext())
                 .parallelize(List.of(0, 1), 2)
                 .map(task -> "assigned "
-                        + TaskContext.get().resourcesJMap().get("gpu").addresses()[0] + ", visible "
+                        + TaskContext.get().resources().apply("gpu").addresses()[0] + ", visible "
                         + Function.getFunction("c", "getenv")
                                 .invokeString(new Object[] {"CUDA_VISIBLE_DEVICES"}, false))
                 .collect()

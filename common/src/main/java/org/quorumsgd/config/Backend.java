@@ -5,5 +5,7 @@ public enum Backend implements Choice {
     /** Deeplearning4j. */
     DL4J,
     /** libtorch: presets, and TorchScripts. */
-    TORCH
+    TORCH,
+    /** Plain Java, for the table preset. */
+    JAVA
 }

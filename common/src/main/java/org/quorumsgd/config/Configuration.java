@@ -6,6 +6,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,8 +25,24 @@ public final class Configuration implements Serializable {
 
     private final transient Map<Key<?>, Object> values;
 
+    /** What the user has given, if the table preset chooses the rest. */
+    private final transient Map<Key<?>, Object> stated;
+
+    /** Takes what the user has given and adds the defaults that depend on it. */
+    static Configuration of(Map<Key<?>, Object> stated, TableSize size) {
+        boolean chooses = stated.get(Keys.MODEL_PRESET) == ModelPreset.TABLE;
+        Map<Key<?>, Object> given = chooses ? TableSettings.choose(stated, size) : new HashMap<>(stated);
+        CrossChecks.addDependentDefaults(given);
+        return new Configuration(given, chooses ? Map.copyOf(stated) : Map.of());
+    }
+
     /** The values by key; a key that is missing takes its default. */
     Configuration(Map<Key<?>, Object> given) {
+        this(given, Map.of());
+    }
+
+    private Configuration(Map<Key<?>, Object> given, Map<Key<?>, Object> stated) {
+        this.stated = stated;
         Map<Key<?>, Object> complete = new LinkedHashMap<>();
         for (Key<?> key : Keys.all()) {
             Object value = given.get(key);
@@ -37,6 +54,44 @@ public final class Configuration implements Serializable {
     /** Every key at its default. */
     public static Configuration defaults() {
         return new Configuration(Map.of());
+    }
+
+    /**
+     * Returns the configuration for a table of this size. With the table preset, the keys that the user has not given follow the size; any
+     * other configuration stays as it is.
+     *
+     * @throws InvalidInputException if what was given does not go with what is chosen
+     */
+    public Configuration forTable(TableSize size) {
+        if (stated.isEmpty()) {
+            return this;
+        }
+        Configuration chosen = of(stated, size);
+        KeyProblems problems = new KeyProblems();
+        problems.checkTogether(chosen);
+        problems.throwIfAny();
+        return chosen;
+    }
+
+    /** Returns the configuration in which the table preset chooses nothing anew: keys that were not given have an earlier run's values. */
+    public Configuration withChoicesOf(Configuration earlier) {
+        if (stated.isEmpty()) {
+            return this;
+        }
+        Map<Key<?>, Object> all = new HashMap<>(values);
+        for (Key<?> key : Keys.all()) {
+            if (!stated.containsKey(key) && TableSettings.KEYS.contains(key)) {
+                all.put(key, earlier.value(key));
+            }
+        }
+        return new Configuration(all);
+    }
+
+    /** Returns the keys whose values the table preset chooses, because the user has not given them. */
+    public List<Key<?>> chosenKeys() {
+        return Keys.all().stream()
+                .filter(key -> !stated.isEmpty() && !stated.containsKey(key) && TableSettings.KEYS.contains(key))
+                .toList();
     }
 
     /** The value of {@code key}, never null: a key that may be left out has an {@code Optional}. */
@@ -125,6 +180,8 @@ public final class Configuration implements Serializable {
     /** Equal for configurations whose runs are the same: the values of keys that have an effect beside the others. */
     Map<Key<?>, Object> effective() {
         Map<Key<?>, Object> effective = new LinkedHashMap<>(values);
+        // What the table preset chooses is not known before the data are, and may then differ from any given value.
+        chosenKeys().forEach(key -> effective.put(key, "chosen"));
         effective.keySet().removeIf(key -> !key.belongings().allMatch(belonging -> belonging.holds(this)));
         if (!value(Keys.ALGORITHM).hasGain()) { // where nothing pulls, 0 and any other gain may be given
             effective.remove(Keys.COUPLING_GAIN);

@@ -161,8 +161,7 @@ public final class ConfigurationLoader {
                         .ifPresent(read -> given.put(key, read));
             }
         }
-        CrossChecks.addDependentDefaults(given);
-        Configuration configuration = new Configuration(given);
+        Configuration configuration = Configuration.of(given, TableSize.UNKNOWN);
         if (file.isPresent()) {
             problems.checkTogether(configuration);
         }

@@ -34,7 +34,7 @@ final class EnsembleChecks {
         if (!look.is(Keys.PROBLEM, ProblemName.QUADRATIC)) {
             String preset = look.value(Keys.MODEL_PRESET).label();
             look.refuse(
-                    !preset.equals("table"),
+                    !look.is(Keys.MODEL_PRESET, ModelPreset.TABLE),
                     key,
                     "1 with model.preset = " + preset + ", because only the preset table can be saved as an ensemble");
         }

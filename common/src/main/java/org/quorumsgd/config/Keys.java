@@ -338,13 +338,15 @@ public final class Keys {
             .onlyWith(OUTER_FORM, OuterForm.ADAM);
 
     public static final Key<ModelPreset> MODEL_PRESET = choice("model.preset", ModelPreset.MLP)
-            .text("Network to train; file, the default once model.file is given, takes it from there.");
+            .text(
+                    "Network to train. The preset table is the one for tables; it chooses the training settings that are not given from the data (docs/tables.md). The value file, the default once model.file is given, takes the network from there.");
     public static final Key<Optional<String>> MODEL_FILE = optionalKey("model.file", path())
             .text(
                     "File of a network: JSON of a Deeplearning4j MultiLayerConfiguration, or, with model.backend = torch, a TorchScript.")
             .neededWith(MODEL_PRESET, ModelPreset.FILE);
     public static final Key<Backend> MODEL_BACKEND = choice("model.backend", Backend.DL4J)
-            .text("Library that computes the gradients of a network: Deeplearning4j, or libtorch.");
+            .text(
+                    "What computes the gradients of a network: Deeplearning4j, libtorch, or plain Java, which is the default of the preset table and computes no other.");
     public static final Key<Precision> MODEL_PRECISION = choice("model.precision", Precision.FLOAT32)
             .text(
                     "Numbers that layers multiply: float32, or bfloat16 with a preset and model.backend = torch. All else is float32.");
@@ -354,7 +356,7 @@ public final class Keys {
                     "Convolutions of libtorch on a GPU: by what cuDNN calls deterministic, or what is fastest. One choice for all runs of an application.");
     public static final Key<List<Integer>> MODEL_HIDDEN = key("model.hidden", listOf(integerAtLeast(1)), List.of(128))
             .unit("units")
-            .text("Widths of the hidden layers of mlp; [] gives softmax regression.");
+            .text("Widths of the hidden layers of the presets mlp and table; [] gives a linear model.");
     public static final Key<List<Integer>> MODEL_CHANNELS = key(
                     "model.channels", listOf(integerAtLeast(1), 3), List.of(64, 128, 64))
             .unit("channels")
@@ -367,7 +369,8 @@ public final class Keys {
                     "What is learnt: classes (cross-entropy), or, of a table, a number (squared, absolute, huber) or a count (poisson).");
     public static final Key<Double> MODEL_DROPOUT = key("model.dropout", numberFromTo(0, 1), 0.0)
             .unit("probability")
-            .text("Probability to drop an input of the output layer in training.");
+            .text(
+                    "Probability to drop an input of the output layer in training; the preset table drops the outputs of every hidden layer.");
     public static final Key<Double> MODEL_L2 = key("model.l2", numberAtLeast(0), 0.0)
             .text("Weight decay lambda: lambda/2 times the squared norm of the weights is added to the loss.");
     public static final Key<Boolean> MODEL_BATCH_NORM = key("model.batch-norm", flag(), true)

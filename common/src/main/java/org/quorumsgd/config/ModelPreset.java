@@ -7,5 +7,7 @@ public enum ModelPreset implements Choice {
     /** Three convolutions with kernels 9, 5 and 3 and one fully connected layer (Boffi and Slotine 2020, section 6). */
     BOFFI_CNN,
     /** The network that {@code model.file} describes. */
-    FILE
+    FILE,
+    /** A network with bins and embeddings for tables, whose training settings follow the data. */
+    TABLE
 }

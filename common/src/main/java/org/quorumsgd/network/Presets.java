@@ -31,6 +31,7 @@ public final class Presets {
                         configuration.value(Keys.MODEL_FULLY_CONNECTED),
                         dropout,
                         outputs);
+            case TABLE -> TableNetwork.of(inputs, configuration.value(Keys.MODEL_HIDDEN), dropout, outputs);
             case FILE -> throw new IllegalArgumentException("A network in a file has no description");
         };
     }

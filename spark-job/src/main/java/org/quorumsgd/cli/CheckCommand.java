@@ -55,8 +55,9 @@ final class CheckCommand implements Callable<Integer> {
         return ExitCode.DONE.code;
     }
 
-    private void checkOne(Configuration configuration) {
-        Experiment experiment = Experiment.prepare(configuration, RunLauncher.hadoop());
+    private void checkOne(Configuration given) {
+        Experiment experiment = Experiment.prepare(given, RunLauncher.hadoop());
+        Configuration configuration = experiment.configuration();
         verify(experiment);
         console.print(Secrets.masked(configuration.render()));
         console.println();
@@ -65,6 +66,7 @@ final class CheckCommand implements Callable<Integer> {
         RunLauncher.warnings(experiment).forEach(warning -> console.println("Warning: " + warning));
         console.println(experiment.sentence());
         preflight(experiment);
+        choices(configuration);
         Problems problems = new Problems();
         PlannedRun.checkGranted(experiment, problems);
         problems.throwIfAny();
@@ -141,6 +143,13 @@ final class CheckCommand implements Callable<Integer> {
         row("device", experiment.workload().device());
         double agentBytes = experiment.workload().agentMemory().nativeBytes();
         GpuMemory.ofThisMachine().forEach(gpu -> row("GPU " + gpu.index() + " here", gpu.text(agentBytes)));
+    }
+
+    private void choices(Configuration configuration) {
+        if (!configuration.chosenKeys().isEmpty()) {
+            console.println("Chosen for this table and number of agents; give a key to override it:");
+        }
+        configuration.chosenKeys().forEach(key -> console.println("  " + key.name() + " = " + configuration.text(key)));
     }
 
     private void row(String name, String value) {

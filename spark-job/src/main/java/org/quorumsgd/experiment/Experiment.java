@@ -47,7 +47,8 @@ public record Experiment(
                     "at least one validation example, which selection.keep = best and selection.patience need");
         }
         problems.throwIfAny();
-        return new Experiment(configuration, Objects.requireNonNull(workload, "workload"), topology);
+        Configuration chosen = workload instanceof TableWorkload table ? table.configuration() : configuration;
+        return new Experiment(chosen, Objects.requireNonNull(workload, "workload"), topology);
     }
 
     /** Returns this experiment as the version that wrote a manifest set it up, to resume or replay that run. */

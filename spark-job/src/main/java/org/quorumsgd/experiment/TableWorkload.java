@@ -9,10 +9,12 @@ import java.util.Optional;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.sql.SparkSession;
 import org.quorumsgd.agent.EvaluationSums;
+import org.quorumsgd.config.Backend;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.Secrets;
+import org.quorumsgd.config.TableSize;
 import org.quorumsgd.data.PerCommand;
 import org.quorumsgd.data.io.HadoopFiles;
 import org.quorumsgd.features.Preprocessing;
@@ -45,10 +47,13 @@ record TableWorkload(
                 hadoop,
                 TableData.lookOf(configuration),
                 keys -> TableSession.with(session -> TableData.open(session, configuration)));
-        return of(configuration, look.with(configuration), hadoop);
+        return of(configuration, look, hadoop);
     }
 
-    static TableWorkload of(Configuration configuration, TableData table, org.apache.hadoop.conf.Configuration hadoop) {
+    static TableWorkload of(Configuration given, TableData scanned, org.apache.hadoop.conf.Configuration hadoop) {
+        Configuration configuration =
+                given.forTable(new TableSize(scanned.trainingRows(), scanned.validationRows(), scanned.features()));
+        TableData table = scanned.with(configuration);
         if (table.validationRows() == 0 && Rules.judgesAgents(configuration)) {
             throw InvalidInputException.of("Invalid " + Keys.DATA_VALIDATION_FRACTION.name() + ": "
                     + configuration.value(Keys.DATA_VALIDATION_FRACTION)
@@ -136,7 +141,9 @@ record TableWorkload(
     /** Rows stay in files. */
     @Override
     public MemoryEstimate agentMemory() {
-        return MemoryEstimate.of(parameters(), 0, network.nativeBytes())
+        boolean onHeap = configuration.value(Keys.MODEL_BACKEND) == Backend.JAVA;
+        double bytes = network.nativeBytes();
+        return MemoryEstimate.of(parameters(), onHeap ? bytes : 0, onHeap ? 0 : bytes)
                 .withRows(
                         configuration,
                         table.trainingRows(),

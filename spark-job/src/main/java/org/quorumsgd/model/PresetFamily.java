@@ -15,6 +15,7 @@ import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.ModelPreset;
+import org.quorumsgd.cpu.JavaBackend;
 import org.quorumsgd.dl4j.Dl4jNetwork;
 import org.quorumsgd.dl4j.NetworkChoice;
 import org.quorumsgd.features.Input;
@@ -51,6 +52,7 @@ final class PresetFamily implements ModelFamily {
         return switch (configuration.value(Keys.MODEL_BACKEND)) {
             case DL4J -> Optional.empty();
             case TORCH -> Optional.of(TorchBackend.of(configuration));
+            case JAVA -> Optional.of(new JavaBackend(configuration.value(Keys.MODEL_L2)));
         };
     }
 

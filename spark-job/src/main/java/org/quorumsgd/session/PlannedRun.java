@@ -62,8 +62,7 @@ public record PlannedRun(
                 replay.isEmpty() ? Optional.empty() : Replay.read(hadoop, replay.get(), configuration, problems);
         boolean resumed = checkDirectory(configuration, hadoop, output, id, resume, problems);
         Configuration effective = resumed
-                ? ResumePoint.withShuffleOf(
-                        RunDirectory.open(hadoop, output, id).manifest(), configuration)
+                ? ResumePoint.asBegun(RunDirectory.open(hadoop, output, id).manifest(), configuration)
                 : configuration;
         Experiment experiment = problems.attempt(() -> checkExperiment(effective, hadoop, problems));
         if (experiment != null && !resumed) {

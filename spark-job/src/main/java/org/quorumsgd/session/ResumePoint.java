@@ -105,9 +105,10 @@ record ResumePoint(
     }
 
     /** The same for the run of any manifest. */
-    static void check(Manifest manifest, Configuration configuration, String same, Problems problems)
+    static void check(Manifest manifest, Configuration given, String same, Problems problems)
             throws JsonProcessingException {
         Configuration before = configuration(manifest);
+        Configuration configuration = given.withChoicesOf(before);
         for (Key<?> key : Keys.all()) {
             Object was = before.value(key);
             Object is = configuration.value(key);
@@ -117,8 +118,9 @@ record ResumePoint(
         }
     }
 
-    /** Returns the configuration with the order of rows that the run started with; earlier versions always stored it. */
-    static Configuration withShuffleOf(Manifest manifest, Configuration configuration) {
+    /** Returns the configuration with the table preset's choices and the order of rows that the run started with; earlier versions always stored that order. */
+    static Configuration asBegun(Manifest manifest, Configuration given) throws JsonProcessingException {
+        Configuration configuration = given.withChoicesOf(configuration(manifest));
         Object before = manifest.configuration().getOrDefault(Keys.SHUFFLE.name(), Shuffle.STORED.label());
         return configuration.value(Keys.DATA_FORMAT) != DataFormat.TABLE
                         || before.equals(configuration.value(Keys.SHUFFLE).label())

@@ -83,7 +83,7 @@ public final class TableData {
     }
 
     public static boolean isBinned(Configuration configuration) {
-        return configuration.value(Keys.MODEL_PRESET).label().equals("table");
+        return configuration.value(Keys.MODEL_PRESET) == ModelPreset.TABLE;
     }
 
     private static RowSplit split(Configuration configuration, Dataset<Row> rows) {

@@ -63,6 +63,7 @@ public final class ThreadsContender implements Contender {
     private static IntConsumer bareLoop(Configuration configuration, String network, int batchSize) {
         return switch (configuration.value(Keys.MODEL_BACKEND)) {
             case DL4J -> new GradientLoop(network, NoiseWorkload.SHAPE.input(), NoiseWorkload.CLASSES, batchSize)::run;
+            case JAVA -> throw new IllegalArgumentException("Plain Java computes no network of images");
             case TORCH ->
                 new TorchGradientLoop(configuration, NoiseWorkload.SHAPE.input(), NoiseWorkload.CLASSES, batchSize)
                         ::run;

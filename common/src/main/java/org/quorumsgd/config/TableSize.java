@@ -1,0 +1,11 @@
+package org.quorumsgd.config;
+
+/**
+ * What the settings of the table preset depend on in the data.
+ *
+ * @param features the features of all the network's inputs, counting each bin and category
+ */
+public record TableSize(long trainingRows, long validationRows, int features) {
+    /** Stands in for a table that has not been read yet, so that a configuration can be checked without its data. */
+    static final TableSize UNKNOWN = new TableSize(10_000, 2_500, 500);
+}

@@ -1,0 +1,30 @@
+package org.quorumsgd.cpu;
+
+import org.quorumsgd.learning.NetworkBackend;
+import org.quorumsgd.learning.NetworkComputation;
+import org.quorumsgd.learning.NetworkLoss;
+import org.quorumsgd.network.Architecture;
+
+/**
+ * Computes described networks in plain Java on the CPU, without native code.
+ *
+ * @param l2 the coefficient c of the penalty c/2 |w|^2 on weights
+ */
+public record JavaBackend(double l2) implements NetworkBackend {
+    @Override
+    public String device() {
+        return "cpu";
+    }
+
+    @Override
+    public String enable() {
+        return Kernels.fastest() instanceof PlainKernels
+                ? "Java computes the network in plain loops"
+                : "Java computes the network in the processor's vectors";
+    }
+
+    @Override
+    public NetworkComputation open(Architecture architecture, NetworkLoss loss) {
+        return new JavaComputation(architecture, l2, loss, Kernels.fastest());
+    }
+}

@@ -1,0 +1,127 @@
+package org.quorumsgd.cpu;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.quorumsgd.agent.Model;
+import org.quorumsgd.features.Input;
+import org.quorumsgd.learning.CrossEntropy;
+import org.quorumsgd.learning.ExampleBatch;
+import org.quorumsgd.learning.NetworkComputation;
+import org.quorumsgd.learning.NetworkLoss;
+import org.quorumsgd.learning.OutputGradient;
+import org.quorumsgd.network.Architecture;
+import org.quorumsgd.network.Layer;
+import org.quorumsgd.network.ParameterSpec;
+import org.quorumsgd.random.RandomStreams;
+import org.quorumsgd.vector.HeapVector;
+import org.quorumsgd.vector.Vector;
+
+/** Computes a network in plain Java. Its results have the same bits on every processor and JVM. */
+final class JavaComputation implements NetworkComputation {
+    private final NetworkLoss loss;
+    private final double l2;
+    private final Kernels kernels;
+    private final List<Step> steps = new ArrayList<>();
+    private final List<ParameterSpec> weights;
+    private float[] loaded = new float[0];
+
+    /** @param l2 the coefficient c of the penalty c/2 |w|^2 on weights */
+    JavaComputation(Architecture architecture, double l2, NetworkLoss loss, Kernels kernels) {
+        this.loss = loss;
+        this.l2 = l2;
+        this.kernels = kernels;
+        Input dense = Input.dense(architecture.inputs());
+        Map<String, Step> byName = new HashMap<>(Map.of(dense.name(), new Steps.Source(dense.size())));
+        steps.addAll(byName.values());
+        for (Layer layer : architecture.layers()) {
+            Step step = Steps.of(layer, name -> Objects.requireNonNull(byName.get(name), name));
+            byName.put(layer.name(), step);
+            steps.add(step);
+        }
+        weights = architecture.parameters().stream()
+                .filter(spec -> spec.kind() == ParameterSpec.Kind.WEIGHT)
+                .toList();
+    }
+
+    @Override
+    public double gradient(ExampleBatch batch, long key, Vector parameters, Vector statistics, Vector gradient) {
+        Step.Pass pass =
+                new Step.Pass(batch.inputs(), batch.size(), parameters.hostValues(), kernels, RandomStreams.ofKey(key));
+        OutputGradient ofOutputs = OutputGradient.of(loss, forward(pass), batch);
+        float[] mean = ofOutputs.gradient();
+        for (int j = 0; j < mean.length; j++) {
+            mean[j] /= batch.size();
+        }
+        steps.get(steps.size() - 1).receive(mean, batch.size());
+        float[] found = ((HeapVector) gradient)
+                .hostValues(); // the heap is this computation's residence, and the vector is ours to overwrite
+        for (int i = steps.size() - 1; i >= 0; i--) {
+            steps.get(i).backward(pass, found);
+        }
+        return ofOutputs.lossSum() / batch.size() + (l2 == 0 ? 0 : addPenalty(pass.parameters(), found));
+    }
+
+    private double addPenalty(float[] parameters, float[] gradient) {
+        double squares = 0;
+        for (ParameterSpec spec : weights) {
+            for (int j = spec.offset(); j < spec.offset() + spec.length(); j++) {
+                squares += (double) parameters[j] * parameters[j];
+                gradient[j] += (float) l2 * parameters[j];
+            }
+        }
+        return l2 / 2 * squares;
+    }
+
+    private float[] forward(Step.Pass pass) {
+        steps.forEach(step -> step.run(pass));
+        return Arrays.copyOf(steps.get(steps.size() - 1).output, pass.size() * loss.outputs());
+    }
+
+    @Override
+    public void load(Model model) {
+        loaded = model.parameters().hostValues();
+    }
+
+    @Override
+    public void unload() {
+        loaded = new float[0];
+    }
+
+    @Override
+    public float[] outputs(ExampleBatch batch, long key) {
+        float[] outputs = forward(new Step.Pass(batch.inputs(), batch.size(), loaded, kernels, null));
+        if (loss instanceof CrossEntropy) {
+            softmax(outputs, loss.outputs());
+        }
+        return outputs;
+    }
+
+    private static void softmax(float[] logits, int classes) {
+        for (int first = 0; first < logits.length; first += classes) {
+            float largest = logits[first];
+            for (int c = first; c < first + classes; c++) {
+                largest = Math.max(largest, logits[c]);
+            }
+            double sum = 0;
+            for (int c = first; c < first + classes; c++) {
+                logits[c] = logits[c] == largest ? 1 : (float) StrictMath.exp((double) logits[c] - largest);
+                sum += logits[c];
+            }
+            for (int c = first; c < first + classes; c++) {
+                logits[c] = (float) (logits[c] / sum);
+            }
+        }
+    }
+
+    @Override
+    public float[] recalibratedStatistics(Iterable<ExampleBatch> batches) {
+        return new float[0];
+    }
+
+    @Override
+    public void close() {}
+}

@@ -405,6 +405,11 @@ public final class Keys {
                     "data.options", listOf(text("name=value", text -> text.indexOf('=') > 0)), List.of())
             .text("Options of spark.read, such as \"sep=;\"; table only.")
             .onlyWith(DATA_FORMAT, DataFormat.TABLE);
+    public static final Key<Detection> DATA_DETECTION = choice("data.detection", Detection.FULL)
+            .text(
+                    "How much is detected when a table is read; basic reads and splits it as runs without a reading.json did; table only.")
+            .free()
+            .onlyWith(DATA_FORMAT, DataFormat.TABLE);
     public static final Key<List<String>> DATA_FEATURES = key(
                     "data.features",
                     listOf(text("a column, * for any letters, ! before what is left out", text -> !text.isBlank())),

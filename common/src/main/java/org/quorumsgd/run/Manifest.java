@@ -79,6 +79,16 @@ public record Manifest(
     /** The entry of {@code computing} that lists {@link #kernels}. */
     public static final String KERNELS = "kernels";
 
+    /**
+     * Returns the overrides with which the run's table is read as it was when the run began. Manifests without the key
+     * {@code data.detection} come from versions that had only the basic detection.
+     */
+    public List<String> readingOverrides() {
+        return configuration.get("data") instanceof Map<?, ?> data && "table".equals(data.get("format"))
+                ? List.of("data.detection=" + Objects.toString(data.get("detection"), "basic"))
+                : List.of();
+    }
+
     public Manifest {
         Objects.requireNonNull(runId, "run_id");
         Objects.requireNonNull(name, "name");

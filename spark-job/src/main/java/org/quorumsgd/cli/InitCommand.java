@@ -66,13 +66,14 @@ final class InitCommand implements Callable<Integer> {
         if (directory == null || !Files.isDirectory(directory)) {
             throw InvalidInputException.of("Invalid --to: " + to + " (expected a file in a directory that is there)");
         }
-        String text = FirstConfiguration.of(
-                isPath ? absolute() : data, isPath, Optional.ofNullable(label), options, RunLauncher.hadoop());
+        FirstConfiguration first = FirstConfiguration.of(
+                name(), isPath ? absolute() : data, isPath, Optional.ofNullable(label), options, RunLauncher.hadoop());
         try {
-            Files.writeString(to, text, StandardCharsets.UTF_8, StandardOpenOption.CREATE_NEW);
+            Files.writeString(to, first.text(), StandardCharsets.UTF_8, StandardOpenOption.CREATE_NEW);
         } catch (FileAlreadyExistsException e) {
             throw existing(to);
         }
+        first.remarks().forEach(System.out::println);
         System.out.println("Wrote " + to + "; next: bin/quorum train " + to);
         return ExitCode.DONE.code;
     }
@@ -101,8 +102,9 @@ final class InitCommand implements Callable<Integer> {
         if (isQuery()) {
             return "table";
         }
-        String last = data.replaceAll("/+$", "").replaceAll(".*/", "").replaceAll("[^\\w.-]+", "-");
+        String last =
+                data.replaceAll("/[^/]*[*?].*$|/+$", "").replaceAll(".*/", "").replaceAll("[^\\p{L}\\p{N}_.-]+", "-");
         return last.replaceAll("\\.(gz|bz2|zst)$", "")
-                .replaceAll("\\.(csv|tsv|txt|data|json|jsonl|ndjson|parquet|orc|avro)$", "");
+                .replaceAll("(?i)\\.(csv|tsv|txt|data|json|jsonl|ndjson|parquet|orc|avro|xlsx)$", "");
     }
 }

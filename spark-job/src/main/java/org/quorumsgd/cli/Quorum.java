@@ -18,6 +18,7 @@ import org.quorumsgd.driver.Platform;
 import org.quorumsgd.driver.Versions;
 import org.quorumsgd.driver.YarnDriver;
 import org.quorumsgd.files.UnwrittenException;
+import org.quorumsgd.reading.TaskErrors;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
@@ -82,6 +83,7 @@ public final class Quorum {
                 System.exit(ExitCode.INVALID_INPUT.code); // another Spark has another SparkUserAppException
             }
         }
+        TaskErrorFilter.install();
         List<String> reasons = new ArrayList<>();
         int code = execute(reasons, args);
         if (YarnDriver.isThisProcess()) {
@@ -103,7 +105,9 @@ public final class Quorum {
     private static int execute(List<String> reasons, String... args) {
         return commandLine()
                 .setExitCodeExceptionMapper(Quorum::exitCode)
-                .setExecutionExceptionHandler((exception, command, parsed) -> {
+                .setExecutionExceptionHandler((thrown, command, parsed) -> {
+                    Exception exception =
+                            TaskErrors.cause(thrown).map(Exception.class::cast).orElse(thrown);
                     List<String> lines = explanation(exception);
                     lines.forEach(command.getErr()::println);
                     command.getErr().flush();

@@ -182,6 +182,11 @@ final class ScoreCommand implements Callable<Integer> {
 
     private RunRows.Rows read(SparkSession session, RunRows source, Table table) {
         String format = dataFormat == null ? table.format() : dataFormat;
-        return source.rows(table.read(session, format, source.readerOptions(format)));
+        return source.rows(table.read(
+                        session,
+                        format,
+                        source.readerOptions(format),
+                        source.run().reading())
+                .typed());
     }
 }

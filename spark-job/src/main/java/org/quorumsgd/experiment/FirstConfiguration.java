@@ -6,20 +6,30 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import org.apache.spark.sql.SparkSession;
+import java.util.stream.Stream;
+import org.apache.spark.SparkConf;
+import org.apache.spark.SparkContext;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.Keys;
+import org.quorumsgd.config.PlainLine;
 import org.quorumsgd.data.image.ImageDataSet;
 import org.quorumsgd.data.image.ImageDataSets;
 import org.quorumsgd.data.image.ImageShape;
 import org.quorumsgd.data.io.HadoopFiles;
-import org.quorumsgd.table.FirstLook;
+import org.quorumsgd.init.FirstLook;
 
-/** Writes a configuration that trains on a table or on pictures, with what it rests on as comments. */
-public final class FirstConfiguration {
+/**
+ * The configuration that {@code init} writes for a table or for images, with its reasons as comments.
+ *
+ * @param remarks what the terminal should show, one line each
+ */
+public record FirstConfiguration(String text, List<String> remarks) {
     /** Enough for a small network to settle; large tables are not gone through more often than 5 times. */
     private static final long EXAMPLES = 2_000_000;
+
+    private static final String USAGE =
+            "# Train with bin/quorum train FILE, or try it first with bin/quorum check FILE. All keys: conf/reference.conf";
 
     private static final long MOST_EPOCHS = 20;
     private static final long FEWEST_EPOCHS = 5;
@@ -27,16 +37,16 @@ public final class FirstConfiguration {
     /** Pictures of files that are larger are made so small at first. */
     private static final int USUAL_EXTENT = 32;
 
-    private FirstConfiguration() {}
-
     /**
      * Looks at the data.
      *
+     * @param name the name of the runs
      * @param data a path, a table of Spark's catalog or a query
      * @param label the column to learn, if it is known
      * @param options of the table's files, each {@code NAME=VALUE}
      */
-    public static String of(
+    public static FirstConfiguration of(
+            String name,
             String data,
             boolean isPath,
             Optional<String> label,
@@ -47,22 +57,48 @@ public final class FirstConfiguration {
             Optional<ImageDataSet> pictures =
                     ImageDataSets.ifPictures(configuration(place + "\n" + labelColumn(label)), HadoopFiles.of(hadoop));
             if (pictures.isPresent()) {
-                return ofPictures(place, label, pictures.get());
+                return new FirstConfiguration(ofPictures(place, label, pictures.get()), List.of());
             }
         }
-        return TableSession.with(session -> ofTable(session, place, label, options));
+        String source = options.isEmpty() ? place : place + "\n" + option(options);
+        return TableSession.with(session -> {
+            FirstLook look = FirstLook.at(session, table(source), label);
+            return new FirstConfiguration(text(name, source, look, executors(session.sparkContext())), remarks(look));
+        });
     }
 
-    private static String ofTable(SparkSession session, String place, Optional<String> label, List<String> options) {
-        String read = options.isEmpty() ? place : place + "\n" + option(options);
-        FirstLook look = FirstLook.at(session, table(read), label);
-        if (look.missing().isEmpty()) {
-            return text(read, look);
+    /** Returns the number of executors that a cluster has granted or was asked for, and 0 in local mode. */
+    private static int executors(SparkContext context) {
+        if (context.isLocal()) {
+            return 0;
         }
-        List<String> whole = new ArrayList<>(options);
-        whole.add("nullValue=" + look.missing().get());
-        read = place + "\n# What stands for missing numbers.\n" + option(whole);
-        return text(read, FirstLook.at(session, table(read), label));
+        SparkConf conf = context.getConf();
+        int running = context.statusTracker().getExecutorInfos().length - 1; // one of them is the driver
+        int asked = conf.getInt("spark.executor.instances", 0);
+        if (conf.getBoolean("spark.dynamicAllocation.enabled", false)) {
+            for (String setting : List.of("minExecutors", "initialExecutors")) {
+                asked = Math.max(asked, conf.getInt("spark.dynamicAllocation." + setting, 0));
+            }
+        }
+        return Math.max(running, asked);
+    }
+
+    private static List<String> remarks(FirstLook look) {
+        List<String> remarks = new ArrayList<>();
+        remarks.add(String.format(
+                Locale.ROOT,
+                "Label: %s%s, %s in %,d rows.",
+                look.label(),
+                look.guessed() ? " (a guess; --label names another column)" : "",
+                look.classes().isEmpty() ? "a number" : look.classes().size() + " classes",
+                look.rows()));
+        look.notes().forEach(note -> remarks.add(note + "."));
+        look.split()
+                .ifPresent(column ->
+                        remarks.add("Split: the column " + column + " assigns the rows, and is not a feature."));
+        look.leftOut().forEach((column, why) -> remarks.add("Left out: " + column + ", because " + why + "."));
+        look.warnings().forEach(warning -> remarks.add("Warning: " + warning + "."));
+        return remarks.stream().map(PlainLine::of).toList();
     }
 
     private static String option(List<String> options) {
@@ -83,41 +119,54 @@ public final class FirstConfiguration {
                 .orElse("");
     }
 
-    private static String text(String place, FirstLook look) {
-        StringBuilder text = new StringBuilder();
-        text.append(String.format(
-                Locale.ROOT, "# Learns %s from a table of %,d rows.%n", oneLine(look.label()), look.rows()));
-        appendTraining(text, look.label(), look.rows());
-        text.append("# Agents exchange every 10 steps: one of a small network takes less time than an exchange.\n");
-        text.append("coupling.period = 10\n\nmodel.hidden = [64, 32]\n");
+    private static String text(String name, String source, FirstLook look, int executors) {
+        List<String> lines = new ArrayList<>();
+        lines.add(String.format(
+                Locale.ROOT, "# Predicts %s from a table of %,d rows.", PlainLine.of(look.label()), look.rows()));
+        lines.add(USAGE);
+        lines.add("name = " + quoted(name));
+        if (executors > 1) {
+            lines.add("# One agent for each executor of the cluster.");
+        }
+        lines.add("agents = " + Math.max(2, executors));
+        lines.add("");
+        lines.addAll(List.of(
+                "batch-size = 32",
+                "epochs = 20",
+                "optimiser { name = nesterov, momentum = 0.9 }",
+                "learning-rate { initial = 0.02, schedule = plateau }",
+                "coupling.period = 10",
+                "model.hidden = [64, 32]"));
         if (look.classes().isEmpty()) {
-            text.append(
-                    "# The label is a number; squared takes its mean, absolute its median, poisson is for counts.\n");
+            lines.add(
+                    "# The label is a number: squared predicts its mean, absolute its median, and poisson is for counts.");
         } else {
-            text.append("# Classes: ").append(oneLine(some(look.classes()))).append('\n');
-            if (look.isOfNumbers()) {
-                text.append("# If more and less matter: squared takes them as numbers.\n");
-            }
+            lines.add("# Classes: " + PlainLine.of(some(look.classes())));
         }
-        text.append("model.loss = ").append(look.loss().label()).append("\n\ndata.format = table\n");
-        text.append(place).append('\n');
+        if (look.isOfNumbers()) {
+            lines.add("# If the order of these numbers matters, squared treats the label as a quantity.");
+        }
+        lines.addAll(List.of("model.loss = " + look.loss().label(), "", "data.format = table", source));
         if (look.guessed()) {
-            text.append("# Guessed by its name or place: is this what you want to learn?\n");
+            lines.add("# Guessed from its name or place. Is this the column that you want to predict?");
         }
-        text.append(labelColumn(Optional.of(look.label())));
+        lines.add(labelColumn(Optional.of(look.label())).strip());
         look.leftOut()
-                .forEach((column, why) -> text.append("# Left out: ")
-                        .append(oneLine(column))
-                        .append(", ")
-                        .append(why)
-                        .append(".\n"));
-        text.append("data.features = [\"*\"");
-        look.leftOut().keySet().forEach(column -> text.append(", ").append(quoted("!" + column)));
-        text.append("]\n");
-        text.append(
-                "# One row in five is kept for test, one in five of the others for validation, by a hash of the row.\n");
-        text.append("data.test-fraction = 0.2\ndata.validation-fraction = 0.2\n");
-        return text.toString();
+                .forEach((column, why) -> lines.add(PlainLine.of("# Left out: " + column + ", because " + why + ".")));
+        look.warnings().forEach(warning -> lines.add(PlainLine.of("# Warning: " + warning + ".")));
+        lines.add(Stream.concat(Stream.of("*"), look.leftOut().keySet().stream().map(column -> "!" + column))
+                .map(FirstConfiguration::quoted)
+                .collect(Collectors.joining(", ", "data.features = [", "]")));
+        if (look.split().isPresent()) {
+            lines.add("# This column says which rows are for training, validation and test.");
+            lines.add("data.split-column = " + quoted(look.split().get()));
+        } else {
+            lines.add(
+                    "# A hash of each row holds out one in five for the test, and one in five of the others for validation.");
+            lines.add("data.test-fraction = 0.2");
+        }
+        lines.add("data.validation-fraction = 0.2");
+        return String.join("\n", lines) + "\n";
     }
 
     private static String ofPictures(String place, Optional<String> label, ImageDataSet pictures) {
@@ -147,8 +196,7 @@ public final class FirstConfiguration {
     }
 
     private static void appendTraining(StringBuilder text, String name, long examples) {
-        text.append(
-                "# bin/quorum train FILE trains; bin/quorum check FILE only looks. All keys: conf/reference.conf\n");
+        text.append(USAGE).append('\n');
         text.append("name = ").append(quoted(name)).append("\nagents = 2\nbatch-size = 32\n");
         text.append("epochs = ")
                 .append(Math.max(FEWEST_EPOCHS, Math.min(MOST_EPOCHS, EXAMPLES / Math.max(1, examples))))
@@ -166,10 +214,5 @@ public final class FirstConfiguration {
 
     private static String quoted(String text) {
         return ConfigUtil.quoteString(text);
-    }
-
-    /** In a comment. */
-    private static String oneLine(String text) {
-        return text.replaceAll("\\R", " ");
     }
 }

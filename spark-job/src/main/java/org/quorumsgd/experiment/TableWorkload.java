@@ -22,6 +22,7 @@ import org.quorumsgd.learning.LearningProblem;
 import org.quorumsgd.model.ModelInput;
 import org.quorumsgd.model.ModelWriter;
 import org.quorumsgd.model.SavedRun;
+import org.quorumsgd.reading.TableReading;
 import org.quorumsgd.run.Manifest;
 import org.quorumsgd.table.TableData;
 
@@ -187,6 +188,8 @@ record TableWorkload(
         sha256.putAll(earlierSha256);
         byte[] preparation = dealt.table().preprocessing().toJson().getBytes(StandardCharsets.UTF_8);
         Map<String, ModelWriter> files = new LinkedHashMap<>();
+        byte[] reading = table.reading().toJson().getBytes(StandardCharsets.UTF_8);
+        files.put(TableReading.NAME, (out, parameters, statistics) -> out.write(reading));
         files.put(Preprocessing.FILE, (out, parameters, statistics) -> out.write(preparation));
         files.putAll(network.files(new ModelInput.Columns(dealt.table().preprocessing()), table.classes()));
         double unit = dealt.table().preprocessing().targetDeviation();

@@ -7,6 +7,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.ConfigurationLoader;
@@ -21,6 +22,7 @@ import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.learning.Losses;
 import org.quorumsgd.learning.NetworkLoss;
 import org.quorumsgd.network.Architecture;
+import org.quorumsgd.reading.TableReading;
 import org.quorumsgd.run.Manifest;
 import org.quorumsgd.run.ModelCard;
 import org.quorumsgd.run.QuorumHash;
@@ -55,7 +57,11 @@ public record SavedRun(
         }
         Manifest manifest = Manifest.fromJson(MANIFEST, bytes(directory, MANIFEST));
         String json = new ObjectMapper().writeValueAsString(manifest.configuration());
-        Configuration configuration = ConfigurationLoader.fromText(json, path + "/" + MANIFEST, overrides);
+        Configuration configuration = ConfigurationLoader.fromText(
+                json,
+                path + "/" + MANIFEST,
+                Stream.concat(manifest.readingOverrides().stream(), overrides.stream())
+                        .toList());
         Preprocessing preparation = directory.has(Preprocessing.FILE)
                 ? Preprocessing.fromJson(
                         new String(bytes(directory, Preprocessing.FILE), StandardCharsets.UTF_8),
@@ -66,6 +72,19 @@ public record SavedRun(
             throw invalid(path, "its model, " + card.file());
         }
         return new SavedRun(directory, hadoop, configuration, card, preparation);
+    }
+
+    /** Returns how the run's table was read; nothing for images, and for runs of versions that did not record it. */
+    public Optional<TableReading> reading() {
+        try {
+            if (!directory.has(TableReading.NAME)) {
+                return Optional.empty();
+            }
+            String json = new String(bytes(directory, TableReading.NAME), StandardCharsets.UTF_8);
+            return Optional.of(TableReading.fromJson(json, directory.path() + "/" + TableReading.NAME));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private static ModelCard card(

@@ -1,90 +1,196 @@
 package org.quorumsgd.reading;
 
-import static org.apache.spark.sql.functions.col;
-
-import java.util.Arrays;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.Locale;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
-import org.apache.spark.sql.AnalysisException;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
+import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.Configuration;
-import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.config.Detection;
+import org.quorumsgd.config.Key;
 import org.quorumsgd.config.Keys;
+import org.quorumsgd.config.PlainLine;
+import org.quorumsgd.config.Problems;
 import org.quorumsgd.data.ComposedText;
 
-/** Opens tables by Spark, which knows their formats. What has been found out of a file without types holds until the next reader. */
+/** Opens the tables that a configuration names. Each source is surveyed once, however often it is opened. */
 public final class TableOpener {
     private final Configuration configuration;
-    private final Map<String, Opening> openings = new ConcurrentHashMap<>();
-
-    /** A way to open a table, in any session. */
-    interface Opening {
-        Dataset<Row> in(SparkSession session);
-    }
+    private final String label;
+    private final Set<String> notes = new LinkedHashSet<>();
+    private @Nullable SurveyedTable training;
+    private @Nullable SurveyedTable test;
+    private @Nullable TableReading reading;
 
     public TableOpener(Configuration configuration) {
         this.configuration = configuration;
+        label = ComposedText.of(configuration.value(Keys.DATA_LABEL_COLUMN));
     }
 
-    /** The table that {@code data.table} or {@code data.path} names. */
-    public Dataset<Row> open(SparkSession session) {
-        Optional<String> table = configuration.value(Keys.DATA_TABLE);
-        return table.isPresent()
-                ? byName(session, Keys.DATA_TABLE.name(), table.get())
-                : files(
-                        session,
-                        Keys.DATA_PATH.name(),
-                        configuration.value(Keys.DATA_PATH).orElseThrow());
+    /**
+     * Returns the typed rows of {@code data.table} or {@code data.path}, without the index of a data frame.
+     *
+     * @throws InvalidInputException if the source cannot be read, or a column that the run uses cannot be read without a guess
+     */
+    public synchronized Dataset<Row> open(SparkSession session) {
+        SurveyedTable table = surveyed(session);
+        OpenedTable opened = opened(session);
+        Problems problems = new Problems();
+        table.unclear(opened.reading()).forEach((name, doubt) -> problems.add(doubt.problem(name, name.equals(label))));
+        problems.throwIfAny();
+        reading = opened.reading();
+        notes.addAll(opened.notes());
+        String[] indices = table.columns().stream()
+                .filter(name -> table.isIndex(name) && !isNamed(name))
+                .toArray(String[]::new);
+        for (String index : indices) {
+            notes.add(
+                    "Column " + index
+                            + " is left out, because it is empty or the index of a data frame; name it in data.features to use it");
+        }
+        return opened.typed().drop(indices);
     }
 
-    /** The table of {@code data.test-path}, if there is one. */
-    public Optional<Dataset<Row>> openTest(SparkSession session) {
-        return configuration
-                .value(Keys.DATA_TEST_PATH)
-                .map(test -> configuration.value(Keys.DATA_TABLE).isPresent()
-                        ? byName(session, Keys.DATA_TEST_PATH.name(), test)
-                        : files(session, Keys.DATA_TEST_PATH.name(), test));
+    /** Returns the rows of {@code data.test-path}, if there is one, read in the same way as the training rows. */
+    public synchronized Optional<Dataset<Row>> openTest(SparkSession session) {
+        return configuration.value(Keys.DATA_TEST_PATH).map(place -> {
+            Optional<TableReading> trained = isBasic() ? Optional.empty() : Optional.of(reading());
+            if (test == null) {
+                test = survey(session, Keys.DATA_TEST_PATH.name(), place, trained);
+            }
+            OpenedTable opened = trained.isPresent()
+                    ? test.like(session, trained.get())
+                    : test.detected(session, label, this::isUsed);
+            notes.addAll(opened.notes());
+            return opened.typed();
+        });
     }
 
-    private static Dataset<Row> byName(SparkSession session, String key, String table) {
-        boolean query = table.strip().contains(" ");
+    /** Returns how the training table is read; it must have been opened. */
+    public synchronized TableReading reading() {
+        return Objects.requireNonNull(reading, "the table has not been opened");
+    }
+
+    /** Returns what the user should know about the tables that have been opened, one line each. */
+    public synchronized List<String> notes() {
+        return notes.stream().map(PlainLine::of).toList();
+    }
+
+    /** Returns the training table before its types are chosen. */
+    public synchronized SurveyedTable surveyed(SparkSession session) {
+        if (training == null) {
+            Key<Optional<String>> key =
+                    configuration.value(Keys.DATA_TABLE).isPresent() ? Keys.DATA_TABLE : Keys.DATA_PATH;
+            training = survey(session, key.name(), configuration.value(key).orElseThrow(), Optional.empty());
+        }
+        return training;
+    }
+
+    private OpenedTable opened(SparkSession session) {
+        SurveyedTable table = surveyed(session);
+        return table.detected(session, label, name -> isUsed(name) && (!table.isIndex(name) || isNamed(name)));
+    }
+
+    private SurveyedTable survey(SparkSession session, String key, String place, Optional<TableReading> trained) {
+        boolean isPath = configuration.value(Keys.DATA_TABLE).isEmpty();
+        String format = format(configuration, place);
+        ReadRequest request =
+                new ReadRequest(session, place, new ReaderOptions(options(configuration, format)), trained, isBasic());
+        return survey(key, request, isPath ? Optional.of(format) : Optional.empty(), this::isUsed);
+    }
+
+    private static SurveyedTable survey(
+            String key, ReadRequest request, Optional<String> format, Predicate<String> wanted) {
+        String place = request.path();
+        boolean isQuery = place.strip().matches("(?s).*\\s.*");
         try {
-            return composed(query ? session.sql(table) : session.table(table));
-        } catch (Exception e) { // Spark's own are checked ones that its methods do not declare
-            throw unreadable(key, table, query ? "a query that Spark SQL takes" : "a table of Spark's catalog", e);
+            RawTable raw = format.isPresent()
+                    ? TableFormats.open(request, format.get())
+                    : RawTable.of(
+                            session -> isQuery ? session.sql(place) : session.table(place),
+                            RawTable.Typing.TYPED,
+                            List.of());
+            return new SurveyedTable(raw, request, wanted);
+        } catch (Exception e) { // Spark throws checked exceptions that its methods do not declare
+            String expected = format.map(name -> "a table that Spark reads as " + name)
+                    .orElse(isQuery ? "a query that Spark SQL takes" : "a table of Spark's catalog");
+            throw TaskErrors.unreadable(key, place, expected, e);
         }
     }
 
-    private Dataset<Row> files(SparkSession session, String key, String path) {
-        String format = format(configuration, path);
-        if (path.toLowerCase(Locale.ROOT).matches(".*\\.(xls|xlsx|xlsm|ods)")
-                && configuration.value(Keys.DATA_READER).isEmpty()) {
-            throw InvalidInputException.of("Invalid " + key + ": " + path
-                    + " (expected a table that Spark reads; save the sheet as CSV in UTF-8)");
+    /**
+     * Opens new data for a model.
+     *
+     * @param key the option or key that names the data, for error messages
+     * @param format the format of a path; none for a table of Spark's catalog
+     * @param trained how the model's training table was read; none for a run that did not record it, whose types are detected again
+     */
+    public static OpenedTable openNew(
+            SparkSession session,
+            String key,
+            String place,
+            Optional<String> format,
+            Map<String, String> options,
+            Optional<TableReading> trained) {
+        Map<String, String> given = new HashMap<>(options);
+        if (trained.isEmpty()) {
+            given.putIfAbsent("escape", CsvDialect.BACKSLASH); // as the categories of such a run were read
         }
-        try {
-            return openings.computeIfAbsent(
-                            path, unknown -> opening(session, path, format, options(configuration, format)))
-                    .in(session);
-        } catch (InvalidInputException e) {
-            throw e;
-        } catch (Exception e) { // as above
-            throw unreadable(key, path, "a table that Spark reads as " + format, e);
-        }
+        ReadRequest request = new ReadRequest(session, place, new ReaderOptions(given), trained, false);
+        SurveyedTable table = survey(key, request, format, name -> true);
+        return trained.isPresent() ? table.like(session, trained.get()) : table.detectedBasically(session);
     }
 
-    /** {@code data.options}, which belong to the format of {@code data.path}; none for another format. */
+    private boolean isBasic() {
+        return configuration.value(Keys.DATA_DETECTION) == Detection.BASIC;
+    }
+
+    /** Whether the column is the label, the weight or a feature. */
+    private boolean isUsed(String name) {
+        boolean isFeature = false;
+        for (String pattern : configuration.value(Keys.DATA_FEATURES)) {
+            isFeature = matches(pattern, name) ? !pattern.startsWith("!") : isFeature;
+        }
+        return name.equals(label)
+                || isValueOf(Keys.DATA_WEIGHT_COLUMN, name)
+                || (isFeature && !isValueOf(Keys.DATA_SPLIT_COLUMN, name));
+    }
+
+    /** Whether the configuration refers to the column by more than "*". */
+    private boolean isNamed(String name) {
+        return name.equals(label)
+                || isValueOf(Keys.DATA_WEIGHT_COLUMN, name)
+                || isValueOf(Keys.DATA_SPLIT_COLUMN, name)
+                || configuration.value(Keys.DATA_FEATURES).stream()
+                        .anyMatch(pattern -> !pattern.equals("*") && matches(pattern, name));
+    }
+
+    private boolean isValueOf(Key<Optional<String>> key, String name) {
+        return configuration.value(key).map(ComposedText::of).equals(Optional.of(name));
+    }
+
+    private static boolean matches(String pattern, String name) {
+        String glob = ComposedText.of(pattern.startsWith("!") ? pattern.substring(1) : pattern);
+        return glob.equals(name)
+                || (glob.contains("*")
+                        && name.matches("(?s)" + Pattern.quote(glob).replace("*", "\\E.*\\Q")));
+    }
+
+    /** Returns {@code data.options} if they can be meant for files of this format, which they are if {@code data.path} has it. */
     public static Map<String, String> options(Configuration configuration, String format) {
         Map<String, String> options = new LinkedHashMap<>();
-        if (configuration
-                .value(Keys.DATA_PATH)
-                .map(path -> format(configuration, path))
-                .equals(Optional.of(format))) {
+        String own = format(configuration, configuration.value(Keys.DATA_PATH).orElse(""));
+        // A folder counts as Parquet until its files have been listed.
+        if (own.equals(format) || own.equals(TableFormats.DEFAULT) || format.equals(TableFormats.DEFAULT)) {
             for (String option : configuration.value(Keys.DATA_OPTIONS)) {
                 int equals = option.indexOf('=');
                 options.put(option.substring(0, equals), option.substring(equals + 1));
@@ -93,88 +199,10 @@ public final class TableOpener {
         return options;
     }
 
-    /**
-     * Reads files, text of them as people save it.
-     *
-     * @param format as {@code spark.read} takes it
-     * @param options of {@code spark.read}, which go before what would be guessed
-     */
-    public static Dataset<Row> read(SparkSession session, String path, String format, Map<String, String> options) {
-        return opening(session, path, format, options).in(session);
-    }
-
-    private static Opening opening(SparkSession session, String path, String format, Map<String, String> options) {
-        Opening opening = switch (format) {
-            case DelimitedText.FORMAT -> DelimitedText.opening(session, path, options);
-            case "json" -> json(session, path, options);
-            default -> any -> any.read().format(format).options(options).load(path);
-        };
-        return any -> composed(opening.in(any));
-    }
-
-    /** The same with {@link ComposedText} as names of columns. */
-    private static Dataset<Row> composed(Dataset<Row> table) {
-        String[] names = table.columns();
-        String[] composed = Arrays.stream(names).map(ComposedText::of).toArray(String[]::new);
-        return Arrays.equals(names, composed) ? table : table.toDF(composed);
-    }
-
-    /** A line a row, or one array of them over many lines. */
-    private static Opening json(SparkSession session, String path, Map<String, String> given) {
-        Dataset<String> lines = session.read().textFile(path);
-        boolean isArray = lines.filter(col("value").rlike("\\S")).takeAsList(1).stream()
-                .anyMatch(line -> line.strip().startsWith("["));
-        Map<String, String> options = new LinkedHashMap<>(Map.of("mode", "FAILFAST", "multiLine", "" + isArray));
-        options.putAll(given);
-        TypedText typed = TypedText.of(
-                session.read().options(options).json(path).schema(),
-                types -> session.read().schema(types).options(options).json(path),
-                false);
-        return any ->
-                typed.read(types -> any.read().schema(types).options(options).json(path));
-    }
-
-    /** Whether the table is of text, in which numbers are only guessed. */
-    public boolean isText() {
-        return configuration.value(Keys.DATA_TABLE).isEmpty()
-                && configuration
-                        .value(Keys.DATA_PATH)
-                        .map(path -> format(configuration, path))
-                        .equals(Optional.of(DelimitedText.FORMAT));
-    }
-
     private static String format(Configuration configuration, String path) {
         return configuration
                 .value(Keys.DATA_READER)
-                .or(() -> formatByName(path))
-                .or(() -> path.matches("(?i).*\\.data?") ? Optional.of(DelimitedText.FORMAT) : Optional.empty())
-                .orElse("parquet"); // what Spark writes by default, often into a directory without an ending
-    }
-
-    /** The format that a file's ending tells, as people name files. */
-    public static Optional<String> formatByName(String path) {
-        String name = path.toLowerCase(Locale.ROOT).replaceAll("/+$", "").replaceAll("\\.(gz|bz2|zst|snappy|lz4)$", "");
-        return switch (name.substring(name.lastIndexOf('.') + 1)) {
-            case "csv", "tsv", "txt", "text" -> Optional.of(DelimitedText.FORMAT);
-            case "json", "jsonl", "ndjson" -> Optional.of("json");
-            case "parquet" -> Optional.of("parquet");
-            case "orc" -> Optional.of("orc");
-            case "avro" -> Optional.of("avro");
-            default -> Optional.empty();
-        };
-    }
-
-    /** In one line what is wrong with a table, by the first words of Spark's own reason. */
-    public static InvalidInputException unreadable(String key, String value, String expected, Exception e) {
-        Throwable cause = e;
-        while (cause.getCause() != null) {
-            cause = cause.getCause();
-        }
-        String message = cause instanceof AnalysisException analysis
-                ? analysis.getSimpleMessage()
-                : String.valueOf(cause.getMessage());
-        String first = message.lines().findFirst().orElse(cause.getClass().getSimpleName());
-        return InvalidInputException.of(
-                "Invalid " + key + ": " + value + " (expected " + expected + "; " + first + ")");
+                .or(() -> TableFormats.byName(path))
+                .orElse(path.matches("(?i).*\\.data?") ? TableFormats.CSV : TableFormats.DEFAULT);
     }
 }

@@ -1,69 +1,94 @@
 package org.quorumsgd.reading;
 
-import static org.apache.spark.sql.functions.concat;
-import static org.apache.spark.sql.functions.lit;
-import static org.apache.spark.sql.functions.regexp_replace;
-import static org.apache.spark.sql.functions.split;
-
-import java.util.function.UnaryOperator;
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
+import java.util.List;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.apache.spark.sql.Column;
+import org.jspecify.annotations.Nullable;
 
-/** Ways in which people write numbers, dates and times that Spark takes for text or for something else. */
-enum WrittenForm {
-    /** 1.234,5 */
-    DECIMAL_COMMA(
-            "[-+]?(\\d+|[1-9]\\d{0,2}(\\.\\d{3})+)(,\\d+)?",
-            text -> regexp_replace(regexp_replace(text, "\\.", ""), ",", ".").cast("double")),
-    /** 2024-12-31T14:30:00Z, for which JSON has no type. */
-    ISO(
-            "\\d{4}-\\d{2}-\\d{2}([T ]\\d{2}:\\d{2}(:\\d{2}(\\.\\d+)?)?(Z|[-+]\\d{2}:?\\d{2})?)?",
-            text -> text.cast("timestamp")),
-    /** 2024/12/31 */
-    YEAR_FIRST(
-            "\\d{4}([./])" + Part.MONTH + "\\1" + Part.DAY + Part.CLOCK,
-            text -> regexp_replace(text, "[./]", "-").cast("timestamp")),
-    /** 31/12/2024 14:30 */
-    DAY_FIRST(
-            Part.DAY + "([./-])" + Part.MONTH + "\\1\\d{4}" + Part.CLOCK,
-            text -> regexp_replace(text, Part.DATE, "$3-$2-$1").cast("timestamp")),
-    /** 12/31/2024 14:30; with points it is the day that comes first. */
-    MONTH_FIRST(
-            Part.MONTH + "([/-])" + Part.DAY + "\\1\\d{4}" + Part.CLOCK,
-            text -> regexp_replace(text, Part.DATE, "$3-$1-$2").cast("timestamp")),
-    /** 14:30, as a part of the day. */
-    TIME_OF_DAY(Part.HOUR + Part.MINUTE, text -> {
-        Column parts = split(concat(text, lit(":0")), ":"); // seconds need not be there
-        return parts.getItem(0)
-                .cast("double")
-                .divide(24)
-                .plus(parts.getItem(1).cast("double").divide(24 * 60))
-                .plus(parts.getItem(2).cast("double").divide(24 * 60 * 60));
-    });
+/** The ways in which a text can stand for a value. If several fit all values of a column, the first one is preferred. */
+public enum WrittenForm {
+    INTEGER(ColumnType.NUMBER, "a whole number"),
+    PLAIN_NUMBER(ColumnType.NUMBER, "a number"),
+    DECIMAL_POINT(ColumnType.NUMBER, "a number"),
+    DECIMAL_COMMA(ColumnType.NUMBER, "a number with a decimal comma, such as 1.234,5"),
+    BOOLEAN(ColumnType.BOOLEAN, "true or false"),
+    /** A date in the pattern of the option {@code dateFormat}. */
+    DATE_FORMAT(ColumnType.DATE, "a date"),
+    /** A time in the pattern of the option {@code timestampFormat}. */
+    TIMESTAMP_FORMAT(ColumnType.TIMESTAMP, "a time"),
+    ISO_DATE(ColumnType.DATE, "a date such as 2026-12-31", WrittenDates.YEAR_FIRST),
+    YEAR_FIRST(ColumnType.TIMESTAMP, "a date such as 2026-12-31", WrittenDates.YEAR_FIRST),
+    YEAR_MONTH(ColumnType.TIMESTAMP, "a month such as 2026-12", WrittenDates.YEAR_MONTH),
+    DAY_FIRST(ColumnType.TIMESTAMP, "a date such as 31/12/2026", WrittenDates.DAY_FIRST),
+    MONTH_FIRST(ColumnType.TIMESTAMP, "a date such as 12/31/2026", WrittenDates.MONTH_FIRST),
+    MONTH_NAME(
+            ColumnType.TIMESTAMP, "a date such as 31 Dec 2026", WrittenDates.DAY_AND_NAME, WrittenDates.NAME_AND_DAY),
+    /** A time such as 18:00, which becomes the part of the day that has passed, 0.75. */
+    TIME_OF_DAY(ColumnType.NUMBER, "a time of day such as 14:30", WrittenDates.TIME_OF_DAY),
+    /** The column is text, or its source has types. */
+    NONE(ColumnType.TEXT, "text");
 
-    private static final class Part {
-        static final String DAY = "(?:0?[1-9]|[12]\\d|3[01])";
-        static final String MONTH = "(?:0?[1-9]|1[0-2])";
-        static final String HOUR = "(?:[01]?\\d|2[0-3])";
-        static final String MINUTE = ":[0-5]\\d(?::[0-5]\\d)?";
-        static final String CLOCK = "(?: " + HOUR + MINUTE + ")?";
-        static final String DATE = "^(\\d+)[./-](\\d+)[./-](\\d{4})";
+    final ColumnType type;
+    final String expected;
+
+    @SuppressWarnings("ImmutableEnumChecker")
+    private final List<Pattern> patterns;
+
+    WrittenForm(ColumnType type, String expected, Pattern... patterns) {
+        this.type = type;
+        this.expected = expected;
+        this.patterns = List.of(patterns);
     }
 
-    private final Pattern pattern;
-    private final UnaryOperator<Column> read;
-
-    WrittenForm(String pattern, UnaryOperator<Column> read) {
-        this.pattern = Pattern.compile(pattern);
-        this.read = read;
+    /** Whether the text has this form; {@code pattern} is that of the two forms that an option gives. */
+    boolean fits(String text, String pattern) {
+        return switch (this) {
+            case INTEGER -> WrittenNumbers.isInteger(text);
+            case PLAIN_NUMBER, DECIMAL_POINT, DECIMAL_COMMA -> number(text) != null;
+            case BOOLEAN -> text.equalsIgnoreCase("true") || text.equalsIgnoreCase("false");
+            case DATE_FORMAT, TIMESTAMP_FORMAT -> !pattern.isEmpty() && time(text, pattern, ZoneId.of("Z")) != null;
+            case ISO_DATE -> WrittenDates.ISO_DATE.matcher(text).matches();
+            default -> match(text) != null;
+        };
     }
 
-    boolean fits(String text) {
-        return pattern.matcher(text).matches();
+    /** Returns the number that the text stands for, or null if it does not have this form. */
+    @Nullable
+    Double number(String text) {
+        return switch (this) {
+            case PLAIN_NUMBER -> WrittenNumbers.plain(text);
+            case DECIMAL_COMMA -> WrittenNumbers.withDecimalComma(text);
+            case TIME_OF_DAY -> {
+                Matcher time = match(text);
+                yield time == null ? null : WrittenDates.partOfDay(time);
+            }
+            default -> WrittenNumbers.withDecimalPoint(text);
+        };
     }
 
-    /** What text of this form says. */
-    Column read(Column text) {
-        return read.apply(text);
+    /** Returns the time that the text stands for, or null if it does not have this form or there is no such day. */
+    @Nullable
+    ZonedDateTime time(String text, String pattern, ZoneId zone) {
+        if (this == DATE_FORMAT || this == TIMESTAMP_FORMAT) {
+            return WrittenDates.time(text, pattern, zone);
+        }
+        Matcher date = match(text);
+        return date == null ? null : WrittenDates.time(date, zone);
+    }
+
+    boolean isDate() {
+        return type == ColumnType.DATE || type == ColumnType.TIMESTAMP;
+    }
+
+    private @Nullable Matcher match(String text) {
+        for (Pattern pattern : patterns) {
+            Matcher matcher = pattern.matcher(text);
+            if (matcher.matches()) {
+                return matcher;
+            }
+        }
+        return null;
     }
 }

@@ -19,6 +19,7 @@ import org.quorumsgd.data.io.HadoopFiles;
 import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.model.SavedRun;
 import org.quorumsgd.reading.TableOpener;
+import org.quorumsgd.reading.TaskErrors;
 import org.quorumsgd.table.TableData;
 
 /** Finds the rows that a finished run's model is applied to. */
@@ -62,7 +63,7 @@ public record RunRows(SavedRun run) {
                     footprint.addInput(source);
                 }
             } catch (Exception e) { // Spark throws checked exceptions that it does not declare
-                throw TableOpener.unreadable(
+                throw TaskErrors.unreadable(
                         data.isPresent() ? "--data" : "data of the run",
                         source,
                         inCatalog ? "a table of Spark's catalog" : "a path that can be listed",

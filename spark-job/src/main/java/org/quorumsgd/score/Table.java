@@ -1,13 +1,15 @@
 package org.quorumsgd.score;
 
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
-import org.apache.spark.sql.Dataset;
-import org.apache.spark.sql.Row;
 import org.apache.spark.sql.RuntimeConfig;
 import org.apache.spark.sql.SparkSession;
 import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.reading.OpenedTable;
+import org.quorumsgd.reading.TableFormats;
 import org.quorumsgd.reading.TableOpener;
+import org.quorumsgd.reading.TableReading;
 
 /**
  * Rows by a name, as people give it: {@code scores.parquet}, {@code ./scores}, {@code s3a://bucket/scores}, or {@code sales.scores}, a
@@ -18,8 +20,7 @@ public record Table(String name) {
 
     /** Whether the name says by itself that it is a path of a file system. */
     public boolean isPath() {
-        return !CATALOG.matcher(name).matches()
-                || TableOpener.formatByName(name).isPresent();
+        return !CATALOG.matcher(name).matches() || TableFormats.byName(name).isPresent();
     }
 
     /** Whether it is a path here: a single word is one too where the catalog forgets its tables with the application. */
@@ -38,25 +39,20 @@ public record Table(String name) {
 
     /** The format that its name tells; Parquet where it tells none. */
     public String format() {
-        return TableOpener.formatByName(name).orElse("parquet");
+        return TableFormats.byName(name).orElse(TableFormats.DEFAULT);
     }
 
     /**
-     * Reads it, text as people save it.
+     * Opens it as new data for a model.
      *
-     * @param options of {@code spark.read} for its files
-     * @throws InvalidInputException where there is no such table
+     * @param options the options of {@code spark.read} for its files
+     * @param trained how the model's training table was read, if the run has recorded that
+     * @throws InvalidInputException if there is no such table, or it cannot be read
      */
-    public Dataset<Row> read(SparkSession session, String format, Map<String, String> options) {
-        boolean isPath = isPath(session);
-        try {
-            return isPath ? TableOpener.read(session, name, format, options) : session.table(name);
-        } catch (InvalidInputException e) {
-            throw e;
-        } catch (Exception e) { // Spark's own are checked ones that its methods do not declare
-            String expected = isPath ? "a table that Spark reads as " + format : "a table of Spark's catalog";
-            throw TableOpener.unreadable("--data", name, expected, e);
-        }
+    public OpenedTable read(
+            SparkSession session, String format, Map<String, String> options, Optional<TableReading> trained) {
+        return TableOpener.openNew(
+                session, "--data", name, isPath(session) ? Optional.of(format) : Optional.empty(), options, trained);
     }
 
     /** Whether its database is there; a path needs none. */

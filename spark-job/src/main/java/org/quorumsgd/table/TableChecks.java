@@ -2,7 +2,6 @@ package org.quorumsgd.table;
 
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.config.TrainingLoss;
-import org.quorumsgd.reading.UntypedText;
 
 /** Finds what is wrong with a table after its statistics pass. */
 record TableChecks(SelectedColumns columns, TableScan scan, TrainingLoss loss) {
@@ -13,17 +12,15 @@ record TableChecks(SelectedColumns columns, TableScan scan, TrainingLoss loss) {
      * @param isText whether the table is a text file, whose types were inferred
      * @throws InvalidInputException with every problem
      */
-    void run(boolean isText) {
+    void run() {
         Problems problems = new Problems();
         checkRows(problems);
         problems.throwIfAny(); // what follows is about training rows
         String label = "label " + columns.label();
-        if (isText && columns.labelIsText()) {
-            UntypedText.check(label, scan.labels(), "a query in data.table can convert them", problems);
-        }
+
         checkLabel(label, problems);
         for (int i = 0; i < columns.features().size(); i++) {
-            checkFeature(i, isText, problems);
+            checkFeature(i, problems);
         }
         problems.throwIfAny();
     }
@@ -71,13 +68,11 @@ record TableChecks(SelectedColumns columns, TableScan scan, TrainingLoss loss) {
         }
     }
 
-    private void checkFeature(int i, boolean isText, Problems problems) {
+    private void checkFeature(int i, Problems problems) {
         SelectedColumns.Feature feature = columns.features().get(i);
         String column = "column " + feature.name();
         String without = "\"!" + feature.name() + "\" in data.features leaves it out";
-        if (isText) {
-            UntypedText.check(column, scan.categories(i), without, problems);
-        }
+
         boolean isCategory = feature.kind() == SelectedColumns.Kind.TEXT;
         String why = isCategory && columns.binned() ? "" : scan.unfitness(i, feature.kind());
         if (!why.isEmpty()) {

@@ -13,6 +13,7 @@ import org.apache.spark.sql.functions;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.ClassWeights;
 import org.quorumsgd.config.Configuration;
+import org.quorumsgd.config.Detection;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.ModelPreset;
@@ -26,6 +27,7 @@ import org.quorumsgd.learning.NetworkLoss;
 import org.quorumsgd.random.Purpose;
 import org.quorumsgd.random.RandomStreams;
 import org.quorumsgd.reading.TableOpener;
+import org.quorumsgd.reading.TableReading;
 
 /** A table after its statistics pass: its preprocessing, and how many rows each split has. The rows stay where they are. */
 public final class TableData {
@@ -72,12 +74,12 @@ public final class TableData {
         Dataset<Row> table = reader.open(session);
         SelectedColumns named = SelectedColumns.of(table.schema(), configuration);
         SelectedColumns columns = isBinned(configuration) ? named.binned(table) : named;
-        Dataset<Row> rows = select(columns, table, reader.openTest(session));
+        Dataset<Row> rows = select(configuration, columns, table, reader.openTest(session));
         RowHash hash = new RowHash(new RandomStreams(0).key(Purpose.SPLIT, 0, 0), columns);
         RowSplit split = split(configuration, rows);
         TrainingLoss loss = configuration.value(Keys.MODEL_LOSS);
         TableScan scan = TableScan.of(rows, columns, loss.isOfClasses(), hash, split);
-        new TableChecks(columns, scan, loss).run(reader.isText());
+        new TableChecks(columns, scan, loss).run();
         Source source = new Source(reader, rows, columns, scan, hash, split);
         return new TableData(configuration, source, fit(source, loss, List.of()), null);
     }
@@ -89,6 +91,7 @@ public final class TableData {
     private static RowSplit split(Configuration configuration, Dataset<Row> rows) {
         double validation = configuration.value(Keys.DATA_VALIDATION_FRACTION);
         boolean named = validation > 0
+                && configuration.value(Keys.DATA_DETECTION) == Detection.FULL
                 && configuration.value(Keys.DATA_SPLIT_COLUMN).isPresent()
                 && RowSplit.namesValidationRows(rows);
         return new RowSplit(configuration.value(Keys.DATA_TEST_FRACTION), named ? 0 : validation);
@@ -112,13 +115,15 @@ public final class TableData {
         return preprocessing;
     }
 
-    private static Dataset<Row> select(SelectedColumns columns, Dataset<Row> table, Optional<Dataset<Row>> test) {
+    private static Dataset<Row> select(
+            Configuration configuration, SelectedColumns columns, Dataset<Row> table, Optional<Dataset<Row>> test) {
         Dataset<Row> rows = columns.select(table);
         if (test.isEmpty()) {
             return rows;
         }
         String place = "c" + SelectedColumns.SPLIT;
-        Dataset<Row> forTraining = columns.split().isEmpty() ? rows.withColumn(place, functions.lit("train")) : rows;
+        boolean isSplit = !columns.split().isEmpty() && configuration.value(Keys.DATA_DETECTION) == Detection.FULL;
+        Dataset<Row> forTraining = !isSplit ? rows.withColumn(place, functions.lit("train")) : rows;
         return forTraining.unionByName(columns.ofTest(test.get()).withColumn(place, functions.lit("test")));
     }
 
@@ -151,7 +156,7 @@ public final class TableData {
 
     /** Returns what is allowed but probably not meant. */
     public List<String> warnings() {
-        List<String> warnings = new ArrayList<>();
+        List<String> warnings = new ArrayList<>(source.reader.notes());
         if (source.scan.withoutLabel() > 0) {
             warnings.add(String.format(
                     Locale.ROOT,
@@ -160,6 +165,11 @@ public final class TableData {
                     source.columns.label()));
         }
         return warnings;
+    }
+
+    /** Returns how the table was read. */
+    public TableReading reading() {
+        return source.reader.reading();
     }
 
     public NetworkLoss loss() {
@@ -289,7 +299,7 @@ public final class TableData {
 
     private Dataset<Row> rows(SparkSession session) {
         Dataset<Row> rows = source.rows.sparkSession().sparkContext().isStopped()
-                ? select(source.columns, source.reader.open(session), source.reader.openTest(session))
+                ? select(configuration, source.columns, source.reader.open(session), source.reader.openTest(session))
                 : source.rows;
         return rows.filter(functions.col("c" + SelectedColumns.LABEL).isNotNull());
     }

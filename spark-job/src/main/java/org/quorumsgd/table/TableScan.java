@@ -11,7 +11,7 @@ import org.apache.spark.sql.Row;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.unsafe.types.UTF8String;
 import org.quorumsgd.random.RandomStreams;
-import org.quorumsgd.reading.MalformedRow;
+import org.quorumsgd.reading.TaskErrors;
 
 /** The statistics pass over a table. The scans of its partitions are combined by {@link #plus} in any order. */
 final class TableScan implements Serializable {
@@ -52,7 +52,7 @@ final class TableScan implements Serializable {
      */
     static TableScan of(
             Dataset<Row> selected, SelectedColumns columns, boolean labelled, RowHash hash, RowSplit split) {
-        return MalformedRow.told(() -> selected.queryExecution()
+        return TaskErrors.unwrapped(() -> selected.queryExecution()
                 .toRdd()
                 .toJavaRDD()
                 .mapPartitions((Iterator<InternalRow> part) ->

@@ -122,7 +122,9 @@ final class TableRunTest {
             String data = form.equals("catalog") ? "lake." + table : path(table + form);
             InProcess init = InProcess.run("init", data, "--label", label, "--to", file.toString());
             assertThat(init.exitCode()).as("%s", init).isZero();
-            assertThat(init.out()).containsExactly("Wrote " + file + "; next: bin/quorum train " + file);
+            assertThat(init.out())
+                    .anyMatch(line -> line.startsWith("Left out: customer_id, because"))
+                    .endsWith("Wrote " + file + "; next: bin/quorum train " + file);
             InProcess train = InProcess.run(
                     "train",
                     file.toString(),

@@ -30,6 +30,7 @@ import org.quorumsgd.data.AgentExamples;
 import org.quorumsgd.data.io.HadoopFiles;
 import org.quorumsgd.features.InputBatch;
 import org.quorumsgd.features.Preprocessing;
+import org.quorumsgd.init.FirstLook;
 
 final class TableDataTest {
     private static final int ROWS = 500;

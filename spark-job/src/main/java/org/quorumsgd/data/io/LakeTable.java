@@ -1,5 +1,6 @@
 package org.quorumsgd.data.io;
 
+import java.util.Optional;
 import org.apache.hadoop.fs.Path;
 import org.quorumsgd.config.InvalidInputException;
 
@@ -11,21 +12,31 @@ public final class LakeTable {
     public static void refuse(HadoopFiles files, Path directory) {
         Path place = directory;
         while (place != null) {
-            if (isDirectory(files, new Path(place, ".hoodie"))) {
-                throw needsSpark(place, "a Hudi table");
+            String format = formatOf(files, place).orElse("");
+            if (format.equals("hudi") || format.equals("iceberg")) {
+                throw needsSpark(place, format.equals("hudi") ? "a Hudi table" : "an Iceberg table");
             }
-            Path metadata = new Path(place, "metadata");
-            if (isDirectory(files, metadata)
-                    && files.entries(metadata).stream()
-                            .anyMatch(entry -> entry.getPath().getName().endsWith(".metadata.json"))) {
-                throw needsSpark(place, "an Iceberg table");
-            }
-            if (place != directory && isDirectory(files, new Path(place, DeltaLog.NAME))) {
+            if (place != directory && format.equals("delta")) {
                 throw needsSpark(directory, "a folder of the Delta table " + place);
             }
             boolean isInside = place.getName().contains("=") || place.getName().equals("data");
             place = isInside ? place.getParent() : null;
         }
+    }
+
+    /** Returns the name of Spark's reader for the directory if it is such a table: delta, hudi or iceberg. */
+    public static Optional<String> formatOf(HadoopFiles files, Path directory) {
+        if (isDirectory(files, new Path(directory, DeltaLog.NAME))) {
+            return Optional.of("delta");
+        }
+        if (isDirectory(files, new Path(directory, ".hoodie"))) {
+            return Optional.of("hudi");
+        }
+        Path metadata = new Path(directory, "metadata");
+        boolean isIceberg = isDirectory(files, metadata)
+                && files.entries(metadata).stream()
+                        .anyMatch(entry -> entry.getPath().getName().endsWith(".metadata.json"));
+        return isIceberg ? Optional.of("iceberg") : Optional.empty();
     }
 
     /** Who may read a table need not be allowed to look around it. */

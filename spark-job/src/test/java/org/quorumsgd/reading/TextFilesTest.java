@@ -1,4 +1,4 @@
-package org.quorumsgd.table;
+package org.quorumsgd.reading;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -10,7 +10,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import org.apache.spark.SparkConf;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
@@ -23,10 +25,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.data.io.HadoopFiles;
-import org.quorumsgd.engine.SparkDefaults;
 import org.quorumsgd.features.Preprocessing;
-import org.quorumsgd.reading.MalformedRow;
-import org.quorumsgd.reading.TableOpener;
+import org.quorumsgd.table.TableData;
 
 /** One small table, saved as people, Windows and spreadsheets save it. */
 final class TextFilesTest {
@@ -54,13 +54,7 @@ final class TextFilesTest {
 
     @BeforeAll
     static void open() {
-        session = SparkSession.builder()
-                .config(SparkDefaults.forTables(new SparkConf()))
-                .master("local[1]")
-                .config("spark.ui.enabled", "false")
-                .config("spark.driver.host", "127.0.0.1")
-                .config("spark.driver.bindAddress", "127.0.0.1")
-                .getOrCreate();
+        session = Sources.session();
     }
 
     @AfterAll
@@ -71,10 +65,7 @@ final class TextFilesTest {
     private List<String> rows(String name, String text, Charset encoding) throws IOException {
         Path file = directory.resolve(name);
         Files.write(file, text.getBytes(encoding));
-        String format = TableOpener.formatByName(name).orElseThrow();
-        return MalformedRow.told(() -> TableOpener.read(session, file.toString(), format, Map.of())
-                .toJSON()
-                .collectAsList());
+        return Sources.rows(session, file, "");
     }
 
     @Test
@@ -97,6 +88,100 @@ final class TextFilesTest {
                 .contains("\"since\":\"2021-03-14T00:00:00"); // a time, not text
         assertThat(rows("array.json", "[" + String.join(",\n", ROWS) + "]", utf8))
                 .isEqualTo(rows("again.jsonl", String.join("\n", ROWS), utf8));
+    }
+
+    @Test
+    void rowsAroundTheTableAreLeftOutAndReported() throws IOException {
+        Charset utf8 = StandardCharsets.UTF_8;
+        String report = "Rents of 2021,,,\n,,,\n" + PLAIN.replace("rent\n", "rent\n,,,EUR\n")
+                + "Total,,4,1322.25\n\nSource: our survey\n";
+        assertThat(rows("report.csv", report, utf8)).isEqualTo(ROWS);
+        assertThat(Sources.notes(session, directory.resolve("report.csv"), ""))
+                .containsExactly(
+                        "report.csv: \"Rents of 2021\" is left out above the header",
+                        "report.csv: \"EUR\" is left out as a row of units",
+                        "report.csv: \"Source: our survey\" is left out below the table",
+                        "report.csv: \"Total, 4, 1322.25\" is left out as a row of totals");
+        assertThat(rows("excel.csv", "sep=;\n" + SEMICOLONS, Charset.forName("windows-1252")))
+                .isEqualTo(ROWS);
+        assertThat(rows("joined [1].csv", PLAIN.replace("Lyon", "city,since,rooms,rent\nLyon"), utf8))
+                .isEqualTo(ROWS);
+        assertThat(rows("kinds.csv", "kind,rent\nTotal,1\nPartial,2\nPartial,3\nTotal,4\n", utf8))
+                .hasSize(4);
+    }
+
+    /** The first lines are plain, so only the pass over all rows can find out. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "\"12\"\", steel\" | 12\\\", steel | UTF-8",
+                "\"a \"\"b\"\"\" | a \\\"b\\\" | UTF-8",
+                "\"a \\\"b\\\", c\" | a \\\"b\\\", c | UTF-8",
+                "\"old$house\" | old\\nhouse | UTF-8",
+                "5 € für | 5 € für | windows-1252",
+            })
+    void quotesLineBreaksAndEncodingsAreFoundAnywhereInTheFile(String written, String json, String encoding)
+            throws IOException {
+        String odd = "7," + written.replace('$', '\n') + ",1\n";
+        for (int before : new int[] {1, 3_000}) {
+            String table =
+                    "rent,remark,rooms\n" + "5,a plain remark of some length,2\n".repeat(before) + odd + "6,last,3\n";
+            assertThat(rows(before + ".csv", table, Charset.forName(encoding)))
+                    .hasSize(before + 2)
+                    .contains("{\"rent\":7,\"remark\":\"" + json + "\",\"rooms\":1}");
+        }
+    }
+
+    @Test
+    void numbersAreReadAsPeopleWriteThem() throws IOException {
+        String table = """
+                price,share,loss,big,gap,region
+                "$1,119.60",12.5%,(3.50),1 234 567,NA,NA
+                $20,7%,"1,000.25",12,-1.5,EU
+                -$3.25,n/a,?,#DIV/0!,inf,NA
+                """;
+        assertThat(rows("numbers.csv", table, StandardCharsets.UTF_8))
+                .containsExactly(
+                        "{\"price\":1119.6,\"share\":0.125,\"loss\":-3.5,\"big\":1234567.0,\"region\":\"NA\"}",
+                        "{\"price\":20.0,\"share\":0.07,\"loss\":1000.25,\"big\":12.0,\"gap\":-1.5,\"region\":\"EU\"}",
+                        "{\"price\":-3.25,\"gap\":\"Infinity\",\"region\":\"NA\"}");
+        assertThat(rows("mixed.csv", "price,term,code\n$5,36 months,1\n€6,60 months,unknown\n", StandardCharsets.UTF_8))
+                .startsWith("{\"price\":\"$5\",\"term\":\"36 months\",\"code\":\"1\"}");
+    }
+
+    @Test
+    void naIsNotAClassUnlessItIsACode() throws IOException {
+        String label = "data.label-column = y";
+        TableData data = data("x,y\n1,yes\n2,no\n3,NA\n4,None\n", label);
+        assertThat(data.classes()).containsExactly("None", "no", "yes");
+        assertThat(data.warnings()).containsExactly("1 rows without y are left out");
+        assertThat(data("x,y\n1,0\n2,1\n3,NA\n", label).classes()).containsExactly("0", "1");
+        assertThat(data("x,y\n1,EU\n2,NA\n", label).classes()).containsExactly("EU", "NA");
+        assertThat(data("x,y\n1,yes\n2,no\n3,NA\n", label + ", data.detection = basic")
+                        .classes())
+                .contains("NA");
+    }
+
+    @Test
+    void theIndexOfADataFrameIsAFeatureOnlyIfItIsNamed() throws IOException {
+        String table = ",Unnamed: 0,x,y\n0,0,1.5,a\n1,1,2.5,b\n";
+        assertThat(data(table, "data.label-column = y").features()).isEqualTo(1);
+        assertThat(data(table, "data.label-column = y, data.features = [\"*\", \"!_c0\"]")
+                        .features())
+                .isEqualTo(1);
+        assertThat(data(table, "data.label-column = y, data.features = [x, _c0]")
+                        .features())
+                .isEqualTo(2);
+    }
+
+    @Test
+    void aStrayTextAmongNumbersIsRejected() {
+        String table = IntStream.range(0, 20)
+                .mapToObj(i -> i + ".5," + i % 2 + "\n")
+                .collect(Collectors.joining("", "x,y\n", "about 3,1\n"));
+        assertThatThrownBy(() -> data(table, "data.label-column = y"))
+                .hasMessageStartingWith("Invalid column x: numbers except for \"about 3\"");
     }
 
     @Test
@@ -135,8 +220,11 @@ final class TextFilesTest {
                 "31-12-2024 14:30,03-02-2025 09:05 | 2024-12-31T14:30:00",
                 "12/31/2024,2/3/2025 | 2024-12-31T00:00:00",
                 "2024/12/31,2025/2/3 | 2024-12-31T00:00:00",
+                "31 Dec 2024,3 February 2025 | 2024-12-31T00:00:00",
+                "31-DEC-24,03-FEB-25 | 2024-12-31T00:00:00",
+                "12/31/2024 2:30 PM,2/3/2025 12:05 AM | 2024-12-31T14:30:00",
+                "2024-12-31T15:30:00.25+01:00,2025-02-03 | 2024-12-31T14:30:00.250",
                 "31/12/2024,12/31/2024 | 31/12/2024",
-                "01/02/2024,03/02/2025 | 01/02/2024",
             })
     void datesAreReadWhereOnlyOneOrderIsPossible(String dates, String first) throws IOException {
         String day = String.join("\n", dates.split(","));
@@ -184,9 +272,9 @@ final class TextFilesTest {
         String label = "data.label-column = left";
         assertThatThrownBy(() -> data(table, label))
                 .hasMessage(
-                        "Invalid column since: written as 01/02/2024 (expected numbers such as 1234.5 and dates such as"
-                                + " 2026-12-31; \"dateFormat=dd/MM/yyyy\" in data.options reads others, \"!since\" in"
-                                + " data.features leaves it out)");
+                        "Invalid column since: written as 01/02/2024 (expected dates that show whether the day or the month comes"
+                                + " first; add an option such as \"dateFormat=dd/MM/yyyy\" to data.options, or \"!since\" to"
+                                + " data.features to leave the column out)");
         assertThat(data(table, label + ", data.options = [\"dateFormat=dd/MM/yyyy\"]")
                         .features())
                 .isEqualTo(1);
@@ -211,25 +299,28 @@ final class TextFilesTest {
             assertThat(rows.first().getList(0)).isEqualTo(List.of(1f, Float.NaN));
         }
         Files.writeString(test, "postcode,rooms,rent\n80331,two,7\n");
-        assertThatThrownBy(() -> MalformedRow.told(
+        assertThatThrownBy(() -> TaskErrors.unwrapped(
                         () -> scored(test.toString(), preparation).first()))
                 .hasMessage("Invalid value of column rooms: two (expected a number, as in training)");
     }
 
     private static Dataset<Row> scored(String path, Preprocessing preparation) {
-        Dataset<Row> table = TableOpener.read(session, path, "csv", Map.of());
-        return table.select(RowNumbers.of(table.schema(), preparation));
+        Dataset<Row> table = TableOpener.openNew(
+                        session, "--data", path, Optional.of("csv"), Map.of(), Optional.empty())
+                .typed();
+        return table.select(org.quorumsgd.table.RowNumbers.of(table.schema(), preparation));
     }
 
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
             value = {
-                "title.csv | Rents of 2021,,,$city,since,rooms,rent$Lyon,2020-01-31,1,0.5 | Invalid first line of ",
-                "ragged.csv | city,rent$Lyon,1,5$Paris,2 | Invalid row of the table: ",
-                "broken.csv | city,remark,rent$Lyon,\"old$house\",5 | Invalid row of the table: ",
-                "latin.csv | stra\u00dfe,rent$A,5 | Invalid encoding of ",
-                "excel.csv | sep=;$city;rent$Lyon;5 | Invalid first line of ",
+                "ragged.csv | city,rent$Lyon,1,5$Paris,2 | Invalid row of ",
+                "wide.csv | city,rent$Lyon,1,5$Paris,2,5 | Invalid row of ",
+                "short.csv | city,rooms,rent$Lyon,1,5$Nice,2$Paris,2,5 | Invalid row of ",
+                "unclosed.csv | city,remark,rent$Lyon,\"old,5$Nice,new,6 | Invalid row of ",
+                "old.xls | x | Invalid table: ",
+                "false.xlsx | x | Invalid workbook: ",
                 "empty.csv | '' | Invalid table ",
             })
     void whatCannotBeToldIsRefused(String name, String text, String line) {

@@ -1,0 +1,136 @@
+package org.quorumsgd.init;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.function.DoubleBinaryOperator;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.quorumsgd.reading.ColumnType;
+
+/** Finds columns that give the label away. A model that uses them looks perfect, and fails if they are not known in advance. */
+final class Leaks {
+    /** With fewer rows than this that differ from the most frequent label, a column can match the label by chance. */
+    private static final int FEWEST_ROWS = 15;
+
+    /** The share of rows that may contradict a leak. */
+    private static final double EXCEPTIONS = 0.01;
+
+    private static final int MOST_PAIRED_COLUMNS = 300;
+    private static final double TOLERANCE = 1e-6;
+
+    private Leaks() {}
+
+    /** Returns one sentence for each leak. */
+    static List<String> of(SampledColumn label, List<SampledColumn> features) {
+        List<String> leaks = new ArrayList<>();
+        List<SampledColumn> numbers = new ArrayList<>();
+        for (SampledColumn feature : features) {
+            if (feature.type() != ColumnType.OTHER && determines(feature, label)) {
+                boolean isCopy = feature.values().equals(label.values());
+                leaks.add("Column " + feature.name() + (isCopy ? " equals" : " determines") + " the label "
+                        + label.name());
+            } else if (feature.type() == ColumnType.NUMBER && numbers.size() < MOST_PAIRED_COLUMNS) {
+                numbers.add(feature);
+            }
+        }
+        if (label.type() == ColumnType.NUMBER && label.distinct() > 2) {
+            leaks.addAll(pairs(label, numbers));
+        }
+        return leaks;
+    }
+
+    private static boolean determines(SampledColumn feature, SampledColumn label) {
+        List<@Nullable Object> isMissing = new ArrayList<>();
+        feature.values().forEach(value -> isMissing.add(value == null));
+        return predicts(feature.values(), label)
+                || predicts(isMissing, label)
+                || (feature.type() != ColumnType.TEXT && sorts(feature, label));
+    }
+
+    /** Whether most rows share their value with others, and rows with the same value have the same label. */
+    private static boolean predicts(List<@Nullable Object> values, SampledColumn label) {
+        Map<@Nullable Object, List<@Nullable Object>> groups = new HashMap<>();
+        for (int row = 0; row < values.size(); row++) {
+            groups.computeIfAbsent(values.get(row), value -> new ArrayList<>())
+                    .add(label.values().get(row));
+        }
+        long errors = groups.values().stream().mapToLong(Leaks::minority).sum();
+        List<@Nullable Object> shared = new ArrayList<>();
+        groups.values().stream().filter(group -> group.size() > 1).forEach(shared::addAll);
+        return 3 * groups.size() <= values.size() && isRare(errors, minority(shared));
+    }
+
+    /** Whether the rows, sorted by a number, are sorted by the label or fall into one run for each class. */
+    private static boolean sorts(SampledColumn feature, SampledColumn label) {
+        double[] x = feature.numbers();
+        List<Integer> order = IntStream.range(0, x.length)
+                .filter(row -> !Double.isNaN(x[row]))
+                .boxed()
+                .sorted(Comparator.comparingDouble(row -> x[row]))
+                .toList();
+        List<@Nullable Object> labels = new ArrayList<>();
+        order.forEach(row -> labels.add(label.values().get(row)));
+        long rises = 0;
+        long falls = 0;
+        for (int i = 1; i < labels.size(); i++) {
+            int change = labels.get(i) instanceof Double now && labels.get(i - 1) instanceof Double before
+                    ? Double.compare(now, before)
+                    : String.valueOf(labels.get(i)).compareTo(String.valueOf(labels.get(i - 1)));
+            rises += change > 0 ? 1 : 0;
+            falls += change < 0 ? 1 : 0;
+        }
+        long classes = new HashSet<>(labels).size();
+        long surplus = label.type() == ColumnType.TEXT ? rises + falls - (classes - 1) : Math.min(rises, falls);
+        return 2 * order.size() > x.length
+                && classes <= feature.distinct()
+                && isRare(surplus, minority(labels) - (label.type() == ColumnType.TEXT ? classes : 0));
+    }
+
+    private static List<String> pairs(SampledColumn label, List<SampledColumn> columns) {
+        List<String> leaks = new ArrayList<>();
+        double[] y = label.numbers();
+        long varying = minority(label.values());
+        List<double[]> x = columns.stream().map(SampledColumn::numbers).toList();
+        for (int i = 0; i < x.size(); i++) {
+            for (int j = 0; j < x.size(); j++) {
+                String names = " of the columns " + columns.get(i).name() + " and "
+                        + columns.get(j).name();
+                if (i < j && gives(y, x.get(i), x.get(j), Double::sum, varying)) {
+                    leaks.add("The label " + label.name() + " is the sum" + names);
+                } else if (i != j && gives(y, x.get(i), x.get(j), (a, b) -> a - b, varying)) {
+                    leaks.add("The label " + label.name() + " is the difference" + names);
+                } else if (i < j && gives(y, x.get(i), x.get(j), (a, b) -> a * b, varying)) {
+                    leaks.add("The label " + label.name() + " is the product" + names);
+                }
+            }
+        }
+        return leaks;
+    }
+
+    private static boolean gives(double[] y, double[] a, double[] b, DoubleBinaryOperator formula, long varying) {
+        long errors = 0;
+        long unknown = 0;
+        for (int row = 0; row < y.length && isRare(errors, varying); row++) {
+            double miss = Math.abs(formula.applyAsDouble(a[row], b[row]) - y[row]);
+            unknown += Double.isNaN(miss) ? 1 : 0;
+            errors += miss > TOLERANCE * (Math.abs(a[row]) + Math.abs(b[row]) + Math.abs(y[row])) ? 1 : 0;
+        }
+        return isRare(errors, varying - unknown);
+    }
+
+    /** Returns the number of values that differ from the most frequent one. */
+    private static long minority(List<@Nullable Object> values) {
+        Map<@Nullable Object, Integer> counts = new HashMap<>();
+        values.forEach(value -> counts.merge(value, 1, Integer::sum));
+        return values.size()
+                - counts.values().stream().mapToLong(count -> count).max().orElse(0);
+    }
+
+    private static boolean isRare(long errors, long errorsOfConstant) {
+        return errorsOfConstant >= FEWEST_ROWS && errors <= EXCEPTIONS * errorsOfConstant;
+    }
+}

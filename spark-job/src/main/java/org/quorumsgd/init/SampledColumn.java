@@ -1,0 +1,100 @@
+package org.quorumsgd.init;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.apache.spark.sql.types.StructField;
+import org.jspecify.annotations.Nullable;
+import org.quorumsgd.reading.ColumnType;
+import org.quorumsgd.reading.MissingValues;
+
+/**
+ * The values of one column in the sampled rows.
+ *
+ * @param values doubles or texts, with null for a missing value
+ * @param present the number of rows of the whole table that have a value
+ */
+record SampledColumn(StructField field, List<@Nullable Object> values, long present) {
+    private static final Pattern IDENTIFIER = Pattern.compile("(?i:(.*[_\\W])?(uu|gu)?id)|.*[a-z]I[dD]");
+    private static final Pattern SPLIT = Pattern.compile("(?i)\\s*(train(ing)?|test(ing)?|val(id(ation)?)?|dev)\\s*");
+
+    /** Fewer rows than this can all differ by chance. */
+    private static final int FEWEST_ROWS = 20;
+
+    private static final int WORDS_OF_FREE_TEXT = 3;
+
+    String name() {
+        return field.name();
+    }
+
+    ColumnType type() {
+        return ColumnType.of(field.dataType());
+    }
+
+    private Stream<Object> filled() {
+        return values.stream().filter(Objects::nonNull);
+    }
+
+    long distinct() {
+        return filled().distinct().count();
+    }
+
+    /** The values of a column of numbers, with NaN for a missing one. */
+    double[] numbers() {
+        return values.stream()
+                .mapToDouble(value -> value instanceof Double number ? number : Double.NaN)
+                .toArray();
+    }
+
+    /** Whether every row says train, validation or test, and some say train and some not. */
+    boolean isSplit() {
+        long training = filled().filter(value ->
+                        value.toString().strip().toLowerCase(Locale.ROOT).startsWith("train"))
+                .count();
+        return training > 0
+                && training < filled().count()
+                && filled().allMatch(value -> SPLIT.matcher(value.toString()).matches());
+    }
+
+    /** Whether a column of text in a source with types holds many different numbers with a fraction. */
+    boolean holdsNumbersAsText() {
+        return type() == ColumnType.TEXT
+                && distinct() >= FEWEST_ROWS
+                && filled().anyMatch(value -> value.toString().contains("."))
+                && filled().map(Object::toString)
+                        .allMatch(text -> MissingValues.isUsual(text) || text.matches("-?[\\d,]*\\.?\\d+"));
+    }
+
+    /** Returns why a model cannot learn from the column, if there is a reason. */
+    Optional<String> uselessness() {
+        long sampled = filled().count();
+        long distinct = distinct();
+        if (present == 0) {
+            return Optional.of("it has no values");
+        }
+        if (type() == ColumnType.OTHER) {
+            return distinct > 1 ? Optional.of("its arrays differ in length") : Optional.empty();
+        }
+        boolean isUnique = sampled >= FEWEST_ROWS && distinct == sampled;
+        if (type() == ColumnType.TEXT) {
+            double words = filled().mapToInt(text -> text.toString().split("\\s+").length)
+                    .average()
+                    .orElse(0);
+            boolean isIdentifier = isUnique && words < WORDS_OF_FREE_TEXT && !holdsNumbersAsText();
+            return isIdentifier ? Optional.of("it is an identifier, with another text in each row") : Optional.empty();
+        }
+        if (type() != ColumnType.NUMBER || filled().anyMatch(value -> (Double) value != Math.rint((Double) value))) {
+            return Optional.empty();
+        }
+        var range = filled().mapToDouble(value -> (Double) value).summaryStatistics();
+        if (isUnique && range.getMax() - range.getMin() < 2.0 * present) {
+            return Optional.of("it counts the rows");
+        }
+        return IDENTIFIER.matcher(name()).matches() && 2 * distinct > sampled
+                ? Optional.of("it is an identifier, by its name and its many values")
+                : Optional.empty();
+    }
+}

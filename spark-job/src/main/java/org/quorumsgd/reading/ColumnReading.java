@@ -1,0 +1,194 @@
+package org.quorumsgd.reading;
+
+import static org.apache.spark.sql.functions.date_from_unix_date;
+import static org.apache.spark.sql.functions.not;
+import static org.apache.spark.sql.functions.timestamp_micros;
+import static org.apache.spark.sql.functions.udf;
+import static org.apache.spark.sql.functions.when;
+
+import java.io.Serializable;
+import java.math.BigDecimal;
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.apache.spark.sql.Column;
+import org.apache.spark.sql.api.java.UDF1;
+import org.apache.spark.sql.types.DataType;
+import org.apache.spark.sql.types.DataTypes;
+import org.apache.spark.sql.types.NullType;
+import org.jspecify.annotations.Nullable;
+import org.quorumsgd.config.InvalidInputException;
+
+/**
+ * How one column of a table is read.
+ *
+ * @param form how its values are written when they arrive as text
+ * @param pattern the date format that the user has given, or an empty text
+ * @param missing the texts that are missing values; columns of numbers and dates also accept the usual spellings
+ * @param digits the length of codes such as 01234, to which numbers are padded; 0 for other columns
+ * @param booleans how a column of text spells true and false, for when it arrives as a boolean column
+ */
+public record ColumnReading(
+        String name,
+        ColumnType type,
+        WrittenForm form,
+        String pattern,
+        List<String> missing,
+        int digits,
+        List<String> booleans)
+        implements Serializable {
+    private static final List<WrittenForm> UNAMBIGUOUS_DATES = List.of(WrittenForm.YEAR_FIRST, WrittenForm.MONTH_NAME);
+
+    public ColumnReading {
+        Objects.requireNonNull(name, "name");
+        Objects.requireNonNull(type, "type");
+        Objects.requireNonNull(form, "form");
+        Objects.requireNonNull(pattern, "pattern");
+        missing = List.copyOf(missing);
+        booleans = List.copyOf(booleans);
+    }
+
+    /** Returns the reading of a column whose source knows its type. */
+    static ColumnReading typed(String name, DataType type) {
+        return new ColumnReading(name, ColumnType.of(type), WrittenForm.NONE, "", List.of(), 0, List.of());
+    }
+
+    ColumnReading withForm(WrittenForm other, String otherPattern) {
+        return new ColumnReading(name, type, other, otherPattern, missing, digits, booleans);
+    }
+
+    ColumnReading withMissing(List<String> more) {
+        List<String> all =
+                Stream.concat(missing.stream(), more.stream()).distinct().toList();
+        return new ColumnReading(name, type, form, pattern, all, digits, booleans);
+    }
+
+    /**
+     * Converts a column to this type. A value that cannot be converted ends the job with an {@link InvalidInputException}.
+     *
+     * @param found the type that the column has
+     * @param zone the time zone of times that name none
+     */
+    Column convert(Column value, DataType found, ZoneId zone) {
+        ColumnType from = ColumnType.of(found);
+        if (type == ColumnType.OTHER) {
+            return found instanceof NullType ? value.cast("array<float>") : value;
+        }
+        if (from == ColumnType.OTHER && !(found instanceof NullType)) {
+            throw InvalidInputException.of("Invalid type of column " + name + ": " + found.catalogString()
+                    + " (expected " + (type == ColumnType.TEXT ? "text" : expected()) + ", as in training)");
+        }
+        if (from == type && (type != ColumnType.TEXT || missing.isEmpty())) {
+            return value;
+        }
+        Column text = value.cast("string");
+        boolean isTime = from == ColumnType.DATE || from == ColumnType.TIMESTAMP;
+        return switch (type) {
+            case NUMBER ->
+                form == WrittenForm.INTEGER
+                        ? parsed(text, Long::valueOf, DataTypes.LongType)
+                        : parsed(text, this::number, DataTypes.DoubleType);
+            case BOOLEAN -> parsed(text, this::truth, DataTypes.BooleanType);
+            case DATE ->
+                isTime
+                        ? value.cast("date")
+                        : date_from_unix_date(parsed(text, each -> days(each, zone), DataTypes.IntegerType));
+            case TIMESTAMP ->
+                isTime
+                        ? value.cast("timestamp")
+                        : timestamp_micros(parsed(text, each -> micros(each, zone), DataTypes.LongType));
+            default ->
+                from == ColumnType.TEXT
+                        ? when(not(text.isin(missing.toArray())), text)
+                        : parsed(text, each -> category(each, from), DataTypes.StringType);
+        };
+    }
+
+    private Column parsed(Column text, UDF1<String, @Nullable Object> parse, DataType result) {
+        UDF1<@Nullable String, @Nullable Object> unlessMissing =
+                each -> each == null || isMissing(each) ? null : parse.call(each.strip());
+        return udf(unlessMissing, result).apply(text);
+    }
+
+    private boolean isMissing(String text) {
+        return missing.contains(text) || (!WrittenNumbers.isPlain(text) && MissingValues.isUsual(text));
+    }
+
+    private Double number(String text) {
+        Double number = form.number(text);
+        if (number != null) {
+            return number;
+        }
+        if (WrittenForm.BOOLEAN.fits(text, "")) {
+            return Boolean.parseBoolean(text) ? 1.0 : 0.0;
+        }
+        throw invalid(text);
+    }
+
+    private Boolean truth(String text) {
+        return switch (whole(text).toLowerCase(Locale.ROOT)) {
+            case "true", "t", "yes", "1" -> true;
+            case "false", "f", "no", "0" -> false;
+            default -> throw invalid(text);
+        };
+    }
+
+    private @Nullable Integer days(String text, ZoneId zone) {
+        ZonedDateTime time = time(text, zone);
+        return time == null ? null : (int) time.toLocalDate().toEpochDay();
+    }
+
+    private @Nullable Long micros(String text, ZoneId zone) {
+        ZonedDateTime time = time(text, zone);
+        return time == null ? null : time.toEpochSecond() * 1_000_000 + time.getNano() / 1000;
+    }
+
+    /** A day that its month does not have, such as 31 February, is a missing value. */
+    private @Nullable ZonedDateTime time(String text, ZoneId zone) {
+        ZonedDateTime time = form.time(text, pattern, zone);
+        if (time != null || form.fits(text, pattern)) {
+            return time;
+        }
+        for (WrittenForm other : UNAMBIGUOUS_DATES) {
+            if (other.fits(text, "")) {
+                return other.time(text, "", zone);
+            }
+        }
+        throw invalid(text);
+    }
+
+    /** Restores the text of a category that another program has taken for a number or a boolean. */
+    private String category(String text, ColumnType from) {
+        if (from == ColumnType.BOOLEAN) {
+            return booleans.stream().filter(text::equalsIgnoreCase).findFirst().orElse(text);
+        }
+        String code = from == ColumnType.NUMBER ? whole(text) : text;
+        return WrittenNumbers.isInteger(code) ? "0".repeat(Math.max(0, digits - code.length())) + code : code;
+    }
+
+    /** Writes 12.0 as 12: pandas stores whole numbers as doubles when some are missing. */
+    private static String whole(String text) {
+        return text.matches("-?\\d+\\.\\d+(E\\d{1,2})?")
+                ? new BigDecimal(text).stripTrailingZeros().toPlainString()
+                : text;
+    }
+
+    private String expected() {
+        if (form != WrittenForm.NONE) {
+            return form.expected + (pattern.isEmpty() ? "" : " in the format " + pattern);
+        }
+        return switch (type) {
+            case NUMBER -> WrittenForm.PLAIN_NUMBER.expected;
+            case BOOLEAN -> WrittenForm.BOOLEAN.expected;
+            default -> WrittenForm.ISO_DATE.expected;
+        };
+    }
+
+    private InvalidInputException invalid(String text) {
+        return InvalidInputException.of(
+                "Invalid value of column " + name + ": " + text + " (expected " + expected() + ", as in training)");
+    }
+}

@@ -1,0 +1,137 @@
+package org.quorumsgd.reading;
+
+import com.univocity.parsers.csv.CsvParser;
+import com.univocity.parsers.csv.CsvParserSettings;
+import com.univocity.parsers.csv.UnescapedQuoteHandling;
+import java.io.Serializable;
+import java.io.StringReader;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * How a CSV file separates and quotes its values.
+ *
+ * @param escape what stands before a quote within quotes: a second quote as in RFC 4180, or a backslash as Spark writes it
+ * @param multiLine whether values in quotes may contain line breaks
+ */
+record CsvDialect(String encoding, String separator, String escape, boolean multiLine) implements Serializable {
+    static final String QUOTE = "\"";
+    static final String BACKSLASH = "\\";
+
+    private static final List<String> SEPARATORS = List.of(",", ";", "\t", "|");
+    private static final Pattern EXCEL_LINE = Pattern.compile("(?i)\"?sep=(.)\"?[,;\t]*\n");
+    private static final Pattern DOUBLED = quoted("[^\"]++|\"\"");
+    private static final Pattern ESCAPED = quoted("[^\"\\\\]++|\\\\.");
+    private static final Pattern DOUBLED_QUOTE = Pattern.compile("(?<!\\\\)\"\"");
+    private static final int MOST_COLUMNS = 20_480;
+
+    /** Matches a whole value in quotes. */
+    private static Pattern quoted(String part) {
+        return Pattern.compile("(?<![^,;\t|\n]) *\"((?:" + part + ")*+)\" *(?![^,;\t|\n])");
+    }
+
+    /**
+     * Detects what the user's options leave open.
+     *
+     * @param usual the escape and the line breaks to assume if the sample shows none
+     */
+    static CsvDialect of(TextSample sample, ReaderOptions options, Quoting usual, boolean basic) {
+        String head = sample.head();
+        boolean doubled = !basic
+                && DOUBLED.matcher(head)
+                        .results()
+                        .anyMatch(value -> DOUBLED_QUOTE.matcher(value.group(1)).find());
+        String escape = options.get("escape").orElse(doubled ? QUOTE : usual.escape());
+        boolean breaks = !basic
+                && (escape.equals(QUOTE) ? DOUBLED : ESCAPED)
+                        .matcher(head)
+                        .results()
+                        .anyMatch(value -> value.group(1).contains("\n"));
+        boolean multiLine =
+                options.flag("multiLine").orElse(breaks || usual.multiLine() || TextSample.isWide(sample.encoding()));
+        CsvDialect commas = new CsvDialect(sample.encoding().name(), ",", escape, multiLine);
+        Matcher excel = EXCEL_LINE.matcher(head);
+        return commas.with(options.get(ReaderOptions.SEPARATOR)
+                .map(given -> given.replace("\\t", "\t").replace("\\\\", "\\"))
+                .filter(given -> head.contains(given) || SEPARATORS.stream().noneMatch(head::contains))
+                .orElseGet(() -> excel.lookingAt() ? excel.group(1) : commas.separator(head, options)));
+    }
+
+    /** What only the rows in the middle of a file may show. */
+    record Quoting(String escape, boolean multiLine) implements Serializable {}
+
+    private CsvDialect with(String other) {
+        return new CsvDialect(encoding, other, escape, multiLine);
+    }
+
+    /** Prefers the separator that gives the first line the most names, and then the one that gives most rows one length. */
+    private String separator(String head, ReaderOptions options) {
+        String best = ",";
+        long bestScore = 0;
+        for (String each : SEPARATORS) {
+            List<List<String>> rows = with(each).rows(head, options);
+            int width = TableLayout.usualWidth(rows);
+            int first = rows.isEmpty() ? 0 : rows.get(0).size();
+            long even = rows.stream().filter(row -> row.size() == width).count();
+            long score = first > 1 && Math.abs(first - width) <= 1 && width > 1
+                    ? ((long) first << 32) + even
+                    : width > 1 ? 2 * even + (each.equals(",") ? 0 : 1) : 0;
+            if (score > bestScore) {
+                best = each;
+                bestScore = score;
+            }
+        }
+        return best;
+    }
+
+    /** Splits some lines of the file into values as Spark will; an empty value is an empty text. */
+    List<List<String>> rows(String lines, ReaderOptions options) {
+        CsvParserSettings settings = new CsvParserSettings();
+        settings.getFormat().setDelimiter(separator);
+        settings.getFormat().setLineSeparator("\n");
+        settings.getFormat().setQuote(character(options.get("quote").orElse(QUOTE)));
+        settings.getFormat().setQuoteEscape(character(escape));
+        options.get("comment").ifPresent(comment -> settings.getFormat().setComment(character(comment)));
+        settings.setCommentProcessingEnabled(options.get("comment").isPresent());
+        settings.setIgnoreLeadingWhitespaces(
+                options.flag("ignoreLeadingWhiteSpace").orElse(true));
+        settings.setIgnoreTrailingWhitespaces(
+                options.flag("ignoreTrailingWhiteSpace").orElse(true));
+        settings.setUnescapedQuoteHandling(UnescapedQuoteHandling.STOP_AT_DELIMITER);
+        settings.setNullValue("");
+        settings.setEmptyValue("");
+        settings.setMaxCharsPerColumn(-1);
+        settings.setMaxColumns(options.get("maxColumns").map(Integer::parseInt).orElse(MOST_COLUMNS));
+        settings.setReadInputOnSeparateThread(false);
+        CsvParser parser = new CsvParser(settings);
+        String text =
+                options.get("lineSep").map(end -> lines.replace(end, "\n")).orElse(lines);
+        Stream<String[]> rows = multiLine
+                ? parser.parseAll(new StringReader(text)).stream()
+                : text.lines().map(parser::parseLine).filter(Objects::nonNull);
+        return rows.map(List::of)
+                .filter(row -> row.size() > 1 || !String.join("", row).isBlank())
+                .toList();
+    }
+
+    private static char character(String option) {
+        return option.isEmpty() ? '\0' : option.charAt(0);
+    }
+
+    /** Returns the options of Spark's reader that say the same. */
+    Map<String, String> options() {
+        return Map.of(
+                ReaderOptions.ENCODING,
+                encoding,
+                ReaderOptions.SEPARATOR,
+                separator.replace("\\", "\\\\"),
+                "escape",
+                escape,
+                "multiLine",
+                String.valueOf(multiLine));
+    }
+}

@@ -1,0 +1,194 @@
+package org.quorumsgd.reading;
+
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.hadoop.fs.Path;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Row;
+import org.apache.spark.sql.SparkSession;
+import org.jspecify.annotations.Nullable;
+import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.data.io.HadoopFiles;
+import org.quorumsgd.reading.CsvDialect.Quoting;
+
+/**
+ * Opens CSV files. Each file's first lines show its encoding, separator and header, and one pass over all rows surveys the columns.
+ * The pass is repeated only if rows in the middle contradict the first lines.
+ */
+final class CsvTable {
+    private static final List<Quoting> QUOTINGS = List.of(
+            new Quoting(CsvDialect.BACKSLASH, false),
+            new Quoting(CsvDialect.QUOTE, true),
+            new Quoting(CsvDialect.BACKSLASH, true));
+
+    private CsvTable() {}
+
+    static RawTable open(ReadRequest request, SourceFiles files) {
+        RawTable table = withAnyQuoting(request, files, StandardCharsets.UTF_8);
+        Collection<ColumnSurvey> surveys = table.surveys().values();
+        boolean isWindows =
+                surveys.stream().anyMatch(survey -> !survey.undecodable().isEmpty())
+                        && surveys.stream().noneMatch(ColumnSurvey::hasAccents)
+                        && request.options().get(ReaderOptions.ENCODING).isEmpty();
+        return isWindows && !request.basic() ? withAnyQuoting(request, files, TextSample.WINDOWS) : table;
+    }
+
+    private static RawTable withAnyQuoting(ReadRequest request, SourceFiles files, Charset ofAscii) {
+        RawTable doubtful = null;
+        InvalidInputException malformed = null;
+        for (Quoting quoting : request.basic() ? QUOTINGS.subList(0, 1) : QUOTINGS) {
+            try {
+                RawTable table = surveyed(request, files, inspect(request, files, quoting, ofAscii));
+                boolean isContradicted = quoting.equals(QUOTINGS.get(0))
+                        && request.options().get("escape").isEmpty()
+                        && table.surveys().values().stream().anyMatch(ColumnSurvey::hasDoubledQuotes);
+                if (!isContradicted) {
+                    return table;
+                }
+                doubtful = table;
+            } catch (InvalidInputException e) {
+                if (!e.problems().get(0).startsWith(CsvFile.MALFORMED)) {
+                    throw e;
+                }
+                malformed = malformed == null ? e : malformed;
+            }
+        }
+        if (doubtful == null) {
+            throw Objects.requireNonNull(malformed);
+        }
+        return doubtful;
+    }
+
+    private static List<CsvFile> inspect(ReadRequest request, SourceFiles files, Quoting quoting, Charset ofAscii) {
+
+        Inspector inspector = new Inspector(
+                request.options(),
+                quoting,
+                ofAscii.name(),
+                request.header().orElse(null),
+                request.knownNames(),
+                request.basic());
+        List<CsvFile> found = files.inspect(request.session(), inspector).stream()
+                .flatMap(Arrays::stream)
+                .toList();
+        if (found.isEmpty()) {
+            throw InvalidInputException.of(
+                    "Invalid table " + request.path() + ": no line (expected names of columns, then rows)");
+        }
+        CsvFile first = found.get(0);
+        if (request.basic() || !first.layout().header()) {
+            return found.stream()
+                    .map(file -> new CsvFile(file.name(), first.dialect(), first.layout()))
+                    .toList();
+        }
+        for (CsvFile file : found) {
+            if (!lowerCase(file.layout().names())
+                    .equals(lowerCase(first.layout().names()))) {
+                throw InvalidInputException.of("Invalid header of " + file.name() + ": "
+                        + String.join(", ", file.layout().names()) + " (expected the columns of " + first.name()
+                        + " in any order: " + String.join(", ", first.layout().names()) + ")");
+            }
+        }
+        return found;
+    }
+
+    private static Set<String> lowerCase(List<String> names) {
+        return names.stream().map(name -> name.toLowerCase(Locale.ROOT)).collect(Collectors.toSet());
+    }
+
+    /** Inspects one file, and finds nothing if it is empty. */
+    private record Inspector(
+            ReaderOptions options,
+            Quoting quoting,
+            String ofAscii,
+            @Nullable Boolean header,
+            Set<String> known,
+            boolean basic)
+            implements SourceFiles.Inspection<CsvFile[]> {
+        @Override
+        public CsvFile[] of(HadoopFiles hadoop, Path file) throws IOException {
+            Optional<Charset> named = options.get(ReaderOptions.ENCODING).map(Charset::forName);
+            // New data may be in UTF-8 although the training data needed the option.
+            boolean isHint = !known.isEmpty()
+                    && named.filter(encoding -> encoding.name().matches("windows-1252|ISO-8859-1"))
+                            .isPresent();
+            TextSample sample = TextSample.of(
+                    hadoop, file, named.filter(encoding -> !isHint), named.orElse(Charset.forName(ofAscii)));
+            CsvDialect dialect = CsvDialect.of(sample, options, quoting, basic);
+            List<List<String>> head = dialect.rows(sample.head(), options);
+            if (head.isEmpty()) {
+                return new CsvFile[0];
+            }
+            List<List<String>> tail = sample.isWhole() ? head : dialect.rows(sample.tail(), options);
+            TableLayout layout = basic
+                    ? TableLayout.plain(head.get(0), Optional.ofNullable(header))
+                    : TableLayout.of(head, tail, Optional.ofNullable(header), known);
+            return new CsvFile[] {new CsvFile(file.toString(), dialect, layout)};
+        }
+    }
+
+    private static RawTable surveyed(ReadRequest request, SourceFiles files, List<CsvFile> found) {
+        Collection<List<CsvFile>> groups = found.stream()
+                .collect(Collectors.groupingBy(
+                        file -> List.of(file.dialect(), file.layout().names()),
+                        LinkedHashMap::new,
+                        Collectors.toList()))
+                .values();
+        ReaderOptions options = request.options();
+        Function<SparkSession, Dataset<Row>> rows = session -> groups.stream()
+                .map(group -> read(session, files, group, options))
+                .reduce(Dataset::unionByName)
+                .orElseThrow();
+        CsvFile first = found.get(0);
+        return new RawTable(
+                rows,
+                RawTable.Typing.UNTYPED,
+                ColumnSurvey.of(rows.apply(request.session()), options),
+                first.dialect().separator(),
+                first.layout().header(),
+                notes(found, options));
+    }
+
+    private static Dataset<Row> read(
+            SparkSession session, SourceFiles files, List<CsvFile> group, ReaderOptions options) {
+        Set<List<String>> skipped = new LinkedHashSet<>();
+        group.forEach(file -> skipped.addAll(file.layout().skipped()));
+        boolean isReport = group.stream().anyMatch(file -> file.layout().hasEmptyRows());
+        return group.get(0)
+                .read(session, files.only(group.stream().map(CsvFile::name).toList()), options, skipped, isReport);
+    }
+
+    private static List<String> notes(List<CsvFile> files, ReaderOptions options) {
+        List<String> notes = new ArrayList<>();
+        for (CsvFile file : files) {
+            String name = new Path(file.name()).getName();
+            if (file.dialect().encoding().equals(TextSample.WINDOWS.name())
+                    && options.get(ReaderOptions.ENCODING).isEmpty()) {
+                notes.add(name
+                        + " is not in UTF-8 and is read as windows-1252; the option encoding names another encoding");
+            }
+            file.layout().notes().forEach(note -> notes.add(name + ": " + note));
+        }
+        int most = 10;
+        return notes.size() <= most
+                ? notes
+                : Stream.concat(
+                                notes.stream().limit(most),
+                                Stream.of("There are " + (notes.size() - most) + " more such notes"))
+                        .toList();
+    }
+}

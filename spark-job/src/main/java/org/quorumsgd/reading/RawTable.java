@@ -1,0 +1,43 @@
+package org.quorumsgd.reading;
+
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Row;
+import org.apache.spark.sql.SparkSession;
+
+/**
+ * A source as it came, before its texts are converted.
+ *
+ * @param rows opens the rows in any session without looking at the files again
+ * @param surveys the surveys of those columns of text that may hold something else
+ * @param separator the separator of a CSV file; empty for other sources
+ * @param notes what the user should know about the reading, one line each
+ */
+record RawTable(
+        Function<SparkSession, Dataset<Row>> rows,
+        Typing typing,
+        Map<String, ColumnSurvey> surveys,
+        String separator,
+        boolean header,
+        List<String> notes) {
+
+    /** How far the source's own types can be trusted. */
+    enum Typing {
+        /** Everything is text, as in CSV. */
+        UNTYPED,
+        /** There are no dates, and one stray text turns a column of numbers into text, as in JSON. */
+        LOOSE,
+        /** A column of text is text, unless all of its values are dates. */
+        TYPED
+    }
+
+    static RawTable of(Function<SparkSession, Dataset<Row>> rows, Typing typing, List<String> notes) {
+        return new RawTable(rows, typing, Map.of(), "", true, notes);
+    }
+
+    RawTable withSurveys(Map<String, ColumnSurvey> found) {
+        return new RawTable(rows, typing, found, separator, header, notes);
+    }
+}

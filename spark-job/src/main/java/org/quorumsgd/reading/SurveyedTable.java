@@ -1,0 +1,144 @@
+package org.quorumsgd.reading;
+
+import java.time.ZoneId;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import org.apache.spark.sql.Column;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Row;
+import org.apache.spark.sql.SparkSession;
+import org.apache.spark.sql.types.StructField;
+import org.apache.spark.sql.types.StructType;
+import org.quorumsgd.data.ComposedText;
+
+/** A source whose columns of text have been surveyed, so that it can be read as a training table or as new data. */
+public final class SurveyedTable {
+    /** The first rows of a source with types show which columns of text cannot be dates. */
+    private static final int PEEKED_ROWS = 1000;
+
+    private final RawTable table;
+    private final StructType schema;
+    private final ReaderOptions options;
+    private final boolean basic;
+    private final String zone;
+
+    /**
+     * Surveys a source with types; one without has been surveyed when it was opened.
+     *
+     * @param wanted the columns that will be used
+     */
+    SurveyedTable(RawTable source, ReadRequest request, Predicate<String> wanted) {
+        Dataset<Row> rows = composed(source.rows().apply(request.session()));
+        schema = rows.schema();
+        options = request.options();
+        basic = request.basic();
+        zone = ZoneId.of(request.session().conf().get("spark.sql.session.timeZone"), ZoneId.SHORT_IDS)
+                .getId();
+        table = source.typing() == RawTable.Typing.UNTYPED || (basic && source.typing() == RawTable.Typing.TYPED)
+                ? source
+                : source.withSurveys(survey(rows, source.typing(), request.trained(), wanted));
+    }
+
+    private Map<String, ColumnSurvey> survey(
+            Dataset<Row> rows, RawTable.Typing typing, Optional<TableReading> trained, Predicate<String> wanted) {
+        List<String> texts = Arrays.stream(schema.fields())
+                .filter(field -> ColumnType.of(field.dataType()) == ColumnType.TEXT)
+                .map(StructField::name)
+                .filter(wanted)
+                .toList();
+        if (trained.isPresent()) {
+            texts = trained.get().columns().stream()
+                    .filter(column -> column.type() != ColumnType.TEXT)
+                    .flatMap(column -> TableReading.find(schema, column.name()).stream())
+                    .map(StructField::name)
+                    .filter(texts::contains)
+                    .toList();
+        } else if (typing == RawTable.Typing.TYPED && !texts.isEmpty()) {
+            List<String> all = texts;
+            List<Row> first = TaskErrors.unwrapped(() -> select(rows, all).takeAsList(PEEKED_ROWS));
+            texts = IntStream.range(0, all.size())
+                    .filter(i -> mayBeDates(first, i))
+                    .mapToObj(all::get)
+                    .toList();
+        }
+        return texts.isEmpty() ? Map.of() : ColumnSurvey.of(select(rows, texts), options);
+    }
+
+    private boolean mayBeDates(List<Row> rows, int column) {
+        ColumnSurvey survey = new ColumnSurvey();
+        rows.stream().filter(row -> !row.isNullAt(column)).forEach(row -> survey.add(row.getString(column), options));
+        return Arrays.stream(WrittenForm.values())
+                .anyMatch(form -> form.isDate() && form != WrittenForm.YEAR_MONTH && survey.fits(form));
+    }
+
+    private static Dataset<Row> select(Dataset<Row> rows, List<String> names) {
+        return rows.select(names.stream().map(TableReading::quoted).toArray(Column[]::new));
+    }
+
+    /** Gives the columns names whose accents are stored in the usual way. */
+    private static Dataset<Row> composed(Dataset<Row> rows) {
+        String[] composed = Arrays.stream(rows.columns()).map(ComposedText::of).toArray(String[]::new);
+        return Arrays.equals(rows.columns(), composed) ? rows : rows.toDF(composed);
+    }
+
+    public List<String> columns() {
+        return List.of(schema.fieldNames());
+    }
+
+    /** Reads the source as a training table with this label, detecting the type of each wanted column. */
+    public OpenedTable detected(SparkSession session, String label, Predicate<String> wanted) {
+        TableReading all = new TypeDetection(table, options, label, basic).reading(schema, zone);
+        return opened(
+                session,
+                all.withColumns(all.columns().stream()
+                        .filter(column -> wanted.test(column.name()))
+                        .toList()));
+    }
+
+    /** Reads the source with the types that {@code data.detection = basic} gives. */
+    OpenedTable detectedBasically(SparkSession session) {
+        RawTable basis = table.typing() == RawTable.Typing.TYPED ? table.withSurveys(Map.of()) : table;
+        return opened(session, new TypeDetection(basis, options, "", true).reading(schema, zone));
+    }
+
+    /** Reads the source as new data for a model. */
+    OpenedTable like(SparkSession session, TableReading trained) {
+        return opened(session, trained.withColumns(new NewDataForms(trained, table, schema, options).columns()));
+    }
+
+    private OpenedTable opened(SparkSession session, TableReading reading) {
+        return new OpenedTable(composed(table.rows().apply(session)), reading, table.notes());
+    }
+
+    /** Returns the columns of a reading that stay text although they were probably meant as something else. */
+    public Map<String, UnclearColumn> unclear(TableReading reading) {
+        TypeDetection detection = new TypeDetection(table, options, "", basic);
+        Map<String, UnclearColumn> unclear = new LinkedHashMap<>();
+        reading.columns()
+                .forEach(column -> detection.doubt(column).ifPresent(doubt -> unclear.put(column.name(), doubt)));
+        return unclear;
+    }
+
+    /** Whether the column is the index that pandas or R saves with a data frame, or an unnamed column without values. */
+    public boolean isIndex(String name) {
+        if (basic || name.matches("__index_level_\\d+__|Unnamed: \\d+(\\.\\d+)?")) {
+            return !basic;
+        }
+        ColumnSurvey survey = table.surveys().get(name);
+        return survey != null
+                && isUnnamed(name)
+                && (survey.distinct() == 0 || (name.equals("_c0") && survey.fits(WrittenForm.INTEGER)));
+    }
+
+    /** Whether the header has no name for this column although it has names for others. */
+    public boolean isUnnamed(String name) {
+        return table.typing() == RawTable.Typing.UNTYPED
+                && name.matches("_c\\d+")
+                && columns().stream().anyMatch(other -> !other.matches("_c\\d+"));
+    }
+}

@@ -1,0 +1,181 @@
+package org.quorumsgd.reading;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.Serializable;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.spark.sql.Column;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Row;
+import org.apache.spark.sql.functions;
+import org.apache.spark.sql.types.StructField;
+import org.apache.spark.sql.types.StructType;
+import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.data.ComposedText;
+
+/**
+ * How the table of a training run was read. The run saves it, so that new data is read in the same way.
+ *
+ * @param format the version of this file
+ * @param separator the separator of a CSV file; empty for other sources
+ * @param header whether the source names its columns
+ * @param decimalComma whether numbers in text have a decimal comma
+ * @param zone the time zone of times that name none
+ * @param columns the columns that the run uses
+ */
+public record TableReading(
+        int format, String separator, boolean header, boolean decimalComma, String zone, List<ColumnReading> columns)
+        implements Serializable {
+    /** The name of the file in a run directory. */
+    public static final String NAME = "reading.json";
+
+    static final int FORMAT = 1;
+
+    public TableReading {
+        Objects.requireNonNull(separator, "separator");
+        zone = ZoneId.of(zone).getId();
+        columns = List.copyOf(columns);
+    }
+
+    /**
+     * Returns a column of any DataFrame in the type that it had in training. This starts no Spark job.
+     *
+     * @throws InvalidInputException if the DataFrame has no such column, or one whose type cannot mean the same
+     */
+    public Column column(StructType schema, String name) {
+        return forUnseenRows().exactColumn(schema, name);
+    }
+
+    /** Returns the rows with the run's columns in their training types. Other columns stay, and absent ones stay absent. */
+    public Dataset<Row> apply(Dataset<Row> rows) {
+        return forUnseenRows().applyExactly(rows);
+    }
+
+    /** Returns one line for each column whose texts are interpreted in a way that the user may want to check. */
+    public List<String> conversions() {
+        Set<WrittenForm> obvious = Set.of(
+                WrittenForm.NONE,
+                WrittenForm.INTEGER,
+                WrittenForm.PLAIN_NUMBER,
+                WrittenForm.BOOLEAN,
+                WrittenForm.ISO_DATE,
+                WrittenForm.YEAR_FIRST);
+        Map<String, List<String>> names = new LinkedHashMap<>();
+        for (ColumnReading column : columns) {
+            if (!obvious.contains(column.form())) {
+                names.computeIfAbsent("Read as " + column.form().expected, how -> new ArrayList<>())
+                        .add(column.name());
+            }
+            if (column.type() != ColumnType.TEXT && column.missing().stream().anyMatch(text -> !text.isEmpty())) {
+                String how = "\"" + String.join("\", \"", column.missing()) + "\" read as missing";
+                names.computeIfAbsent(how, unknown -> new ArrayList<>()).add(column.name());
+            }
+        }
+        return names.entrySet().stream()
+                .map(each -> each.getKey() + ": " + String.join(", ", each.getValue()))
+                .toList();
+    }
+
+    /** Rows that have not been surveyed may have fractions and separators where the training rows had none. */
+    private TableReading forUnseenRows() {
+        return withColumns(columns.stream()
+                .map(column -> column.form() == WrittenForm.INTEGER || column.form() == WrittenForm.PLAIN_NUMBER
+                        ? column.withForm(decimalOf(column), "")
+                        : column)
+                .toList());
+    }
+
+    /** Returns the decimal separator that a column of numbers had in training. */
+    WrittenForm decimalOf(ColumnReading column) {
+        boolean comma =
+                column.form() == WrittenForm.DECIMAL_COMMA || (column.form() == WrittenForm.INTEGER && decimalComma);
+        return comma ? WrittenForm.DECIMAL_COMMA : WrittenForm.DECIMAL_POINT;
+    }
+
+    TableReading withColumns(List<ColumnReading> others) {
+        return new TableReading(format, separator, header, decimalComma, zone, others);
+    }
+
+    Column exactColumn(StructType schema, String name) {
+        StructField field = find(schema, name)
+                .orElseThrow(() -> InvalidInputException.of(
+                        "Invalid column " + name + ": none (expected the column that the model was trained with)"));
+        return columns.stream()
+                .filter(column -> column.name().equals(name))
+                .findFirst()
+                .map(column -> convert(column, field))
+                .orElseGet(() -> quoted(field.name()));
+    }
+
+    Dataset<Row> applyExactly(Dataset<Row> rows) {
+        StructType schema = rows.schema();
+        Map<String, Column> converted = new LinkedHashMap<>();
+        for (ColumnReading column : columns) {
+            find(schema, column.name()).ifPresent(field -> {
+                Column raw = quoted(field.name());
+                Column value = column.convert(raw, field.dataType(), ZoneId.of(zone));
+                if (!value.equals(raw) || !field.name().equals(column.name())) {
+                    converted.put(column.name(), value);
+                }
+            });
+        }
+        return converted.isEmpty() ? rows : rows.withColumns(converted);
+    }
+
+    private Column convert(ColumnReading column, StructField field) {
+        return column.convert(quoted(field.name()), field.dataType(), ZoneId.of(zone));
+    }
+
+    /** Finds a column by its name, or else by a name that differs only in case or in how accents are stored. */
+    static Optional<StructField> find(StructType schema, String name) {
+        return Arrays.stream(schema.fields())
+                .filter(field -> field.name().equals(name))
+                .findFirst()
+                .or(() -> Arrays.stream(schema.fields())
+                        .filter(field -> ComposedText.of(field.name()).equalsIgnoreCase(name))
+                        .findFirst());
+    }
+
+    /** Returns the column of this name, which may contain points and backticks. */
+    public static Column quoted(String name) {
+        return functions.col("`" + name.replace("`", "``") + "`");
+    }
+
+    public String toJson() {
+        try {
+            return new ObjectMapper().writerWithDefaultPrettyPrinter().writeValueAsString(this) + "\n";
+        } catch (JsonProcessingException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /**
+     * Parses the text of {@link #toJson}.
+     *
+     * @param source the file's name for error messages
+     */
+    public static TableReading fromJson(String json, String source) {
+        ObjectMapper mapper = new ObjectMapper();
+        try {
+            JsonNode tree = mapper.readTree(json);
+            if (tree.path("format").asInt() != FORMAT) {
+                throw InvalidInputException.of("Invalid format of " + source + ": "
+                        + tree.path("format").asText("none") + " (expected " + FORMAT
+                        + "; a later format needs a later version of Quorum)");
+            }
+            return mapper.treeToValue(tree, TableReading.class);
+        } catch (JsonProcessingException e) {
+            throw InvalidInputException.of(
+                    "Invalid " + source + ": " + e.getOriginalMessage() + " (expected the file that the run wrote)");
+        }
+    }
+}

@@ -1,0 +1,126 @@
+package org.quorumsgd.init;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Row;
+import org.apache.spark.sql.SparkSession;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.quorumsgd.config.TrainingLoss;
+import org.quorumsgd.reading.Sources;
+
+final class FirstLookTest {
+    private static SparkSession session;
+
+    @TempDir
+    private Path directory;
+
+    @BeforeAll
+    static void open() {
+        session = Sources.session();
+    }
+
+    @AfterAll
+    static void close() {
+        session.stop();
+    }
+
+    private Path write(String name, String text) throws IOException {
+        Files.createDirectories(directory.resolve(name).getParent());
+        return Files.writeString(directory.resolve(name), text);
+    }
+
+    private final Random random = new Random(1);
+
+    private FirstLook look(String header, IntFunction<String> row) throws IOException {
+        String text = IntStream.range(0, 200).mapToObj(row).collect(Collectors.joining("\n", header + "\n", "\n"));
+        return FirstLook.at(session, Sources.configuration(write("table.csv", text), ""), Optional.of("y"));
+    }
+
+    private String noise() {
+        return String.valueOf(random.nextDouble());
+    }
+
+    @Test
+    void countersAndIdentifiersAreLeftOutAndUsefulColumnsKept() throws IOException {
+        FirstLook look = look(
+                ",Order,customer,user_id,nothing,store_id,cents,ticket,remark,fold,y",
+                i -> String.join(
+                        ",",
+                        "" + i,
+                        "" + (1000 + i),
+                        "C" + i,
+                        "" + 7919 * i,
+                        "",
+                        "" + i % 5,
+                        "" + (i * i + 7),
+                        "T" + i % 190,
+                        "the customer called " + i + " times",
+                        List.of("train", "validation", "test").get(i % 3),
+                        noise()));
+        assertThat(look.leftOut()).containsOnlyKeys("_c0", "Order", "customer", "user_id", "nothing");
+        assertThat(look.split()).contains("fold");
+        assertThat(look.loss()).isEqualTo(TrainingLoss.SQUARED);
+        assertThat(look.warnings()).isEmpty();
+    }
+
+    @Test
+    void leaksOfANumberAreNamed() throws IOException {
+        FirstLook look = look("casual,registered,gross,root,x,y", i -> {
+            int casual = random.nextInt(100);
+            int y = casual + random.nextInt(500);
+            return casual + "," + (y - casual) + "," + (y + casual) + "," + Math.sqrt(y) + "," + noise() + "," + y;
+        });
+        assertThat(look.warnings())
+                .map(warning -> warning.substring(0, warning.indexOf(',')))
+                .containsExactly(
+                        "Column root determines the label y",
+                        "The label y is the sum of the columns casual and registered",
+                        "The label y is the difference of the columns gross and casual");
+        assertThat(look.leftOut()).isEmpty();
+    }
+
+    @Test
+    void leaksOfAClassAreNamed() throws IOException {
+        FirstLook look = look("copy,status,left_on,score,plan,y", i -> {
+            boolean left = i % 4 == 0;
+            String y = left ? "yes" : "no";
+            return String.join(
+                    ",",
+                    y,
+                    left ? "closed" : "open" + i % 3,
+                    left ? noise() : "",
+                    "" + (random.nextDouble() + (left ? 1 : 0)),
+                    "p" + i % 6,
+                    y);
+        });
+        assertThat(look.warnings())
+                .map(warning -> warning.split(" ", -1)[1])
+                .containsExactly("copy", "status", "left_on", "score");
+        assertThat(look.classes()).containsExactly("no", "yes");
+    }
+
+    @Test
+    void theSampleDoesNotDependOnTheLayout() {
+        Dataset<Row> rows = session.range(50_000).toDF();
+        List<List<Object>> samples = Stream.of(
+                        rows, rows.sort(rows.col("id").desc()).repartition(3))
+                .map(table ->
+                        RowSample.of(table, List.of(table.schema().fields())).column(0))
+                .toList();
+        assertThat(samples.get(0)).hasSize(20_000).isEqualTo(samples.get(1));
+    }
+}

@@ -1,0 +1,121 @@
+package org.quorumsgd.reading;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Row;
+import org.apache.spark.sql.SparkSession;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.quorumsgd.config.InvalidInputException;
+
+/** New data is read as the training table was, whatever it looks like by itself. */
+final class NewDataTest {
+    private static SparkSession session;
+
+    @TempDir
+    private Path directory;
+
+    @BeforeAll
+    static void open() {
+        session = Sources.session();
+    }
+
+    @AfterAll
+    static void close() {
+        session.stop();
+    }
+
+    private Path write(String name, String text) throws IOException {
+        Files.createDirectories(directory.resolve(name).getParent());
+        return Files.writeString(directory.resolve(name), text);
+    }
+
+    private static final String TRAINING = """
+            zip;member;joined;amount;visits
+            01234;True;14/11/2024;1.119,60;26
+            80331;unclear;02/03/2024;7,5;3
+            """;
+    private static final String EXPECTED =
+            "{\"zip\":\"01234\",\"member\":\"True\",\"joined\":\"2024-07-09T00:00:00.000Z\",\"amount\":1120.0,\"visits\":2.5}";
+
+    private TableReading trained() throws IOException {
+        TableOpener opener = new TableOpener(Sources.configuration(write("train.csv", TRAINING), ""));
+        opener.open(session);
+        return TableReading.fromJson(opener.reading().toJson(), TableReading.NAME);
+    }
+
+    private OpenedTable opened(String text) throws IOException {
+        String path = write("new.csv", text).toString();
+        return TableOpener.openNew(session, "--data", path, Optional.of("csv"), Map.of(), Optional.of(trained()));
+    }
+
+    private List<String> rows(String text) throws IOException {
+        return Sources.json(opened(text).typed().select("zip", "member", "joined", "amount", "visits"));
+    }
+
+    @Test
+    void textIsParsedAsInTraining() throws IOException {
+        assertThat(rows("zip;member;joined;amount;visits\n01234;True;09/07/2024;1.120;2,5\n"))
+                .containsExactly(EXPECTED);
+    }
+
+    @Test
+    void aFileOfAnotherKindIsReadIfItsValuesAreClear() throws IOException {
+        assertThat(rows("Visits,amount,joined,member,zip\n2.5,\"1,120\",2024-07-09,True,01234\n"))
+                .containsExactly(EXPECTED);
+        assertThatThrownBy(() -> rows("zip,member,joined,amount,visits\n01234,True,2024-07-09,1.120,2\n"))
+                .hasMessageStartingWith(
+                        "Invalid column amount: written as 1.120 (expected numbers that show their decimal separator");
+    }
+
+    @Test
+    void theRawRowsAreAsTheyCame() throws IOException {
+        assertThat(Sources.json(opened("amount;phone;slot;version\n1.120;+100001;14:30;1.10\n")
+                        .raw()))
+                .containsExactly(
+                        "{\"amount\":\"1.120\",\"phone\":\"+100001\",\"slot\":\"14:30\",\"version\":\"1.10\"}");
+    }
+
+    @Test
+    void columnsOfOtherTypesGetTheirTrainingTypes() throws IOException {
+        TableReading trained = trained();
+        Dataset<Row> guessed =
+                session.sql("select 1234d zip, true member, '09/07/2024' joined, 1120d amount, '2,5' visits");
+        assertThat(Sources.json(trained.apply(guessed))).containsExactly(EXPECTED);
+        Dataset<Row> empty =
+                trained.apply(session.sql("select null zip, double('NaN') member, double('NaN') joined, null amount"));
+        assertThat(empty.schema().catalogString())
+                .isEqualTo("struct<zip:string,member:string,joined:timestamp,amount:double>");
+        assertThat(Sources.json(empty)).containsExactly("{}");
+    }
+
+    @Test
+    void aValueThatCannotMeanTheSameIsRejected() throws IOException {
+        TableReading trained = trained();
+        assertThatThrownBy(() -> Sources.json(trained.apply(session.sql("select 45482 joined"))))
+                .hasMessage(
+                        "Invalid value of column joined: 45482 (expected a date such as 31/12/2026, as in training)");
+        assertThatThrownBy(() -> Sources.json(trained.apply(session.sql("select date'2024-07-09' amount"))))
+                .hasMessageStartingWith("Invalid value of column amount: 2024-07-09");
+        assertThatThrownBy(() -> trained.apply(session.sql("select array(1) zip")))
+                .hasMessage("Invalid type of column zip: array<int> (expected text, as in training)");
+    }
+
+    @Test
+    void aDamagedOrLaterRecordIsRejected() {
+        for (String json : List.of("", "{\"format\":2}", "{\"format\":1}", "{\"format\":1,")) {
+            assertThatThrownBy(() -> TableReading.fromJson(json, "reading.json"))
+                    .isInstanceOf(InvalidInputException.class);
+        }
+    }
+}

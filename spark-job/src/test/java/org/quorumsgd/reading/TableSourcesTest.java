@@ -1,0 +1,152 @@
+package org.quorumsgd.reading;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
+import org.apache.parquet.example.data.Group;
+import org.apache.parquet.example.data.simple.SimpleGroup;
+import org.apache.parquet.hadoop.ParquetWriter;
+import org.apache.parquet.hadoop.example.ExampleParquetWriter;
+import org.apache.parquet.schema.MessageType;
+import org.apache.parquet.schema.MessageTypeParser;
+import org.apache.spark.sql.SparkSession;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Folders, Parquet files, lake tables and workbooks. */
+final class TableSourcesTest {
+    private static SparkSession session;
+
+    @TempDir
+    private Path directory;
+
+    @BeforeAll
+    static void open() {
+        session = Sources.session();
+    }
+
+    @AfterAll
+    static void close() {
+        session.stop();
+    }
+
+    private Path write(String name, String text) throws IOException {
+        Files.createDirectories(directory.resolve(name).getParent());
+        return Files.writeString(directory.resolve(name), text);
+    }
+
+    private void parquet(String name, String columns, Consumer<Group> values) throws IOException {
+        MessageType schema = MessageTypeParser.parseMessageType("message table {" + columns + "}");
+        var file = new org.apache.hadoop.fs.Path(directory.resolve(name).toString());
+        try (ParquetWriter<Group> writer =
+                ExampleParquetWriter.builder(file).withType(schema).build()) {
+            Group row = new SimpleGroup(schema);
+            values.accept(row);
+            writer.write(row);
+        }
+    }
+
+    private List<String> rows(String name) {
+        return Sources.rows(session, directory.resolve(name), "");
+    }
+
+    @Test
+    void theFilesOfAFolderAreReadByTheirHeaders() throws IOException {
+        write("months/a.csv", "amount,visits\n1.5,2\n");
+        write("months/b.csv", "visits;amount\n4;3.5\n");
+        write("months/empty.csv", "");
+        write("months/README.txt", "Exported each month.\n");
+        assertThat(rows("months")).containsExactly("{\"amount\":1.5,\"visits\":2}", "{\"amount\":3.5,\"visits\":4}");
+        write("months/c.csv", "amount,calls\n1,2\n");
+        assertThatThrownBy(() -> rows("months/*.csv"))
+                .hasMessageMatching("Invalid header of .*c.csv: amount, calls .*");
+    }
+
+    @Test
+    void manyPartitionsAreInspectedByTheExecutors() throws IOException {
+        for (int day = 0; day < 70; day++) {
+            write("days/day=" + day + "/part.csv", day % 2 == 0 ? "a,b\n1,x\n" : "b,a\nx,1\n");
+        }
+        assertThat(rows("days")).hasSize(70).allMatch(row -> row.matches("\\{\"a\":1,\"b\":\"x\",\"day\":\\d+}"));
+    }
+
+    @Test
+    void parquetFromPandasHasTimesAndDatesButNoIndex() throws IOException {
+        parquet(
+                "frame.parquet",
+                "optional int64 seen (TIMESTAMP(NANOS,false)); optional binary joined (STRING); optional binary zip (STRING); optional int64 __index_level_0__;",
+                row -> row.append("seen", 1_700_000_000_123_456_789L)
+                        .append("joined", "14/11/2024")
+                        .append("zip", "12345")
+                        .append("__index_level_0__", 0L));
+        assertThat(rows("frame.parquet"))
+                .containsExactly(
+                        "{\"seen\":\"2023-11-14T22:13:20.123Z\",\"joined\":\"2024-11-14T00:00:00.000Z\",\"zip\":\"12345\"}");
+    }
+
+    @Test
+    void parquetFilesMayDifferInTheirTypes() throws IOException {
+        parquet("parts/a.parquet", "optional int32 x; optional double city;", row -> row.append("x", 1));
+        parquet(
+                "parts/b.parquet",
+                "optional double x; optional binary city (STRING);",
+                row -> row.append("x", 2.5).append("city", "Lyon"));
+        assertThat(rows("parts")).containsExactly("{\"x\":1.0}", "{\"x\":2.5,\"city\":\"Lyon\"}");
+    }
+
+    @Test
+    void aLakeTableIsReadByItsLogOrRejected() throws IOException {
+        parquet("delta/day=1/old.parquet", "optional int32 x;", row -> row.append("x", 1));
+        parquet("delta/day=1/new.parquet", "optional int32 x;", row -> row.append("x", 2));
+        write("delta/_delta_log/00000000000000000000.json", "{\"add\":{\"path\":\"day=1/old.parquet\"}}");
+        write(
+                "delta/_delta_log/00000000000000000001.json",
+                "{\"remove\":{\"path\":\"day=1/old.parquet\"}}\n{\"add\":{\"path\":\"day=1/new.parquet\"}}");
+        assertThat(rows("delta")).containsExactly("{\"x\":2,\"day\":1}");
+        assertThatThrownBy(() -> rows("delta/*/*.parquet")).hasMessageContaining("without a pattern");
+        parquet("hudi/part.parquet", "optional int32 x;", row -> row.append("x", 1));
+        write("hudi/.hoodie/hoodie.properties", "");
+        assertThatThrownBy(() -> rows("hudi")).hasMessageContaining("a Hudi table");
+    }
+
+    @Test
+    void aWorkbookIsReadFromItsLargestSheet() throws IOException {
+        Map<String, String> parts = Map.of(
+                "workbook.xml",
+                        "<workbook xmlns:r='r'><sheet name='Notes' r:id='a'/><sheet name='Rents' r:id='b'/></workbook>",
+                "_rels/workbook.xml.rels",
+                        "<r><Relationship Id='a' Target='worksheets/a.xml'/><Relationship Id='b' Target='/xl/worksheets/b.xml'/></r>",
+                "styles.xml",
+                        "<s><numFmt numFmtId='164' formatCode='0.0 &quot;days&quot;'/><cellXfs><xf numFmtId='164'/><xf numFmtId='14'/></cellXfs></s>",
+                "sharedStrings.xml", "<sst><si><t>city</t></si><si><r><t>Kö</t></r><r><t>ln</t></r></si></sst>",
+                "worksheets/a.xml", "<w><row><c t='str'><v>note</v></c></row><row><c t='b'><v>1</v></c></row></w>",
+                "worksheets/b.xml", """
+                        <w><row r='1'><c r='B1' t='inlineStr'><is><t>Rents</t></is></c></row>
+                        <row r='3'><c r='B3' t='s'><v>0</v></c><c t='str'><v>since</v></c><c t='str'><v>rent</v></c></row>
+                        <row r='4'><c r='B4' t='s'><v>1</v></c><c s='1'><v>44269</v></c><c><f>1+1</f><v>1.125</v></c></row>
+                        <row r='5'><c r='C5' s='1'><v>43831</v></c><c t='e'><v>#N/A</v></c></row></w>""");
+        Path file = directory.resolve("rents.xlsx");
+        try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(file))) {
+            for (Map.Entry<String, String> part : parts.entrySet()) {
+                zip.putNextEntry(new ZipEntry("xl/" + part.getKey()));
+                zip.write(part.getValue().getBytes(StandardCharsets.UTF_8));
+            }
+        }
+        assertThat(rows("rents.xlsx"))
+                .containsExactly(
+                        "{\"city\":\"Köln\",\"since\":\"2021-03-14\",\"rent\":1.125}", "{\"since\":\"2020-01-01\"}");
+        assertThat(Sources.rows(session, file, "data.options = [\"sheet=Notes\"]"))
+                .containsExactly("{\"note\":true}");
+    }
+}

@@ -52,10 +52,10 @@ final class Warnings {
     /**
      * On a flat loss an exchange multiplies an agent's distance to the centre of mass by 1 - alpha (QSGD), and the
      * distance between the centre of mass and the quorum variable by 1 - alpha (p + 1) (EASGD), alpha = eta k. Curvature
-     * only narrows the stable range.
+     * only narrows the stable range. With several groups, p is the size of one.
      */
     static Optional<String> coupling(Configuration configuration) {
-        int agents = configuration.value(Keys.AGENTS);
+        int agents = Math.max(1, configuration.value(Keys.AGENTS) / configuration.value(Keys.GROUPS));
         double alpha = CouplingStrength.largest(configuration);
         return switch (configuration.value(Keys.ALGORITHM)) {
             case QSGD ->

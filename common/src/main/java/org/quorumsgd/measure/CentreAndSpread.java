@@ -24,6 +24,9 @@ public record CentreAndSpread(Vector centre, List<ExactSum> squares) {
      * @param positions p of shape (n,)
      */
     public static CentreAndSpread of(List<Vector> positions) {
+        if (positions.size() == 1 && positions.get(0) instanceof HeapVector alone) {
+            return new CentreAndSpread(alone, List.of(ExactSum.of(0))); // Groups of one agent are common.
+        }
         int n = positions.get(0).length();
         if (n <= Slices.LENGTH && positions.stream().allMatch(Window.Source.class::isInstance)) {
             return inOnePass(positions.stream().map(Window.Source.class::cast).toList(), n);

@@ -47,8 +47,8 @@ public record Synchronization(double spread, double centreNorm, double centreQuo
 
     /** |xbar|^2, |xbar - q|^2, then each |x^i - xbar|^2; of slices they add up. */
     public static List<ExactSum> squares(CentreAndSpread agents, Vector quorum) {
-        List<ExactSum> squares = new ArrayList<>(
-                List.of(Slices.squaredNorm(agents.centre()), Slices.squaredDistance(agents.centre(), quorum)));
+        ExactSum lag = agents.centre() == quorum ? ExactSum.of(0) : Slices.squaredDistance(agents.centre(), quorum);
+        List<ExactSum> squares = new ArrayList<>(List.of(Slices.squaredNorm(agents.centre()), lag));
         squares.addAll(agents.squares());
         return squares;
     }

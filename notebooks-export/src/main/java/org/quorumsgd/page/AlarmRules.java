@@ -78,7 +78,9 @@ public final class AlarmRules {
         List<Alarm> changes = new ArrayList<>();
         // In agents' own time the spread is that of commits of different ages; no numbers are known for it.
         boolean ownTime = row.value("virtual_time") > 0 || !Double.isNaN(row.value("mean_staleness"));
-        boolean coupled = agents > 1 && row.value("coupling_gain") > 0 && !ownTime;
+        // A round in which no two agents are in one group has neither a spread nor a cosine between updates.
+        boolean alone = agents == 1 || (row.value("spread") == 0 && Double.isNaN(row.value("update_cosine")));
+        boolean coupled = !alone && row.value("coupling_gain") > 0 && !ownTime;
         String apart = coupled ? desynchronized(spreadBound) : "";
         update(Alarm.Kind.DESYNCHRONIZED, row.round(), apart, changes);
         update(Alarm.Kind.COLLAPSED, row.round(), coupled && apart.isEmpty() ? collapsed(row) : "", changes);

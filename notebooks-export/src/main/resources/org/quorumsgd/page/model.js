@@ -121,7 +121,7 @@ const DeliveredModel = (() => {
     const [low, high] = [Math.min(...ends), Math.max(...ends)];
     const range = classes.length ? [low > 0.5 ? 0.5 : 0, high < 0.5 ? 1.1 * high : 1] : [low - (high - low) / 20, high + (high - low) / 20];
     const inside = value => Math.max(range[0], Math.min(range[1], value));
-    const [title, note, xLabel, yLabel] = !classes.length ? ['Actual against predicted', 'mean ± standard deviation', 'predicted', 'actual']
+    const [title, note, xLabel, yLabel] = !classes.length ? ['Actual against predicted', 'mean ± SD', 'predicted', 'actual']
       : classes.length === 2 ? ['Calibration', `probability of ${classes[1]}`, 'predicted probability', 'observed frequency']
         : ['Calibration', 'of the most probable class', 'predicted probability', 'observed accuracy'];
     return figure('calibration', title, note, plot(xLabel, range, yLabel, range, (x, y) => {
@@ -135,7 +135,7 @@ const DeliveredModel = (() => {
   function residuals({residuals: bins}) {
     if (!bins.length) return null;
     const text = (bin, at) => (at === 0 ? `below ${number(bin.to)}` : at === bins.length - 1 ? `above ${number(bin.from)}` : `from ${number(bin.from)} to ${number(bin.to)}`);
-    return figure('residuals', 'Residuals', 'the outer bars include all beyond them',
+    return figure('residuals', 'Residuals', 'outer bars include the tails',
       plot('actual − predicted', [bins[0].from, bins.at(-1).to], 'examples', [0, Math.max(4, 1.05 * Math.max(...bins.map(bin => bin.count)))], (x, y) => [
         ...bins.map((bin, at) => svg('rect', {x: x(bin.from) + 0.5, width: x(bin.to) - x(bin.from) - 1, y: y(bin.count), height: y(0) - y(bin.count)},
           svg('title', null, `${count(bin.count)} examples ${text(bin, at)}`))),

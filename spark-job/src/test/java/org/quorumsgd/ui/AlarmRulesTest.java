@@ -116,6 +116,13 @@ final class AlarmRulesTest {
     }
 
     @Test
+    void groupsOfOneAgentCannotCollapse() {
+        values.put(RoundsTable.SPREAD, 0.0);
+        assertThat(play(40, NO_BOUND, step -> values.put(RoundsTable.UPDATE_COSINE, Double.NaN)))
+                .isEmpty();
+    }
+
+    @Test
     void pullOfHalfTheDistanceThatLeavesNoMoreThanTwoStepsIsACollapse() {
         settle();
         values.put(RoundsTable.COUPLING_GAIN, 9.0); // x 0.1 = 0.9 of the distance

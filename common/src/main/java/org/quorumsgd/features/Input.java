@@ -46,8 +46,21 @@ public sealed interface Input extends Serializable {
         }
     }
 
-    /** A vector of {@code dimension} values, most of which are 0. A batch holds it as {@link SparseRows}. */
-    record Sparse(String name, int dimension) implements Input {
+    /**
+     * A vector of {@code dimension} values, most of which are 0. A batch holds it as {@link SparseRows}.
+     *
+     * @param groups the sizes of consecutive ranges of indices that belong together, such as the bins of one number
+     */
+    record Sparse(String name, int dimension, List<Integer> groups) implements Input {
+        public Sparse {
+            groups = List.copyOf(groups);
+        }
+
+        /** Makes an input whose indices are one group. */
+        public Sparse(String name, int dimension) {
+            this(name, dimension, List.of(dimension));
+        }
+
         @Override
         public int size() {
             return dimension;

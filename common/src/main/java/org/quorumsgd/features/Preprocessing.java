@@ -47,7 +47,10 @@ public record Preprocessing(
         // Without any number, one feature that is always 0 keeps the dense input from being empty.
         inputs.add(new Input.Floats(Input.DENSE, List.of(Math.max(1, sum(Transform::denseFeatures)))));
         if (sum(Transform::lookups) > 0) {
-            inputs.add(new Input.Sparse(LOOKUPS, sum(Transform::lookups)));
+            List<Integer> groups = columns.stream()
+                    .flatMap(column -> column.transform().lookupGroups().stream())
+                    .toList();
+            inputs.add(new Input.Sparse(LOOKUPS, sum(Transform::lookups), groups));
         }
         for (int i = 0; i < columns.size(); i++) {
             columns.get(i).transform().ownInput(ownInput(i)).ifPresent(inputs::add);

@@ -20,6 +20,11 @@ public sealed interface Transform extends Serializable {
         return 0;
     }
 
+    /** Returns how its features of the shared sparse input divide into groups, as the groups' sizes. */
+    default List<Integer> lookupGroups() {
+        return lookups() == 0 ? List.of() : List.of(lookups());
+    }
+
     /** Returns the input that the column has to itself, if any, under the given name. */
     default Optional<Input> ownInput(String name) {
         return Optional.empty();
@@ -88,6 +93,14 @@ public sealed interface Transform extends Serializable {
         @Override
         public int lookups() {
             return binned.stream().mapToInt(BinnedNumber::lookups).sum();
+        }
+
+        @Override
+        public List<Integer> lookupGroups() {
+            return binned.stream()
+                    .map(BinnedNumber::lookups)
+                    .filter(size -> size > 0)
+                    .toList();
         }
 
         @Override

@@ -20,6 +20,10 @@ public record Initializer(Distribution distribution, double scale) implements Se
         NORMAL
     }
 
+    public static Initializer constant(double value) {
+        return new Initializer(Distribution.CONSTANT, value);
+    }
+
     public static Initializer uniform(double bound) {
         return new Initializer(Distribution.UNIFORM, bound);
     }

@@ -51,7 +51,7 @@ final class Layout {
         for (String input : node.inputs()) {
             Shapes.require(shapes.containsKey(input), input, "the name of an input or of an earlier layer");
             Shapes.require(
-                    sparse.contains(input) == (op instanceof Op.Embedding),
+                    sparse.contains(input) == op.takesEntries(),
                     input,
                     "indices or a sparse input for an embedding, and dense values for other layers");
         }

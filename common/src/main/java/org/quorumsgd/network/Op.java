@@ -7,9 +7,10 @@ import static org.quorumsgd.network.ParameterSpec.Kind.WEIGHT;
 import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
- * An operation of a network. Shapes are those of one example. Each operation computes what PyTorch's module of the same name computes.
+ * An operation of a network. Shapes are those of one example. An operation that PyTorch has under the same name computes the same.
  *
  * <p>A new operation is a record here and a branch in each of {@code torch.TorchOps} and {@code model.OnnxOps}. The names of the records
  * and of their components are part of {@code model.json}.
@@ -18,6 +19,11 @@ public sealed interface Op extends Serializable {
     /** Returns the shape of the output, and checks that the inputs fit. By default it is the shape of the only input. */
     default List<Integer> shape(List<List<Integer>> inputs) {
         return Shapes.only(inputs);
+    }
+
+    /** Returns whether the operation takes an input of indices or a sparse input, and not dense values. */
+    default boolean takesEntries() {
+        return false;
     }
 
     /** Returns the arrays in the order of the flat vectors, given the shape of the first input. */
@@ -96,6 +102,11 @@ public sealed interface Op extends Serializable {
      */
     record Embedding(int width, Initializer weight) implements Op {
         @Override
+        public boolean takesEntries() {
+            return true;
+        }
+
+        @Override
         public List<Integer> shape(List<List<Integer>> inputs) {
             Shapes.vector(inputs);
             return List.of(width);
@@ -110,6 +121,72 @@ public sealed interface Op extends Serializable {
         @Override
         public double multiplyAdds(List<Integer> input, List<Integer> output) {
             return width;
+        }
+    }
+
+    /**
+     * A learned factor for each feature of a vector: y_j = gain gate_j x_j. The gates start at 1 / gain, so the layer starts as the identity.
+     *
+     * @param gain how many times faster than other parameters the factors move under Adam
+     */
+    record Gate(double gain) implements Op {
+        @Override
+        public List<Integer> shape(List<List<Integer>> inputs) {
+            Shapes.require(gain > 0, "gain " + gain, "a positive number");
+            return List.of(Shapes.vector(inputs));
+        }
+
+        @Override
+        public List<ParameterSpec> parameters(List<Integer> input) {
+            return List.of(ParameterSpec.of("gate", OTHER, Initializer.constant(1 / gain), input.get(0)));
+        }
+    }
+
+    /**
+     * An {@link Embedding} with a {@link Gate} for each group of indices: the sum of value x gain x gate[group of index] x W[index].
+     *
+     * @param groups the sizes of consecutive ranges of indices, which add up to the input's dimension
+     */
+    record GatedEmbedding(int width, List<Integer> groups, double gain, Initializer weight) implements Op {
+        public GatedEmbedding {
+            groups = List.copyOf(groups);
+        }
+
+        @Override
+        public boolean takesEntries() {
+            return true;
+        }
+
+        @Override
+        public List<Integer> shape(List<List<Integer>> inputs) {
+            int dimension = Shapes.vector(inputs);
+            Shapes.require(gain > 0, "gain " + gain, "a positive number");
+            Shapes.require(
+                    groups.stream().allMatch(size -> size > 0)
+                            && groups.stream().mapToLong(Integer::longValue).sum() == dimension,
+                    "groups " + groups,
+                    "positive sizes that add up to " + dimension);
+            return List.of(width);
+        }
+
+        @Override
+        public List<ParameterSpec> parameters(List<Integer> input) {
+            return List.of(
+                    ParameterSpec.of("weight", WEIGHT, weight, input.get(0), width),
+                    ParameterSpec.of("gate", OTHER, Initializer.constant(1 / gain), groups.size()));
+        }
+
+        /** Counts one entry for each group. */
+        @Override
+        public double multiplyAdds(List<Integer> input, List<Integer> output) {
+            return (double) width * groups.size();
+        }
+
+        /** Returns the group of each index. */
+        public int[] groupOfIndex() {
+            return IntStream.range(0, groups.size())
+                    .flatMap(group -> IntStream.range(0, groups.get(group)).map(index -> group))
+                    .toArray();
         }
     }
 

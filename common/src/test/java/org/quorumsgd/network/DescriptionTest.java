@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.commons.math3.stat.descriptive.DescriptiveStatistics;
 import org.junit.jupiter.api.Test;
 import org.quorumsgd.agent.Model;
@@ -76,8 +77,29 @@ final class DescriptionTest {
     }
 
     @Test
+    void gatesStartAsTheIdentityAndAreNotDecayed() {
+        assertThat(gated().initialModel(1).parameters().hostValues())
+                .hasSize(100 + 2 + 2)
+                .endsWith(0.25f, 0.25f, 0.125f, 0.125f);
+        assertThat(gated().blocks().stream().map(block -> block.name() + " " + block.kind()))
+                .containsExactly("gated_embedding1.weight WEIGHT", "gated_embedding1.gate OTHER", "gate1.gate OTHER");
+        assertThatThrownBy(() -> Architecture.builder(INPUTS)
+                        .add(new Op.GatedEmbedding(2, List.of(20, 20), 4, Initializer.ONE), "words"))
+                .hasMessage(
+                        "Invalid layer gated_embedding1: groups [20, 20] (expected positive sizes that add up to 50)");
+    }
+
+    private static Architecture gated() {
+        ArchitectureBuilder b = Architecture.builder(INPUTS);
+        b.add(new Op.Gate(8), b.add(new Op.GatedEmbedding(2, List.of(20, 30), 4, Initializer.ONE), "words"));
+        return b.build();
+    }
+
+    @Test
     void everyOperationComesBackFromJson() throws IOException {
-        assertThat(network().nodes().stream().<Class<?>>map(node -> node.op().getClass()))
+        assertThat(read(ArchitectureJson.write(gated()).toString())).isEqualTo(gated());
+        assertThat(Stream.concat(network().nodes().stream(), gated().nodes().stream())
+                        .<Class<?>>map(node -> node.op().getClass()))
                 .contains(Op.class.getPermittedSubclasses());
         String json = ArchitectureJson.write(network()).toString();
         assertThat(json)

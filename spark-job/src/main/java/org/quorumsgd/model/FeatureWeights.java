@@ -19,9 +19,10 @@ import org.quorumsgd.features.Transform;
 import org.quorumsgd.network.Architecture;
 import org.quorumsgd.network.Layer;
 import org.quorumsgd.network.Op;
+import org.quorumsgd.network.ParameterSpec;
 
 /**
- * Moves the weights of a table's features to the places that the features have in a later network. These are the rows of embeddings, and
+ * Moves the weights of a table's features to the places that the features have in a later network. These are gates, the rows of embeddings, and
  * the columns of the fully connected layers that take the dense input or an embedding. A new feature gets weights of 0, so it changes no
  * prediction until it is trained. All other arrays keep their names.
  */
@@ -40,12 +41,15 @@ final class FeatureWeights implements WarmStart.Source {
             return new Graph(architecture, preprocessing, layers);
         }
 
-        /** Returns the tensors whose values a layer takes side by side, looking through concatenation and dropout, with their widths. */
+        /** Returns the tensors whose values a layer takes side by side, looking through concatenation, dropout and gates, with their widths. */
         Map<String, Integer> parts(Layer layer) {
             Map<String, Integer> parts = new LinkedHashMap<>();
             for (int i = 0; i < layer.inputs().size(); i++) {
                 Layer from = layers.get(layer.inputs().get(i));
-                if (from != null && (from.op() instanceof Op.Concat || from.op() instanceof Op.Dropout)) {
+                if (from != null
+                        && (from.op() instanceof Op.Concat
+                                || from.op() instanceof Op.Dropout
+                                || from.op() instanceof Op.Gate)) {
                     parts.putAll(parts(from));
                 } else {
                     parts.put(layer.inputs().get(i), layer.inputShapes().get(i).get(0));
@@ -79,8 +83,13 @@ final class FeatureWeights implements WarmStart.Source {
         Map<String, float[]> saved = WarmStart.arrays(earlier.architecture().blocks(), member);
         Map<String, float[]> arrays = new HashMap<>(saved);
         for (Layer layer : later.layers().values()) {
-            if (layer.op() instanceof Op.Embedding) {
+            if (layer.op().takesEntries()) {
                 arrays.put(layer.parameter("weight").name(), rows(layer, member));
+                if (layer.op() instanceof Op.GatedEmbedding) {
+                    arrays.put(layer.parameter("gate").name(), gates(layer, member, fresh));
+                }
+            } else if (layer.op() instanceof Op.Gate) {
+                arrays.put(layer.parameter("gate").name(), gates(layer, member, fresh));
             } else if (layer.op() instanceof Op.Linear
                     && later.parts(layer).keySet().stream().anyMatch(this::holdsFeatures)) {
                 Optional<Layer> before = counterpart(layer);
@@ -99,7 +108,7 @@ final class FeatureWeights implements WarmStart.Source {
 
     private boolean holdsFeatures(String tensor) {
         Layer layer = later.layers().get(tensor);
-        return layer == null || layer.op() instanceof Op.Embedding;
+        return layer == null || layer.op().takesEntries();
     }
 
     /** Returns the earlier name of a later input or node. */
@@ -108,7 +117,7 @@ final class FeatureWeights implements WarmStart.Source {
         if (layer == null) {
             return FeatureSources.input(later.preprocessing(), tensor, earlier.preprocessing());
         }
-        return layer.op() instanceof Op.Embedding ? counterpart(layer).map(Layer::name) : Optional.of(tensor);
+        return layer.op().takesEntries() ? counterpart(layer).map(Layer::name) : Optional.of(tensor);
     }
 
     /** Returns the earlier layer of the same kind that takes one of the same tensors. If there are several, they match in their order. */
@@ -145,9 +154,7 @@ final class FeatureWeights implements WarmStart.Source {
 
     /** Returns weights with the earlier layer's rows and the later layer's columns. */
     private float[] columns(Layer linear, Layer before, float[] member, float[] fresh) {
-        int[] sources = later.parts(linear).entrySet().stream()
-                .flatMapToInt(part -> sources(part.getKey(), part.getValue(), before))
-                .toArray();
+        int[] sources = sources(linear, before);
         int earlierInputs = before.inputShapes().get(0).get(0);
         float[] weights = new float[before.size() * sources.length];
         for (int row = 0; row < before.size(); row++) {
@@ -161,6 +168,46 @@ final class FeatureWeights implements WarmStart.Source {
             }
         }
         return weights;
+    }
+
+    /** Returns the gates of a layer. A feature or group that has no source keeps its initial gate. */
+    private float[] gates(Layer layer, float[] member, float[] fresh) {
+        ParameterSpec spec = layer.parameter("gate");
+        float[] gates = Arrays.copyOfRange(fresh, spec.offset(), spec.offset() + spec.length());
+        counterpart(layer).ifPresent(before -> {
+            ParameterSpec saved = before.parameter("gate");
+            // A gate starts at 1 / gain, so this factor keeps gain x gate if the gain has changed.
+            double factor = spec.initializer().scale() / saved.initializer().scale();
+            int[] sources = layer.op().takesEntries() ? groupSources(layer, before) : sources(layer, before);
+            for (int j = 0; j < gates.length; j++) {
+                if (sources[j] >= 0) {
+                    gates[j] = (float) (factor * member[saved.offset() + sources[j]]);
+                }
+            }
+        });
+        return gates;
+    }
+
+    /** Returns for each group of a gated embedding the earlier group that its rows come from. */
+    private int[] groupSources(Layer embedding, Layer before) {
+        int[] rows = FeatureSources.of(later.preprocessing(), embedding.inputs().get(0), earlier.preprocessing());
+        int[] groups = ((Op.GatedEmbedding) embedding.op()).groupOfIndex();
+        int[] earlierGroups = ((Op.GatedEmbedding) before.op()).groupOfIndex();
+        int[] sources = new int[embedding.parameter("gate").length()];
+        Arrays.fill(sources, NONE);
+        for (int row = 0; row < rows.length; row++) {
+            if (rows[row] != NONE) {
+                sources[groups[row]] = earlierGroups[rows[row]];
+            }
+        }
+        return sources;
+    }
+
+    /** Returns for each value that a layer takes its position in what the earlier layer took. */
+    private int[] sources(Layer layer, Layer before) {
+        return later.parts(layer).entrySet().stream()
+                .flatMapToInt(part -> sources(part.getKey(), part.getValue(), before))
+                .toArray();
     }
 
     /** Returns the column of the earlier layer for each value of one part of the later layer's input. */

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import onnx.Onnx.AttributeProto;
 import org.quorumsgd.features.Input;
@@ -19,7 +20,7 @@ import org.quorumsgd.network.ParameterSpec;
 /** Each {@link Op} as nodes of an ONNX graph, for inference. The arrays have the names that they have in {@link StateDict}. */
 final class OnnxOps {
     /** The order in which ONNX's operators take a layer's arrays. */
-    private static final List<String> ARRAYS = List.of("weight", "bias", "running_mean", "running_var");
+    private static final List<String> ARRAYS = List.of("weight", "bias", "running_mean", "running_var", "gate");
 
     private final OnnxGraph graph;
     private final OnnxInputs inputs;
@@ -40,7 +41,7 @@ final class OnnxOps {
         String last = inputs.dense();
         tensors.put(Input.dense(members.architecture().inputs()).name(), last);
         for (Layer layer : members.architecture().layers()) {
-            last = layer.op() instanceof Op.Embedding
+            last = layer.op().takesEntries()
                     ? ops.embedding(layer)
                     : ops.apply(layer, layer.inputs().stream().map(tensors::get).toList());
             tensors.put(layer.name(), last);
@@ -67,6 +68,9 @@ final class OnnxOps {
                 case RELU -> graph.node("Relu", from);
                 case SILU -> graph.node("Mul", List.of(from.get(0), graph.node("Sigmoid", from)));
             };
+        } else if (op instanceof Op.Gate gate) {
+            String gates = withArrays(List.of(), layer).get(0);
+            return graph.apply("Mul", from.get(0), graph.apply("Mul", gates, graph.floats(gate.gain())));
         } else if (op instanceof Op.MaxPool pool) {
             AttributeProto kernel = both("kernel_shape", pool.kernel());
             AttributeProto strides = both("strides", pool.stride());
@@ -89,8 +93,15 @@ final class OnnxOps {
 
     /** Multiplies the values [batch, 1, K] by the rows that the indices select, [batch, K, width] or [K, width]. */
     private String embedding(Layer layer) {
-        String weight = withArrays(List.of(), layer).get(0);
+        List<String> arrays = withArrays(List.of(), layer);
+        String weight = arrays.get(0);
         String axis = graph.whole(1);
+        if (layer.op() instanceof Op.GatedEmbedding gated) {
+            String groups = graph.whole(
+                    IntStream.of(gated.groupOfIndex()).asLongStream().toArray());
+            String gates = graph.apply("Gather", graph.apply("Mul", arrays.get(1), graph.floats(gated.gain())), groups);
+            weight = graph.apply("Mul", weight, graph.apply("Unsqueeze", gates, axis));
+        }
         List<String> sums = new ArrayList<>();
         for (OnnxInputs.Entries entries :
                 Objects.requireNonNull(inputs.sparse().get(layer.inputs().get(0)), layer.name())) {

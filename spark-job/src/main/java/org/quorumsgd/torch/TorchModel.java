@@ -127,10 +127,11 @@ final class TorchModel implements AutoCloseable {
         Tensor last = inputs.dense();
         for (int i = 0; i < layers.size(); i++) {
             Layer layer = layers.get(i);
-            if (layer.op() instanceof Op.Embedding) {
+            if (layer.op().takesEntries()) {
                 TorchInputs.Bags bags = Objects.requireNonNull(
                         inputs.sparse().get(layer.inputs().get(0)));
-                last = TorchOps.embedding(bags, blocks.get(i).get(0)).to(arithmetic.activations);
+                last = TorchOps.embedding(layer.op(), bags, blocks.get(i), memory)
+                        .to(arithmetic.activations);
             } else {
                 last = TorchOps.apply(
                         layer, layer.inputs().stream().map(outputs::get).toList(), blocks.get(i), pass);

@@ -11,9 +11,12 @@ import static org.bytedeco.pytorch.global.torch.silu;
 import static org.bytedeco.pytorch.global.torch.zeros;
 
 import java.util.List;
+import java.util.stream.IntStream;
+import org.bytedeco.pytorch.Scalar;
 import org.bytedeco.pytorch.Tensor;
 import org.bytedeco.pytorch.TensorOptional;
 import org.bytedeco.pytorch.TensorVector;
+import org.bytedeco.pytorch.global.torch;
 import org.quorumsgd.network.Layer;
 import org.quorumsgd.network.Op;
 
@@ -48,6 +51,8 @@ final class TorchOps {
                 case RELU -> relu(x);
                 case SILU -> silu(x);
             };
+        } else if (op instanceof Op.Gate gate) {
+            return x.mul(arrays.get(0).mul(new Scalar(gate.gain())).to(x.scalar_type()));
         } else if (op instanceof Op.MaxPool pool) {
             return max_pool2d(x, both(pool.kernel()), both(pool.stride()), both(pool.padding()), both(1), false);
         } else if (op instanceof Op.GlobalAveragePool) {
@@ -64,8 +69,16 @@ final class TorchOps {
         throw new IllegalArgumentException("libtorch cannot compute " + op);
     }
 
-    /** Returns the output of an {@link Op.Embedding}, in the precision of its weights. */
-    static Tensor embedding(TorchInputs.Bags bags, Tensor weight) {
+    /** Returns the output of an operation that takes entries, in the precision of its weights. */
+    static Tensor embedding(Op op, TorchInputs.Bags bags, List<Tensor> arrays, DeviceMemory memory) {
+        Tensor weight = arrays.get(0);
+        if (op instanceof Op.GatedEmbedding gated) {
+            // The gradient of embedding is deterministic on a GPU, and that of index_select is not.
+            Tensor groups = memory.upload(
+                    IntStream.of(gated.groupOfIndex()).asLongStream().toArray());
+            weight = weight.mul(
+                    torch.embedding(arrays.get(1).mul(new Scalar(gated.gain())).unsqueeze(1), groups));
+        }
         TensorOptional values = new TensorOptional(bags.values().to(weight.scalar_type()));
         return embedding_bag(weight, bags.indices(), bags.offsets(), false, SUM, false, values, false)
                 .get0();

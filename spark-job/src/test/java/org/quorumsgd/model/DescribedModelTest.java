@@ -60,7 +60,7 @@ final class DescribedModelTest {
     private static final Configuration TORCH =
             ConfigurationLoader.fromText("model { backend = torch, l2 = 0.01 }", "test", List.of());
 
-    /** A residual block with a stride and a projected shortcut, joined with two embeddings. */
+    /** A residual block with a stride and a projected shortcut, joined with gates and embeddings. */
     private static Architecture residual(int outputs) {
         ArchitectureBuilder net = Architecture.builder(INPUTS);
         String stem = net.add(Op.Activation.SILU, net.add(new Op.Conv2d(3, 3, 1, 1, Initializer.he(18)), Input.DENSE));
@@ -69,7 +69,8 @@ final class DescribedModelTest {
         x = net.add(
                 new Op.Concat(),
                 net.flatten(net.add(new Op.MaxPool(3, 2, 1), x)),
-                net.add(new Op.GlobalAveragePool(), x),
+                net.add(new Op.Gate(3), net.add(new Op.GlobalAveragePool(), x)),
+                net.add(new Op.GatedEmbedding(4, List.of(2, 5, 4), 2, Initializer.normal(1)), "words"),
                 net.add(new Op.Embedding(3, Initializer.normal(1)), "city"),
                 net.dropout(0.3, net.add(new Op.Embedding(5, Initializer.uniform(1)), "words")));
         x = net.add(new Op.Linear(6, Initializer.he(net.width(x)), Initializer.uniform(0.1)), x);
@@ -97,12 +98,15 @@ final class DescribedModelTest {
         return new ExampleBatch(inputs, new float[] {0, 1, 2, 1, 0});
     }
 
-    /** Members with their own parameters, whose running statistics have moved. */
+    /** Members with their own parameters, whose gates differ and whose running statistics have moved. */
     private static Model model(Architecture network, NetworkLoss loss, int members) {
         List<Model> models = new ArrayList<>();
         try (NetworkComputation torch = TorchBackend.of(TORCH).open(network, loss)) {
             for (int member = 1; member <= members; member++) {
                 Model model = network.initialModel(member);
+                float[] values = model.parameters().hostValues();
+                IntStream.range(0, values.length).forEach(j -> values[j] += 0.05f * (j % 3));
+                model = new Model(HeapVector.owning(values), model.statistics());
                 torch.gradient(
                         batch(ENTRIES),
                         member,
@@ -200,7 +204,7 @@ final class DescribedModelTest {
                     .as("other dropout")
                     .isNotEqualTo(loss);
             for (ParameterSpec spec : network.parameters()) {
-                if (spec.kind() == ParameterSpec.Kind.WEIGHT) {
+                if (spec.kind() == ParameterSpec.Kind.WEIGHT || spec.name().endsWith(".gate")) {
                     float[] g = gradient.hostValues();
                     int steepest = IntStream.range(spec.offset(), spec.offset() + spec.length())
                             .boxed()

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.within;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
+import org.apache.commons.rng.UniformRandomProvider;
 import org.junit.jupiter.api.Test;
 import org.quorumsgd.agent.AgentState;
 import org.quorumsgd.agent.Model;
@@ -30,6 +32,7 @@ import org.quorumsgd.network.Initializer;
 import org.quorumsgd.network.Op;
 import org.quorumsgd.random.RandomStreams;
 import org.quorumsgd.torch.TorchBackend;
+import org.quorumsgd.vector.HeapVector;
 
 /** A warm start of a network with embeddings, whose columns and categories have moved. */
 final class FeatureWeightsTest {
@@ -37,6 +40,7 @@ final class FeatureWeightsTest {
     private static final NetworkLoss LOSS = new Squared();
 
     private static final Preprocessing EARLIER = table(
+            category("tier", false, "t"),
             number("age"),
             category("city", true, "Graz", "Oslo", "Riga"),
             category("plan", false, "a", "b"),
@@ -48,6 +52,8 @@ final class FeatureWeightsTest {
             category("shop", true, "x", "y"),
             category("plan", false, "b", "c", "a"),
             number("weight"),
+            category("fresh", false, "f"),
+            category("tier", false, "t"),
             category("city", true, "Oslo", "Bern", "Graz", "Lund"),
             number("age"));
 
@@ -82,7 +88,7 @@ final class FeatureWeightsTest {
     /** An embedding is as wide as its column has indices, so it grows with new categories. */
     private static Architecture network(Preprocessing table) {
         ArchitectureBuilder net = Architecture.builder(table.inputs());
-        List<String> parts = new ArrayList<>(List.of(Input.DENSE));
+        List<String> parts = new ArrayList<>(List.of(net.add(new Op.Gate(3), Input.DENSE)));
         for (Input input : table.inputs()) {
             if (input instanceof Input.Indices indices) {
                 parts.add(net.add(new Op.Embedding(indices.cardinality(), Initializer.normal(1)), input.name()));
@@ -90,9 +96,21 @@ final class FeatureWeightsTest {
         }
         String x = net.add(
                 new Op.Linear(8, Initializer.normal(1), Initializer.normal(1)), net.add("all", new Op.Concat(), parts));
-        x = net.add(new Op.Add(), x, net.add(new Op.Embedding(8, Initializer.normal(1)), Preprocessing.LOOKUPS));
+        List<Integer> groups = ((Input.Sparse) table.inputs().get(1)).groups();
+        x = net.add(
+                new Op.Add(),
+                x,
+                net.add(new Op.GatedEmbedding(8, groups, 2, Initializer.normal(1)), Preprocessing.LOOKUPS));
         net.add(new Op.Linear(1, Initializer.normal(1), Initializer.normal(1)), net.add(Op.Activation.SILU, x));
         return net.build();
+    }
+
+    /** Returns an earlier model in which all parameters differ, including the gates. */
+    private static Model trained(long key) {
+        float[] values = new float[network(EARLIER).parameterCount()];
+        UniformRandomProvider random = RandomStreams.ofKey(key);
+        IntStream.range(0, values.length).forEach(j -> values[j] = random.nextFloat(-1, 1));
+        return new Model(HeapVector.owning(values), HeapVector.zeros(0));
     }
 
     private static TrainedModel model(Preprocessing table, Model values) {
@@ -128,8 +146,7 @@ final class FeatureWeightsTest {
 
     @Test
     void eachGroupPredictsWhatItsMemberPredicted() {
-        List<Model> members =
-                List.of(network(EARLIER).initialModel(1), network(EARLIER).initialModel(2));
+        List<Model> members = List.of(trained(1), trained(2));
         WarmStart start = start(Model.ensembleOf(members), 3);
         assertThat(start.notes()).isEmpty();
         Network started = start.of(model(LATER, members.get(0)).network());
@@ -152,11 +169,12 @@ final class FeatureWeightsTest {
     @Test
     void aNewColumnsEmbeddingCanLearn() {
         Model start = start(network(EARLIER).initialModel(1), 1).members().get(0);
-        InputBatch row = new ModelInput.Columns(LATER).batch(List.of(new float[7]));
+        InputBatch row = new ModelInput.Columns(LATER).batch(List.of(new float[LATER.numbers()]));
         org.quorumsgd.vector.Vector gradient = start.parameters().zeros();
         try (NetworkComputation torch = TorchBackend.of(TORCH).open(network(LATER), LOSS)) {
             torch.gradient(new ExampleBatch(row, new float[1]), 0, start.parameters(), start.statistics(), gradient);
         }
-        assertThat(gradient.hostValues()[Transform.Lookup.FIRST * 3]).isNotZero();
+        int first = network(LATER).layers().get(1).parameter("weight").offset();
+        assertThat(gradient.hostValues()[first + Transform.Lookup.FIRST * 3]).isNotZero();
     }
 }

@@ -1,18 +1,5 @@
 package org.quorumsgd.model;
 
-import java.util.ArrayList;
-import java.io.ByteArrayOutputStream;
-import java.nio.file.Files;
-import java.io.IOException;
-import org.quorumsgd.cli.InProcess;
-import java.util.List;
-import java.time.LocalDate;
-import java.util.Map;
-import java.util.Objects;
-import java.nio.file.Path;
-import org.quorumsgd.cli.RunFiles;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
@@ -20,14 +7,26 @@ import ai.onnxruntime.OnnxTensor;
 import ai.onnxruntime.OrtEnvironment;
 import ai.onnxruntime.OrtException;
 import ai.onnxruntime.OrtSession;
+import java.io.ByteArrayOutputStream;
+import java.io.File;
+import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
-import java.net.MalformedURLException;
-import java.io.File;
-import java.util.concurrent.Callable;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.LocalDate;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.quorumsgd.cli.InProcess;
+import org.quorumsgd.cli.RunFiles;
 import org.quorumsgd.features.Column;
+
 /** An ensemble of the table preset, which is only a description, from training to its files and back. */
 public final class SavedEnsembleTest {
     private static final List<Map<String, Object>> ROWS = List.of(
@@ -48,7 +47,13 @@ public final class SavedEnsembleTest {
         List<String> lines = new ArrayList<>(List.of("city,shop,amount,day,price"));
         for (int i = 0; i < 3000; i++) {
             int amount = i * 37 % 101 + shift;
-            lines.add("%s,s%d,%s,%s,%d".formatted(cities.get(i % 3), i / 10 + shift, i % 13 == 0 ? "" : amount, LocalDate.ofEpochDay(19_358 + i % 365), amount + 40 * (i % 3)));
+            lines.add("%s,s%d,%s,%s,%d"
+                    .formatted(
+                            cities.get(i % 3),
+                            i / 10 + shift,
+                            i % 13 == 0 ? "" : amount,
+                            LocalDate.ofEpochDay(19_358 + i % 365),
+                            amount + 40 * (i % 3)));
         }
         Path data = Files.write(directory.resolve(id + ".csv"), lines);
         Path file = Files.writeString(directory.resolve(id + ".conf"), """
@@ -71,7 +76,9 @@ public final class SavedEnsembleTest {
         for (int row = 0; row < records.length; row++) {
             for (int i = 0; i < columns.size(); i++) {
                 Object value = ROWS.get(row).getOrDefault(columns.get(i).name(), Float.NaN);
-                records[row][i] = value instanceof Number number ? number.floatValue() : columns.get(i).categories().indexOf(value);
+                records[row][i] = value instanceof Number number
+                        ? number.floatValue()
+                        : columns.get(i).categories().indexOf(value);
             }
         }
         return records;
@@ -79,7 +86,9 @@ public final class SavedEnsembleTest {
 
     private static double[] predictions(SavedRun run) throws IOException {
         TrainedModel model = run.model();
-        return Stream.of(records(run)).mapToDouble(record -> model.prediction(model.outputs(record)[0])).toArray();
+        return Stream.of(records(run))
+                .mapToDouble(record -> model.prediction(model.outputs(record)[0]))
+                .toArray();
     }
 
     @Test
@@ -88,24 +97,33 @@ public final class SavedEnsembleTest {
         assertThat(run.card().members()).isEqualTo(2);
         assertThat(run.card().file()).isEqualTo("quorum.safetensors");
         assertThat(directory.resolve("first/model.zip")).doesNotExist();
-        assertThat(run.model().model().parameters().hostValues()).isEqualTo(new RunFiles(directory.resolve("first")).quorum());
+        assertThat(run.model().model().parameters().hostValues())
+                .isEqualTo(new RunFiles(directory.resolve("first")).quorum());
 
         OrtEnvironment environment = OrtEnvironment.getEnvironment();
-        try (OrtSession session = environment.createSession(directory.resolve("first/model.onnx").toString());
+        try (OrtSession session = environment.createSession(
+                        directory.resolve("first/model.onnx").toString());
                 OnnxTensor input = OnnxTensor.createTensor(environment, records(run));
                 OrtSession.Result result = session.run(Map.of("input", input))) {
-            double[] exported = Stream.of((float[][]) result.get(0).getValue()).mapToDouble(row -> row[0]).toArray();
+            double[] exported = Stream.of((float[][]) result.get(0).getValue())
+                    .mapToDouble(row -> row[0])
+                    .toArray();
             assertThat(exported).doesNotHaveDuplicates().containsExactly(predictions(run), within(1e-3));
         }
     }
 
     @Test
     void aWarmStartWithOtherCategoriesBeginsWithTheSamePredictions() throws IOException {
-        train("second", List.of("Bern", "Graz", "Oslo"), 40, "learning-rate.initial = 1e-30, start.from = \"" + directory.resolve("first") + "\"");
+        train(
+                "second",
+                List.of("Bern", "Graz", "Oslo"),
+                40,
+                "learning-rate.initial = 1e-30, start.from = \"" + directory.resolve("first") + "\"");
 
         SavedRun second = open(directory.resolve("second"));
         SavedRun first = open(directory.resolve("first"));
-        assertThat(second.model().network().dimension()).isGreaterThan(first.model().network().dimension());
+        assertThat(second.model().network().dimension())
+                .isGreaterThan(first.model().network().dimension());
         assertThat(predictions(second)).containsExactly(predictions(first), within(1e-3));
     }
 
@@ -116,7 +134,8 @@ public final class SavedEnsembleTest {
             path.add(new File(entry).toURI().toURL());
         }
         ClassLoader before = Thread.currentThread().getContextClassLoader();
-        try (URLClassLoader without = new URLClassLoader(path.toArray(URL[]::new), ClassLoader.getPlatformClassLoader()) {
+        // The loader stays open, because Hadoop registers a shutdown hook through it.
+        URLClassLoader without = new URLClassLoader(path.toArray(URL[]::new), ClassLoader.getPlatformClassLoader()) {
             @Override
             protected Class<?> findClass(String name) throws ClassNotFoundException {
                 if (name.matches("org\\.(deeplearning4j|bytedeco|nd4j(?!\\.shade\\.protobuf))\\..*")) {
@@ -124,9 +143,12 @@ public final class SavedEnsembleTest {
                 }
                 return super.findClass(name);
             }
-        }) {
+        };
+        try {
             Thread.currentThread().setContextClassLoader(without);
-            Object onnx = without.loadClass(getClass().getName()).getMethod("exportAgain", Path.class).invoke(null, directory.resolve("first"));
+            Object onnx = without.loadClass(getClass().getName())
+                    .getMethod("exportAgain", Path.class)
+                    .invoke(null, directory.resolve("first"));
             assertThat((byte[]) onnx).isEqualTo(Files.readAllBytes(directory.resolve("first/model.onnx")));
         } finally {
             Thread.currentThread().setContextClassLoader(before);
@@ -139,7 +161,14 @@ public final class SavedEnsembleTest {
         assertThat(predictions(run)).doesNotHaveDuplicates();
         TrainedModel model = run.model();
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        OnnxModel.write(out, Members.of(run.description().orElseThrow(), model.model().parameters(), model.model().statistics()), model.input(), model.loss());
+        OnnxModel.write(
+                out,
+                Members.of(
+                        run.description().orElseThrow(),
+                        model.model().parameters(),
+                        model.model().statistics()),
+                model.input(),
+                model.loss());
         return out.toByteArray();
     }
 }

@@ -28,6 +28,7 @@
         <include>LICENSE</include>
         <include>NOTICE</include>
         <include>README.md</include>
+        <include>CHANGELOG.md</include>
       </includes>
       <fileMode>0644</fileMode>
     </fileSet>

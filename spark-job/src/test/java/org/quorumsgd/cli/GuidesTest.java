@@ -1,0 +1,59 @@
+package org.quorumsgd.cli;
+
+import java.nio.file.Files;
+import java.io.IOException;
+import java.util.List;
+import java.nio.file.Path;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThat;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Follows the guides of the manual: saves each {@code hocon} block under the name in its first line, and runs each {@code sh} block. */
+final class GuidesTest {
+    private static final Pattern BLOCK = Pattern.compile("(?ms)^```(hocon|sh)\n(.*?)^```");
+    private static final Pattern WORD = Pattern.compile("'([^']*)'|(\\S+)");
+
+    /** Takes the place of the guides' directory {@code work}. */
+    @TempDir
+    private Path work;
+
+    @Test
+    void comparingAlgorithmsEndsWithNineExportedRuns() throws IOException {
+        follow("guide-comparing.md");
+        assertThat(work.resolve("runs/compare/report.html")).isNotEmptyFile();
+        assertThat(Files.readAllLines(work.resolve("exported/summary.csv"))).hasSize(1 + 9);
+    }
+
+    @Test
+    void aTorchScriptIsTrainedAndScored() throws IOException {
+        Files.copy(Path.of("src/test/resources/org/quorumsgd/torch/mlp.pt"), work.resolve("net.pt"));
+        follow("guide-pytorch.md");
+        assertThat(new RunFiles(work.resolve("runs/torch")).summary().testError()).isLessThan(0.2);
+        assertThat(work.resolve("runs/torch/model.pt")).isNotEmptyFile();
+        assertThat(work.resolve("scores")).isNotEmptyDirectory();
+    }
+
+    private void follow(String guide) throws IOException {
+        String page = Files.readString(Path.of("../docs", guide)).replace("work/", work + "/");
+        for (Matcher block = BLOCK.matcher(page); block.find(); ) {
+            List<String> lines = block.group(2).lines().toList();
+            if (block.group(1).equals("hocon")) {
+                Files.write(Path.of(lines.get(0).substring("# ".length())), lines);
+            } else {
+                lines.forEach(GuidesTest::run);
+            }
+        }
+    }
+
+    private static void run(String line) {
+        assertThat(line).startsWith("bin/quorum ");
+        InProcess command = InProcess.run(WORD.matcher(line)
+                .results()
+                .skip(1)
+                .map(word -> word.group(word.group(1) == null ? 2 : 1))
+                .toArray(String[]::new));
+        assertThat(command.exitCode()).as("%s: %s", line, command).isZero();
+    }
+}

@@ -1,14 +1,16 @@
 package org.quorumsgd.cli;
 
-import java.nio.file.Files;
-import java.io.IOException;
-import java.util.List;
-import java.nio.file.Path;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Follows the guides of the manual: saves each {@code hocon} block under the name in its first line, and runs each {@code sh} block. */
 final class GuidesTest {
@@ -30,9 +32,35 @@ final class GuidesTest {
     void aTorchScriptIsTrainedAndScored() throws IOException {
         Files.copy(Path.of("src/test/resources/org/quorumsgd/torch/mlp.pt"), work.resolve("net.pt"));
         follow("guide-pytorch.md");
-        assertThat(new RunFiles(work.resolve("runs/torch")).summary().testError()).isLessThan(0.2);
+        assertThat(new RunFiles(work.resolve("runs/torch")).summary().testError())
+                .isLessThan(0.2);
         assertThat(work.resolve("runs/torch/model.pt")).isNotEmptyFile();
         assertThat(work.resolve("scores")).isNotEmptyDirectory();
+    }
+
+    @Test
+    void aTableGoesFromAFileToANightOfScores() throws IOException {
+        Files.write(work.resolve("customers.csv"), customers(300));
+        Files.write(
+                work.resolve("new.csv"),
+                customers(20).stream()
+                        .map(row -> row.substring(0, row.lastIndexOf(',')))
+                        .toList());
+        follow("guide-table.md");
+        assertThat(new RunFiles(work.resolve("runs/v2")).summary().testError()).isLessThan(0.2);
+        assertThat(work.resolve("scores/night=2026-12-18")).isDirectoryContaining("glob:**.parquet");
+    }
+
+    /** Customers leave if they have a monthly plan and have stayed for less than 40 months. */
+    private static List<String> customers(int count) {
+        List<String> rows = new ArrayList<>(List.of("customer_id,plan,months,churn"));
+        for (int i = 0; i < count; i++) {
+            int months = i * 37 % 61;
+            boolean monthly = i % 3 > 0;
+            rows.add(String.join(
+                    ",", "c" + i, monthly ? "monthly" : "yearly", "" + months, monthly && months < 40 ? "yes" : "no"));
+        }
+        return rows;
     }
 
     private void follow(String guide) throws IOException {

@@ -33,88 +33,90 @@ public final class Keys {
                     "name", text("1 to 64 of the characters A-Z a-z 0-9 . _ -", RUN_NAME.asMatchPredicate()), "quorum")
             .text("Name of the run, shown in job descriptions and in the UI.")
             .free();
-    public static final Key<Long> SEED =
-            key("seed", longInteger(), 1L).text("Seed of every random draw: the same seed gives the same bits.");
+    public static final Key<Long> SEED = key("seed", longInteger(), 1L)
+            .text("Seed of all random numbers; the same seed gives reproducible results.");
     public static final Key<ProblemName> PROBLEM = choice("problem", ProblemName.IMAGES)
             .text(
-                    "What the agents train on: a network on images or tables, or a noisy quadratic whose laws are known exactly.");
+                    "What is trained: a network on images or a table (images), or a noisy quadratic function whose behaviour is known exactly.");
     public static final Key<Integer> AGENTS = key("agents", integerAtLeast(1), 4)
             .unit("agents")
-            .text("Number p of agents, the replicas that are trained together.");
+            .text("Number p of agents, the replicas of the model that are trained together.");
     public static final Key<Integer> GROUPS = key("groups", integerAtLeast(1), 1)
             .unit("groups")
             .text(
                     "Number of groups, a divisor of agents. Agent i is coupled only within group i mod groups, and the delivered model averages the groups' predictions.");
     public static final Key<Algorithm> ALGORITHM = choice("algorithm", Algorithm.QSGD)
             .text(
-                    "Pull to the centre of mass (qsgd), to a filter of it (easgd), to the more successful agents (sd-qsgd), or none; rounds that begin at the quorum variable (local-sgd, lookahead, slowmo, bmuf, diloco); the others are asynchronous, see docs/algorithms.md.");
+                    "How agents are coupled. They are pulled towards their mean (qsgd), a filtered mean (easgd) or the better agents (sd-qsgd), or are not coupled (none). local-sgd, lookahead, slowmo, bmuf and diloco use an outer optimiser. The others are asynchronous; see docs/algorithms.md.");
     public static final Key<ClockName> CLOCK = choice("clock", ClockName.NONE)
             .text(
-                    "Whether agents exchange together (none) or each in its own time, in an order that a simulated clock decides (virtual, the default of asynchronous algorithms), or in the order in which they come (real), which is recorded.");
+                    "Synchronous training (none), or asynchronous training with a parameter server. The order of updates is then simulated (virtual, the default of asynchronous algorithms) or measured and recorded (real).");
     public static final Key<StartPoint> START = choice("start", StartPoint.COMMON)
             .text(
-                    "Whether all agents start at common parameters or each at its own; with several groups, each group at its own.");
+                    "Whether all agents share their initial parameters (common) or each has its own; with several groups, each group has its own.");
     public static final Key<Integer> BATCH_SIZE =
-            key("batch-size", integerAtLeast(1), 128).unit("examples").text("Examples in one minibatch of one agent.");
+            key("batch-size", integerAtLeast(1), 128).unit("examples").text("Minibatch size of each agent.");
     public static final Key<List<Integer>> BATCH_SIZES = key("batch-sizes", listOf(integerAtLeast(1)), List.of())
             .unit("examples")
-            .text("Minibatch of each agent, p numbers; [] gives all agents batch-size.");
+            .text("A separate minibatch size for each of the p agents; [] uses batch-size for all.");
     public static final Key<Double> EPOCHS = key("epochs", numberAbove(0), 10.0)
             .unit("epochs")
             .text(
-                    "Length of the run; in one epoch the agents together draw as many examples as the training split holds.")
+                    "Length of the run. In one epoch all agents together process as many examples as the training split has.")
             .free();
     public static final Key<Optional<Integer>> ROUNDS = key("rounds", optional(integerAtLeast(1)), Optional.empty())
             .unit("rounds")
-            .text("Length of the run in rounds; when given, epochs is not used.")
+            .text("Length of the run in rounds; overrides epochs.")
             .free();
     public static final Key<AgentPlacement> PLACEMENT = choice("placement", AgentPlacement.AUTO)
             .text(
-                    "Where agents live: all in one JVM, whose rounds need no Spark job (packed: the driver's in local mode, otherwise an executor's, with the whole run as one task), each in a task that sends its position to the driver (spread), or each in a task, with all vectors left on the executors in slices (sharded); auto packs in local mode and small runs of a batch, and on a cluster shards what the driver has no room for. Changes no bit.")
+                    "Where agents compute; it does not change the result. packed: all in one JVM (the driver in local mode, otherwise one executor task). spread: one task per agent, which sends its parameters to the driver. sharded: the parameters stay on the executors, in slices. auto packs in local mode and for small runs of a batch, and shards on a cluster if the driver has too little memory.")
             .free();
 
     public static final Key<Shuffle> SHUFFLE = choice("shuffle", Shuffle.AUTO)
             .text(
-                    "How the rows of a table are ordered in each epoch: stored keeps a permutation in up to 12 bytes of heap a row; auto does the same for up to 67,108,864 rows of all agents together, and above that computes another permutation that needs no memory. A resumed run keeps the value that it started with.")
+                    "How the rows of a table are ordered in each epoch: stored keeps a permutation in up to 12 bytes of heap per row; auto does the same for up to 67,108,864 rows of all agents together, and above that computes another permutation that needs no memory. A resumed run keeps the value that it started with.")
             .free();
 
     public static final Key<Optional<String>> START_FROM = optionalKey("start.from", path())
             .text(
-                    "Directory of a finished run, whose model all agents start from in place of start = common; arrays and classes are matched by name.");
+                    "Warm start: the directory of a finished run, whose model replaces start = common. Parameter tensors and classes are matched by name.");
 
     public static final Key<Double> COUPLING_GAIN = key("coupling.gain", numberAtLeast(0), 1.0)
             .unit("1 / learning rate")
             .text(
-                    "Coupling gain k: an exchange moves an agent by alpha = k x the agents' smallest learning rate of its way to the quorum.")
+                    "Coupling gain k. An exchange moves an agent towards the quorum variable by the fraction alpha = k x the agents' smallest learning rate.")
             .where(ALGORITHM, algorithm -> algorithm.hasGain() || algorithm == Algorithm.NONE);
     public static final Key<Integer> COUPLING_PERIOD = key("coupling.period", integerAtLeast(1), 1)
             .unit("local steps")
-            .text("Local steps tau of an agent in one round, or between its exchanges on a clock.");
+            .text("Number tau of local steps per round or, in asynchronous training, between an agent's exchanges.");
     public static final Key<Double> COUPLING_PERIOD_FROM_EPOCH = key(
                     "coupling.period-from-epoch", numberAtLeast(0), 0.0)
             .unit("epochs")
             .text(
-                    "Where rounds of coupling.period steps begin; before, agents exchange at every step (post-local SGD).")
+                    "Epoch from which coupling.period applies; until then agents exchange at every step (post-local SGD).")
             .where(COUPLING_PERIOD, period -> period > 1);
     public static final Key<Integer> COUPLING_EVERY_ROUNDS = key("coupling.every-rounds", integerAtLeast(1), 1)
             .unit("rounds")
             .text(
-                    "Rounds from one exchange to the next; in between agents go on where they stand, seen by tables, verdicts and checkpoints. A run ends with an exchange.");
+                    "Number of rounds per exchange. Logging, evaluation and checkpoints can also happen in the rounds between. A run always ends with an exchange.");
     public static final Key<GainScheduleName> COUPLING_SCHEDULE = choice("coupling.schedule", GainScheduleName.CONSTANT)
-            .text("Gain over time: constant, or from gain to final-gain over over-epochs on a line or an exponential.")
+            .text(
+                    "Schedule of the gain: constant, or linear or exponential from gain to final-gain within over-epochs.")
             .where(ALGORITHM, Algorithm::hasGain);
     public static final Key<Optional<Double>> COUPLING_FINAL_GAIN = optionalKey("coupling.final-gain", numberAtLeast(0))
             .unit("1 / learning rate")
-            .text("Gain at the end of the schedule and after; needed by linear and exponential (there above 0).")
+            .text(
+                    "Gain at the end of the schedule; required by linear, and by exponential, for which it must be positive.")
             .neededWith(COUPLING_SCHEDULE, GainScheduleName.LINEAR, GainScheduleName.EXPONENTIAL);
     public static final Key<Optional<Double>> COUPLING_OVER_EPOCHS = optionalKey("coupling.over-epochs", numberAbove(0))
             .unit("epochs")
-            .text("Time in which the gain reaches final-gain; needed by linear and exponential.")
+            .text("Epochs until the gain reaches final-gain; required by linear and exponential.")
             .neededWith(COUPLING_SCHEDULE, GainScheduleName.LINEAR, GainScheduleName.EXPONENTIAL);
     public static final Key<Double> COUPLING_VELOCITY_GAIN = key("coupling.velocity-gain", numberAtLeast(0), 0.0)
             .unit("1 / learning rate")
             .text(
-                    "Gain k2 of the pull of an agent's velocity to the mean velocity; 0 couples positions only. Needs momentum.")
+                    "Gain k2 that pulls an agent's momentum towards the mean momentum; 0 couples only the parameters. Requires an optimiser with momentum.")
             .where(ALGORITHM, Algorithm::hasGain);
     public static final Key<Optional<Double>> COUPLING_BETA_LIMIT = optionalKey("coupling.beta-limit", numberAbove(0))
             .text(
@@ -124,42 +126,43 @@ public final class Keys {
     public static final Key<ExchangePrecision> EXCHANGE_PRECISION = choice(
                     "exchange.precision", ExchangePrecision.FLOAT32)
             .text(
-                    "Numbers in which an agent tells how it has moved: 4, 2 or 1 byte each. What is rounded away it sends later.");
+                    "Number format of the updates that agents send: 4, 2 or 1 bytes per parameter. Rounding errors are sent later (error feedback).");
     public static final Key<Double> EXCHANGE_TOP_K = key("exchange.top-k", ValueType.share(), 1.0)
             .unit("share of the parameters")
             .text(
-                    "An agent tells only this share of its moves in a round, the largest, with 2 bytes more for each; the others it sends later.");
+                    "Share of its update that an agent sends per round: the largest entries, at 2 extra bytes each. The rest is sent later.");
 
     public static final Key<FilterName> QUORUM_FILTER = choice("quorum.filter", FilterName.LOW_PASS)
             .text(
                     "Dynamics of easgd's quorum variable: first order (low-pass), second order in time, or with a largest step (saturating).");
     public static final Key<Double> QUORUM_DAMPING = key("quorum.damping", numberAbove(0), 1.0)
-            .text("Damping ratio zeta of second-order; 1 is critical.")
+            .text("Damping ratio zeta of the second-order filter; 1 is critical damping.")
             .onlyWith(QUORUM_FILTER, FilterName.SECOND_ORDER);
     public static final Key<Optional<Double>> QUORUM_SATURATION = optionalKey("quorum.saturation", numberAbove(0))
             .unit("length in parameter space")
-            .text("Largest distance that saturating moves the quorum variable in a round; needed by it.")
+            .text("Largest step of the quorum variable per round; required by the saturating filter.")
             .neededWith(QUORUM_FILTER, FilterName.SATURATING);
     public static final Key<Reported> QUORUM_REPORTED = choice("quorum.reported", Reported.QUORUM)
             .text(
-                    "Vector that is evaluated and saved: the quorum variable, or the centre of mass (the default with sd-qsgd).");
+                    "Parameters that are evaluated and saved: the quorum variable, or the agents' mean (centre, the default with sd-qsgd).");
     public static final Key<AverageName> QUORUM_AVERAGE = choice("quorum.average", AverageName.NONE)
-            .text("Average over the rounds of the reported vector; it is reported instead and never felt by an agent.");
+            .text(
+                    "Averages the reported parameters over the rounds. This affects the evaluated and saved model, but not training.");
     public static final Key<Double> QUORUM_AVERAGE_WEIGHT = key("quorum.average-weight", numberFromTo(0, 1), 0.9)
             .text("Weight of the old value in the average; exponential only.")
             .onlyWith(QUORUM_AVERAGE, AverageName.EXPONENTIAL);
     public static final Key<Double> QUORUM_AVERAGE_FROM_EPOCH = key("quorum.average-from-epoch", numberAtLeast(0), 0.0)
             .unit("epochs")
-            .text("Where averaging begins; before, the reported vector is not averaged.")
+            .text("Epoch at which averaging starts.")
             .where(QUORUM_AVERAGE, average -> average != AverageName.NONE);
 
     public static final Key<StateGains> STATE_GAINS = choice("state-dependent.gains", StateGains.SPIKING)
             .text(
-                    "Gains of sd-qsgd: the best agent's spikes at each epoch's beginning, or all follow success all the time.");
+                    "Gains of sd-qsgd: the best agent's gain spikes at the start of each epoch (spiking), or every gain follows its agent's success.");
     public static final Key<SuccessMeasure> STATE_MEASURE = choice(
                     "state-dependent.measure", SuccessMeasure.VALIDATION_LOSS)
             .text(
-                    "What makes an agent successful in sd-qsgd, judged at the end of each epoch; train-loss is that of its last round.");
+                    "Metric by which sd-qsgd ranks the agents at the end of each epoch; train-loss is that of the agent's last round.");
     public static final Key<Double> STATE_MAGNIFICATION = key("state-dependent.magnification", numberAbove(0), 2.0)
             .text("Magnification A of a spike: the mean gain begins each epoch at A k. For spiking.")
             .onlyWith(STATE_GAINS, StateGains.SPIKING);
@@ -172,7 +175,7 @@ public final class Keys {
             .onlyWith(STATE_GAINS, StateGains.SPIKING);
     public static final Key<OtherGains> STATE_OTHERS = choice("state-dependent.others", OtherGains.RELAXING)
             .text(
-                    "Gains of the other agents during a spike: from 0 to k (relaxing), or so that the total stays constant. For spiking.")
+                    "Gains of the other agents during a spike: they rise from 0 to k (relaxing), or keep the total constant. For spiking.")
             .onlyWith(STATE_GAINS, StateGains.SPIKING);
     public static final Key<Double> STATE_SHARPNESS = key("state-dependent.sharpness", numberAtLeast(0), 10.0)
             .unit("1 / measure")
@@ -180,26 +183,25 @@ public final class Keys {
             .onlyWith(STATE_GAINS, StateGains.SUCCESS);
 
     public static final Key<OptimiserName> OPTIMISER_NAME =
-            choice("optimiser.name", OptimiserName.NESTEROV).text("Local update of an agent.");
+            choice("optimiser.name", OptimiserName.NESTEROV).text("Optimiser of each agent's local steps.");
     public static final Key<Double> OPTIMISER_MOMENTUM = key("optimiser.momentum", numberFromTo(0, 1), 0.9)
-            .text(
-                    "Momentum delta of heavy-ball and nesterov, beta1 of adam and adamw; sgd has none: with it the default is 0.");
+            .text("Momentum of heavy-ball and nesterov, or beta1 of adam and adamw. With sgd the default is 0.");
     public static final Key<Double> OPTIMISER_BETA2 = key("optimiser.beta2", numberFromTo(0, 1), 0.999)
-            .text("Weight of the old value in adam's mean of squared gradients; 0.95 with algorithm = diloco.")
+            .text("Decay rate beta2 of Adam's mean of squared gradients; 0.95 with algorithm = diloco.")
             .where(OPTIMISER_NAME, OptimiserName::isAdam);
     public static final Key<Double> OPTIMISER_EPSILON = key("optimiser.epsilon", numberAbove(0), 1e-8)
-            .text("What adam adds to the root of that mean before it divides by it.")
+            .text("Epsilon in the denominator of Adam's update.")
             .where(OPTIMISER_NAME, OptimiserName::isAdam);
     public static final Key<Double> OPTIMISER_WEIGHT_DECAY = key("optimiser.weight-decay", numberAtLeast(0), 0.01)
             .unit("1 / learning rate")
             .text(
-                    "Decay of adamw: a step takes the learning rate x this share off weights, not off biases and norms; 0.1 with algorithm = diloco.")
+                    "Decoupled weight decay of adamw. Each step shrinks weights, but not biases or normalisation parameters, by learning rate x this value; 0.1 with algorithm = diloco.")
             .onlyWith(OPTIMISER_NAME, OptimiserName.ADAMW);
 
     public static final Key<ServiceTimeName> SERVICE_TIME_DISTRIBUTION = choice(
                     "service-time.distribution", ServiceTimeName.CONSTANT)
             .text(
-                    "How long an agent works between two exchanges on the virtual clock, with mean 1: constant, exponential or log-normal.")
+                    "Distribution of an agent's simulated time between two exchanges on the virtual clock; its mean is 1.")
             .onlyWith(CLOCK, ClockName.VIRTUAL);
     public static final Key<Double> SERVICE_TIME_DEVIATION = key("service-time.deviation", numberAbove(0), 0.5)
             .text("Standard deviation of the logarithm of a log-normal service time.")
@@ -207,46 +209,46 @@ public final class Keys {
             .onlyWith(CLOCK, ClockName.VIRTUAL);
     public static final Key<List<Double>> SERVICE_TIME_MULTIPLIERS = key(
                     "service-time.multipliers", listOf(numberAbove(0)), List.of())
-            .text(
-                    "What each agent's service times are multiplied by, p numbers, large for a straggler; [] makes all alike.")
+            .text("A factor on the service times of each of the p agents, large for a straggler; [] makes all equal.")
             .onlyWith(CLOCK, ClockName.VIRTUAL);
     public static final Key<Double> SERVER_MOMENTUM = key("server.momentum", numberFromTo(0, 1), 0.9)
-            .text("Momentum that the server of mdownpour keeps; its agents have none.")
+            .text("Momentum of the parameter server in mdownpour, whose agents have none.")
             .onlyWith(ALGORITHM, Algorithm.MDOWNPOUR);
     public static final Key<Double> SERVER_DAMPING_SCALE = key("server.damping-scale", numberAbove(0), 1e-4)
             .unit("square of a parameter")
-            .text("Scale gamma of adag: a commit is halved where the centre has moved by its root since the pull.")
+            .text(
+                    "Scale gamma of adag. An update is halved in coordinates that have moved by sqrt(gamma) since the agent read them.")
             .onlyWith(ALGORITHM, Algorithm.ADAG);
 
     public static final Key<Double> GEM_MOMENTUM = key("gem.momentum", numberFromTo(0, 1), 0.9)
-            .text("Momentum mu of gem: commits are scaled to move the centre as momentum SGD would.");
+            .text(
+                    "Momentum mu of gem, which scales updates so that the server's parameters move as under SGD with momentum.");
     public static final Key<Double> GEM_KAPPA = key("gem.kappa", numberAbove(0), 1.0)
             .text("Scale kappa of the move that gem matches; the paper calls 2 a good value and 4 too large.");
     public static final Key<Boolean> GEM_CLAMP = key("gem.clamp", flag(), true)
-            .text("Whether gem keeps its scalings within 0 and 5, as the authors' code does and their paper does not.");
+            .text(
+                    "Whether gem limits its scaling factors to between 0 and 5, as the authors' code does but their paper does not.");
     public static final Key<GemReference> GEM_REFERENCE = choice("gem.reference", GemReference.BEFORE_COMMIT)
             .text(
-                    "From where gem counts the centre's move: the centre that an agent's last commit met (the code's), or the one it made.");
+                    "Whether gem measures the server's movement from before the agent's last commit, as the authors' code does, or from after it.");
 
     public static final Key<TopologyName> TOPOLOGY_GRAPH = choice("topology.graph", TopologyName.ALL_TO_ALL)
-            .text(
-                    "Whom an agent of dasgd sends its gradients to; where not all are linked to all, agents forward them.");
+            .text("Graph along which the agents of dasgd send gradients; if it is not complete, agents forward them.");
     public static final Key<Integer> TOPOLOGY_DEGREE = key("topology.degree", integerAtLeast(2), 3)
             .unit("agents")
             .text(
-                    "Neighbours of each agent, fewer than p and with p x degree even; for random-regular, whose links the seed decides.")
+                    "Neighbours per agent in a random-regular graph, which is drawn from the seed. It must be below p, and p x degree must be even.")
             .onlyWith(TOPOLOGY_GRAPH, TopologyName.RANDOM_REGULAR);
     public static final Key<Optional<String>> TOPOLOGY_FILE = optionalKey("topology.file", path())
             .text(
-                    "File with a link a line, two numbers of agents from 0 on; needed by file. Of any Hadoop file system.")
+                    "File with one link per line, as two agent numbers counted from 0, on any Hadoop file system; required by topology.graph = file.")
             .neededWith(TOPOLOGY_GRAPH, TopologyName.FILE);
     public static final Key<ServiceTimeName> LINK_DELAY_DISTRIBUTION = choice(
                     "link-delay.distribution", ServiceTimeName.CONSTANT)
-            .text(
-                    "How long a link takes with what dasgd sends, on the virtual clock: constant, exponential or log-normal.");
+            .text("Distribution of the simulated delay of a link in dasgd.");
     public static final Key<Double> LINK_DELAY_MEAN = key("link-delay.mean", numberAtLeast(0), 0.0)
             .unit("mean service times")
-            .text("Mean delay of a link; with 0 what is sent is there at once.");
+            .text("Mean delay of a link; with 0, messages arrive at once.");
 
     static {
         LINK_DELAY_DISTRIBUTION.where(LINK_DELAY_MEAN, mean -> mean > 0);
@@ -258,83 +260,84 @@ public final class Keys {
             .onlyWith(LINK_DELAY_DISTRIBUTION, ServiceTimeName.LOG_NORMAL);
     public static final Key<List<Double>> LINK_DELAY_MULTIPLIERS = key(
                     "link-delay.multipliers", listOf(numberAbove(0)), List.of())
-            .text(
-                    "What the delays of all that each agent sends or forwards are multiplied by, p numbers; [] makes all alike.")
+            .text("A factor on the delays of what each of the p agents sends or forwards; [] makes all equal.")
             .where(LINK_DELAY_MEAN, mean -> mean > 0);
 
     public static final Key<Optional<Double>> GRADIENT_CLIP_NORM = optionalKey("gradient.clip-norm", numberAbove(0))
-            .text("Longest gradient that an agent steps by; a longer one is scaled down to it. null clips nothing.");
+            .text("Gradient clipping: a gradient with a larger norm is scaled down to this one. null turns it off.");
 
     public static final Key<Boolean> GRADIENT_PREFETCH = key("gradient.prefetch", flag(), true)
             .text(
-                    "Whether an agent begins its next gradient while the driver still works on the round; changes no bit, costs an executor two vectors an agent.")
+                    "Whether an agent starts its next gradient while the driver completes the round. It does not change the result, and costs two vectors per agent.")
             .free();
 
     public static final Key<Double> LEARNING_RATE_INITIAL =
             key("learning-rate.initial", numberAbove(0), 0.05).text("Learning rate eta at the beginning of the run.");
     public static final Key<List<Double>> LEARNING_RATE_MULTIPLIERS = key(
                     "learning-rate.multipliers", listOf(numberAbove(0)), List.of())
-            .text("What each agent's learning rate is multiplied by, p numbers; [] gives all agents the same.");
+            .text("A factor on the learning rate of each of the p agents; [] makes all equal.");
     public static final Key<Double> LEARNING_RATE_WARM_UP_EPOCHS = key(
                     "learning-rate.warm-up-epochs", numberAtLeast(0), 0.0)
             .unit("epochs")
-            .text("Time in which the learning rate grows on a line to what the schedule says.");
+            .text("Epochs of linear warm-up of the learning rate.");
     public static final Key<ScheduleName> LEARNING_RATE_SCHEDULE = choice(
                     "learning-rate.schedule", ScheduleName.CONSTANT)
             .text(
-                    "Constant; step (x factor every every-epochs); cosine; inverse-time; plateau (divided when an agent's validation loss stalls).");
+                    "Learning rate schedule. step multiplies the rate by factor at intervals of every-epochs; plateau divides it when an agent's validation loss stalls.");
     public static final Key<Optional<Double>> LEARNING_RATE_FACTOR = optionalKey(
                     "learning-rate.factor", numberBetween(0, 1))
-            .text("Factor of one step of the schedule; needed by step.")
+            .text("Factor by which the step schedule multiplies the rate; required by step.")
             .neededWith(LEARNING_RATE_SCHEDULE, ScheduleName.STEP);
     public static final Key<Optional<Double>> LEARNING_RATE_EVERY_EPOCHS = optionalKey(
                     "learning-rate.every-epochs", numberAbove(0))
             .unit("epochs")
-            .text("Time between two steps of the schedule; needed by step.")
+            .text("Epochs between two changes of the rate; required by step.")
             .neededWith(LEARNING_RATE_SCHEDULE, ScheduleName.STEP);
     public static final Key<Optional<Double>> LEARNING_RATE_OVER_EPOCHS = optionalKey(
                     "learning-rate.over-epochs", numberAbove(0))
             .unit("epochs")
-            .text("Time in which the cosine falls to learning-rate.floor; needed by cosine.")
+            .text("Epochs until the cosine schedule reaches learning-rate.floor; required by cosine.")
             .neededWith(LEARNING_RATE_SCHEDULE, ScheduleName.COSINE);
     public static final Key<Optional<Double>> LEARNING_RATE_DECAY = optionalKey("learning-rate.decay", numberAbove(0))
             .unit("1 / epoch")
             .text("Decay c of inverse-time: initial / (1 + c epoch)^power; needed by inverse-time.")
             .neededWith(LEARNING_RATE_SCHEDULE, ScheduleName.INVERSE_TIME);
     public static final Key<Double> LEARNING_RATE_POWER = key("learning-rate.power", numberAbove(0), 1.0)
-            .text("Power of inverse-time.")
+            .text("Exponent of the inverse-time schedule.")
             .onlyWith(LEARNING_RATE_SCHEDULE, ScheduleName.INVERSE_TIME);
     public static final Key<List<Double>> LEARNING_RATE_PLATEAU_DIVISORS = key(
                     "learning-rate.plateau-divisors", listOf(numberAbove(1)), List.of(5.0, 2.0, 2.0))
-            .text("What plateau divides an agent's learning rate by, the first time it stalls, the second time, ...")
+            .text("Divisors of an agent's learning rate at its first plateau, its second, and so on.")
             .onlyWith(LEARNING_RATE_SCHEDULE, ScheduleName.PLATEAU);
     public static final Key<Integer> LEARNING_RATE_PLATEAU_EPOCHS = key(
                     "learning-rate.plateau-epochs", integerAtLeast(1), 5)
             .unit("epochs")
-            .text("Epochs without a change of the agent's validation loss after which plateau divides.")
+            .text("Epochs without a change in the agent's validation loss that count as a plateau.")
             .onlyWith(LEARNING_RATE_SCHEDULE, ScheduleName.PLATEAU);
     public static final Key<Double> LEARNING_RATE_PLATEAU_TOLERANCE = key(
                     "learning-rate.plateau-tolerance", numberAbove(0), 0.01)
             .unit("fraction")
-            .text("Relative difference, up or down, to the loss when it last changed that counts as a change.")
+            .text("Smallest relative change of the loss, up or down, that ends a plateau.")
             .onlyWith(LEARNING_RATE_SCHEDULE, ScheduleName.PLATEAU);
     public static final Key<Double> LEARNING_RATE_FLOOR = key("learning-rate.floor", numberAtLeast(0), 0.0)
-            .text("Where step and cosine end; warm-up and learning-rate.multipliers apply on top.")
+            .text(
+                    "Final learning rate of the step and cosine schedules, before warm-up and learning-rate.multipliers are applied.")
             .onlyWith(LEARNING_RATE_SCHEDULE, ScheduleName.STEP, ScheduleName.COSINE);
 
     public static final Key<OuterForm> OUTER_FORM = choice("outer.form", OuterForm.NESTEROV)
             .text(
-                    "What momentum is to the outer step, by which the quorum variable moves after a round, or adam (FedAdam); slowmo is heavy-ball in units of the agents' learning rate. The default is diloco's, slowmo with slowmo, heavy-ball with lookahead and bmuf.");
+                    "Outer optimiser, which updates the quorum variable after a round. adam is FedAdam, and slowmo is heavy-ball in units of the agents' learning rate. The default shown is diloco's; it is slowmo for slowmo, and heavy-ball for lookahead and bmuf.");
     public static final Key<Double> OUTER_LEARNING_RATE = key("outer.learning-rate", numberAbove(0), 0.7)
             .text(
-                    "Outer learning rate nu, 1 being the agents' own move; the default is diloco's, 0.5 with lookahead, 1 with slowmo and bmuf, 0.1 with outer.form = adam.");
+                    "Outer learning rate nu; 1 applies the agents' mean update unscaled. The default shown is diloco's; it is 0.5 for lookahead, 1 for slowmo and bmuf, and 0.1 for outer.form = adam.");
     public static final Key<Double> OUTER_MOMENTUM = key("outer.momentum", numberFromTo(0, 1), 0.9)
-            .text("Outer momentum m; the default is diloco's, 0 with lookahead, 0.5 with slowmo, 0.875 with bmuf.");
+            .text(
+                    "Outer momentum m. The default shown is diloco's; it is 0 for lookahead, 0.5 for slowmo and 0.875 for bmuf.");
     public static final Key<Double> OUTER_BETA2 = key("outer.beta2", numberFromTo(0, 1), 0.99)
-            .text("Weight of the old value in outer adam's mean of squared moves; its beta1 is outer.momentum.")
+            .text("Decay rate beta2 of the outer Adam, whose beta1 is outer.momentum.")
             .onlyWith(OUTER_FORM, OuterForm.ADAM);
     public static final Key<Double> OUTER_EPSILON = key("outer.epsilon", numberAbove(0), 1e-9)
-            .text("What outer adam adds to the root of that mean before it divides by it.")
+            .text("Epsilon in the denominator of the outer Adam's update.")
             .onlyWith(OUTER_FORM, OuterForm.ADAM);
 
     public static final Key<ModelPreset> MODEL_PRESET = choice("model.preset", ModelPreset.MLP)
@@ -342,18 +345,18 @@ public final class Keys {
                     "Network to train. The preset table is the one for tables; it chooses the training settings that are not given from the data (docs/tables.md). The value file, the default once model.file is given, takes the network from there.");
     public static final Key<Optional<String>> MODEL_FILE = optionalKey("model.file", path())
             .text(
-                    "File of a network: JSON of a Deeplearning4j MultiLayerConfiguration, or, with model.backend = torch, a TorchScript.")
+                    "Your own network: a Deeplearning4j MultiLayerConfiguration as JSON or, with model.backend = torch, a TorchScript file.")
             .neededWith(MODEL_PRESET, ModelPreset.FILE);
     public static final Key<Backend> MODEL_BACKEND = choice("model.backend", Backend.DL4J)
             .text(
-                    "What computes the gradients of a network: Deeplearning4j, libtorch, or plain Java, which is the default of the preset table and computes no other.");
+                    "Library that computes the gradients: Deeplearning4j, libtorch or plain Java. Java supports only the preset table, whose default it is.");
     public static final Key<Precision> MODEL_PRECISION = choice("model.precision", Precision.FLOAT32)
             .text(
-                    "Numbers that layers multiply: float32, or bfloat16 with a preset and model.backend = torch. All else is float32.");
+                    "Precision of the layers' multiplications; bfloat16 needs a preset and model.backend = torch. Everything else is float32.");
     public static final Key<GpuAlgorithms> MODEL_GPU_ALGORITHMS = choice(
                     "model.gpu-algorithms", GpuAlgorithms.DETERMINISTIC)
             .text(
-                    "Convolutions of libtorch on a GPU: by what cuDNN calls deterministic, or what is fastest. One choice for all runs of an application.");
+                    "Whether libtorch uses cuDNN's deterministic or its fastest convolutions on a GPU. It applies to all runs of an application.");
     public static final Key<List<Integer>> MODEL_HIDDEN = key("model.hidden", listOf(integerAtLeast(1)), List.of(128))
             .unit("units")
             .text("Widths of the hidden layers of the presets mlp and table; [] gives a linear model.");
@@ -366,40 +369,40 @@ public final class Keys {
             .text("Width of the fully connected layer of boffi-cnn.");
     public static final Key<TrainingLoss> MODEL_LOSS = choice("model.loss", TrainingLoss.CROSS_ENTROPY)
             .text(
-                    "What is learnt: classes (cross-entropy), or, of a table, a number (squared, absolute, huber) or a count (poisson).");
+                    "Loss function: cross-entropy for classification; for tables also squared, absolute or huber for regression, and poisson for counts.");
     public static final Key<Double> MODEL_DROPOUT = key("model.dropout", numberFromTo(0, 1), 0.0)
             .unit("probability")
             .text(
-                    "Probability to drop an input of the output layer in training; the preset table drops the outputs of every hidden layer.");
+                    "Dropout probability of the output layer's inputs; the preset table applies it after every hidden layer.");
     public static final Key<Double> MODEL_L2 = key("model.l2", numberAtLeast(0), 0.0)
-            .text("Weight decay lambda: lambda/2 times the squared norm of the weights is added to the loss.");
+            .text("L2 regularisation lambda: lambda/2 times the squared norm of the weights is added to the loss.");
     public static final Key<Boolean> MODEL_BATCH_NORM = key("model.batch-norm", flag(), true)
             .text("Whether the convolutions of boffi-cnn are followed by batch normalisation.");
     public static final Key<BatchNormEvaluation> MODEL_BATCH_NORM_EVALUATION = choice(
                     "model.batch-norm-evaluation", BatchNormEvaluation.RUNNING)
             .text(
-                    "Statistics of batch normalisation in evaluation: of the evaluated batch, running, or of one pass over the training images.");
+                    "Statistics that batch normalisation uses in evaluation: those of the evaluated minibatch, the running ones, or those of one pass over the training images.");
 
     public static final Key<DataFormat> DATA_FORMAT = choice("data.format", DataFormat.DIGITS)
             .text(
-                    "The shipped UCI digits, or what data.path holds: IDX files (MNIST, EMNIST), CIFAR's binary version, image files in a folder for each class, a Parquet table of images, or any table of numbers, dates and text (table); auto, the default with data.path, tells by the names.");
+                    "Kind of data: the built-in UCI digits, IDX files (MNIST, EMNIST), CIFAR's binary files, one folder of images per class, Parquet with images, or any table of numeric, categorical and date columns (table). auto, the default with data.path, infers it from the file names.");
     public static final Key<Optional<String>> DATA_PATH = optionalKey("data.path", path())
             .text(
                     "Directory, archive (.zip, .tar.gz), table, or a pattern such as part-*.parquet, on any Hadoop file system; digits needs none.")
             .where(DATA_FORMAT, format -> format != DataFormat.DIGITS);
     public static final Key<Optional<String>> DATA_TEST_PATH = optionalKey("data.test-path", path())
             .text(
-                    "Table or folder of the test images, or table of test rows; not needed where data.path holds files or folders named train and test.")
+                    "Table or folder of the test examples; not needed if data.path contains files or folders named train and test.")
             .onlyWith(DATA_FORMAT, DataFormat.AUTO, DataFormat.FOLDER, DataFormat.PARQUET, DataFormat.TABLE);
     public static final Key<Optional<String>> DATA_TABLE = optionalKey(
                     "data.table", text("a table's name or a query", text -> !text.isBlank()))
             .text(
-                    "Table of Spark's catalog, such as shop.customers, or a query in SQL, in place of data.path; table only.")
+                    "Table of Spark's catalog, such as shop.customers, or an SQL query, instead of data.path; table only.")
             .onlyWith(DATA_FORMAT, DataFormat.TABLE);
     public static final Key<Optional<String>> DATA_READER = optionalKey(
                     "data.reader", text("a format that spark.read knows", text -> !text.isBlank()))
             .text(
-                    "Format of data.path as spark.read.format takes it; told by the ending where none is given; table only.")
+                    "Format of data.path for spark.read.format; by default it is inferred from the file extension; table only.")
             .onlyWith(DATA_FORMAT, DataFormat.TABLE);
     public static final Key<List<String>> DATA_OPTIONS = key(
                     "data.options", listOf(text("name=value", text -> text.indexOf('=') > 0)), List.of())
@@ -415,37 +418,39 @@ public final class Keys {
                     listOf(text("a column, * for any letters, ! before what is left out", text -> !text.isBlank())),
                     List.of("*"))
             .text(
-                    "Columns to learn from, in turn: [\"*\", \"!id\"] is all but label, weight, split and id; table only.")
+                    "Feature columns, as patterns applied in order: [\"*\", \"!id\"] selects all columns except id and the label, weight and split columns; table only.")
             .onlyWith(DATA_FORMAT, DataFormat.TABLE);
     public static final Key<Optional<String>> DATA_WEIGHT_COLUMN = optionalKey("data.weight-column", column())
-            .text("Column of how much an example's loss counts in training; table only.")
+            .text("Column of example weights for the training loss; table only.")
             .onlyWith(DATA_FORMAT, DataFormat.TABLE);
     public static final Key<ClassWeights> DATA_CLASS_WEIGHTS = choice("data.class-weights", ClassWeights.NONE)
-            .text("Whether rare classes count as much as common ones in training (balanced); table only.")
+            .text("With balanced, rare classes count as much as common ones in training; table only.")
             .onlyWith(DATA_FORMAT, DataFormat.TABLE);
     public static final Key<Optional<String>> DATA_SPLIT_COLUMN = optionalKey("data.split-column", column())
-            .text("Column that says train, validation or test of each row; table only.")
+            .text("Column that assigns each row to train, validation or test; table only.")
             .onlyWith(DATA_FORMAT, DataFormat.TABLE);
     public static final Key<Double> DATA_TEST_FRACTION = key("data.test-fraction", numberFromTo(0, 1), 0.2)
             .unit("fraction")
-            .text("Part that is kept for test where nothing else says which, the same for all seeds.")
+            .text(
+                    "Share of the examples held out for testing if the data has no test split; the same examples for all seeds.")
             .onlyWith(DATA_FORMAT, DataFormat.AUTO, DataFormat.FOLDER, DataFormat.PARQUET, DataFormat.TABLE);
     public static final Key<String> DATA_IMAGE_COLUMN = key("data.image-column", column(), "image")
             .text("Column of the images; parquet only.")
             .onlyWith(DATA_FORMAT, DataFormat.AUTO, DataFormat.PARQUET);
     public static final Key<String> DATA_LABEL_COLUMN = key("data.label-column", column(), "label")
-            .text("Column of the labels, or of the numbers to be learnt; parquet and table only.");
+            .text("Label column: the class or the number to predict; parquet and table only.");
     public static final Key<Optional<Integer>> DATA_CHANNELS = optionalKey("data.channels", integerAtLeast(1))
             .unit("channels")
-            .text("Channels of an image, 1 for grey or 3; needed by a table of pixels, converts image files.")
+            .text(
+                    "Image channels, 1 for grey or 3 for colour. Required for a table of raw pixels; image files are converted.")
             .onlyWith(DATA_FORMAT, DataFormat.AUTO, DataFormat.FOLDER, DataFormat.PARQUET);
     public static final Key<Optional<Integer>> DATA_HEIGHT = optionalKey("data.height", integerAtLeast(1))
             .unit("pixels")
-            .text("Height of an image; needed by a table of pixels, resizes image files.")
+            .text("Image height. Required for a table of raw pixels; image files are resized.")
             .onlyWith(DATA_FORMAT, DataFormat.AUTO, DataFormat.FOLDER, DataFormat.PARQUET);
     public static final Key<Optional<Integer>> DATA_WIDTH = optionalKey("data.width", integerAtLeast(1))
             .unit("pixels")
-            .text("Width of an image; needed by a table of pixels, resizes image files.")
+            .text("Image width. Required for a table of raw pixels; image files are resized.")
             .onlyWith(DATA_FORMAT, DataFormat.AUTO, DataFormat.FOLDER, DataFormat.PARQUET);
     public static final Key<Optional<PixelOrder>> DATA_PIXEL_ORDER = optionalKey(
                     "data.pixel-order", oneOf(PixelOrder.class))
@@ -455,7 +460,7 @@ public final class Keys {
     public static final Key<Optional<Integer>> DATA_CLASSES = optionalKey("data.classes", integerAtLeast(2))
             .unit("classes")
             .text(
-                    "Number of classes. Labels count from 0 or 1 or are names; without a number there are as many classes as labels, of idx 10.")
+                    "Number of classes. Labels are names or count from 0 or 1. The default is the number of distinct labels, or 10 for idx.")
             .onlyWith(
                     DATA_FORMAT,
                     DataFormat.AUTO,
@@ -465,20 +470,22 @@ public final class Keys {
                     DataFormat.PARQUET);
     public static final Key<Double> DATA_VALIDATION_FRACTION = key("data.validation-fraction", numberFromTo(0, 1), 0.2)
             .unit("fraction")
-            .text("Part of the training examples that is kept for validation; of images drawn by the seed.");
+            .text("Share of the training examples held out for validation; for images it depends on the seed.");
     public static final Key<Assignment> DATA_ASSIGNMENT = choice("data.assignment", Assignment.PARTITION)
             .text(
-                    "Whether each agent draws from its own part of the training examples or from all of them (replicate).");
-    public static final Key<Optional<Integer>> DATA_TRAIN_LIMIT =
-            optionalKey("data.train-limit", integerAtLeast(1)).unit("images").text("Use only so many training images.");
+                    "Whether each agent samples from its own partition of the training examples or from all of them (replicate).");
+    public static final Key<Optional<Integer>> DATA_TRAIN_LIMIT = optionalKey("data.train-limit", integerAtLeast(1))
+            .unit("images")
+            .text("Maximum number of training images.");
     public static final Key<TrainDraw> DATA_TRAIN_DRAW = choice("data.train-draw", TrainDraw.FIRST)
-            .text("Which images data.train-limit leaves: the first, or a random choice by the seed.");
+            .text("Whether data.train-limit keeps the first images or a random sample, drawn from the seed.");
     public static final Key<Integer> DATA_CROP_PADDING = key("data.crop-padding", integerAtLeast(0), 0)
             .unit("pixels")
-            .text("Training images are shifted at random by up to so many pixels in each direction; 0 shifts none.")
+            .text(
+                    "Augmentation: training images are shifted at random by up to this many pixels in each direction; 0 turns it off.")
             .where(DATA_FORMAT, format -> format != DataFormat.TABLE);
     public static final Key<Boolean> DATA_FLIP = key("data.flip", flag(), false)
-            .text("Whether training images are mirrored left to right at random.")
+            .text("Augmentation: whether training images are flipped horizontally at random.")
             .where(DATA_FORMAT, format -> format != DataFormat.TABLE);
 
     public static final Key<Integer> QUADRATIC_DIMENSION = key("quadratic.dimension", integerAtLeast(1), 1000)
@@ -490,7 +497,7 @@ public final class Keys {
             .text("Variance sigma^2 of the gradient of one example, in each coordinate.");
     public static final Key<Double> QUADRATIC_START = key("quadratic.start", number(), 1.0)
             .text(
-                    "Where each coordinate of every agent starts; with start = own the agents stand evenly from there to its mirror image.");
+                    "Initial value of every coordinate; with start = own the agents are evenly spaced between this value and its negative.");
     public static final Key<Integer> QUADRATIC_EXAMPLES = key("quadratic.examples", integerAtLeast(1), 10_000)
             .unit("examples")
             .text("Examples that count as one epoch of the noisy quadratic, which has no data of its own.");
@@ -502,11 +509,11 @@ public final class Keys {
             .free();
     public static final Key<Integer> EVALUATION_BATCH_SIZE = key("evaluation.batch-size", integerAtLeast(1), 256)
             .unit("examples")
-            .text("Examples in one batch of an evaluation.")
+            .text("Minibatch size in evaluation.")
             .onlyWith(PROBLEM, ProblemName.IMAGES);
     public static final Key<Boolean> EVALUATION_EACH_AGENT = key("evaluation.each-agent", flag(), false)
             .text(
-                    "Whether each agent's own model is judged on the validation split too, once an epoch, for agents.csv; costs p evaluations.")
+                    "Whether each agent's own model is also evaluated on the validation split once per epoch, for agents.csv; this costs p evaluations.")
             .free();
 
     public static final Key<KeptModel> SELECTION_KEEP = choice("selection.keep", KeptModel.LAST)
@@ -523,17 +530,17 @@ public final class Keys {
     public static final Key<Double> PROBE_EVERY_EPOCHS = key("probe.every-epochs", numberAtLeast(0), 1.0)
             .unit("epochs")
             .text(
-                    "Time between two measurements of distortion and gradient noise; each costs an agent p + 1 probe gradients. 0 makes none.")
+                    "Epochs between two measurements of distortion and gradient noise, each of which costs an agent p + 1 gradients; 0 turns them off.")
             .free();
     public static final Key<Integer> PROBE_BATCH_SIZE = key("probe.batch-size", integerAtLeast(1), 256)
             .unit("examples")
             .text(
-                    "Examples of the fixed probe batch, on which gradients at different points are compared; each agent holds its part.")
+                    "Size of the fixed probe batch, on which gradients at different parameters are compared; it is divided among the agents.")
             .free();
     public static final Key<Integer> THEORY_LANCZOS_STEPS = key("theory.lanczos-steps", integerAtLeast(0), 10)
             .unit("steps")
             .text(
-                    "Lanczos steps that estimate the curvature before training, for theory.json; each costs two probe gradients. 0: none.")
+                    "Lanczos steps that estimate the curvature before training, for theory.json. Each costs two probe gradients; 0 turns the estimate off.")
             .free();
 
     public static final Key<Integer> LOG_EVERY_ROUNDS = key("log.every-rounds", integerAtLeast(1), 1)
@@ -548,39 +555,38 @@ public final class Keys {
             .free();
     public static final Key<Integer> CHECKPOINT_KEEP = key("checkpoint.keep", integerAtLeast(1), 2)
             .unit("checkpoints")
-            .text(
-                    "Newest checkpoints that are kept; should one be damaged, a resumed run goes on from the one before it.")
+            .text("Number of checkpoints to keep. If the newest is damaged, a run resumes from the one before.")
             .free();
 
     public static final Key<Integer> LINEAGE_CUT_EVERY_ROUNDS = key("lineage.cut-every-rounds", integerAtLeast(1), 20)
             .unit("rounds")
             .text(
-                    "Rounds between two checkpoints of the agents, which cut the lineage that Spark replays after a loss; local mode needs none.")
+                    "Rounds between two RDD checkpoints, which limit what Spark recomputes after losing an executor; local mode needs none.")
             .free();
 
     public static final Key<DeadlineAction> DEADLINE_ACTION = choice("deadline.action", DeadlineAction.WAIT)
             .text(
-                    "What to do past a round's deadline: wait; give up the executors of late agents (speculate); or go on without these agents (quorum-fraction), which gives up bit-exactness.")
+                    "What happens when a round passes its deadline: wait, give up the late agents' executors (speculate), or continue without those agents (quorum-fraction), which is not reproducible.")
             .free();
     public static final Key<Double> DEADLINE_FACTOR = key("deadline.factor", numberAtLeast(1), 10.0)
             .text(
-                    "Deadline of a round in medians of the rounds before; past it the log and the UI name the late agents.")
+                    "Deadline of a round, as a multiple of the median of earlier rounds. After it, the log and the UI name the late agents.")
             .free();
     public static final Key<Double> DEADLINE_FLOOR_SECONDS = key("deadline.floor-seconds", numberAbove(0), 60.0)
             .unit("s")
-            .text("Shortest deadline; what loads data or has no median yet may take 10 times as long.")
+            .text("Shortest deadline. Rounds that load data, or that have no median yet, may take 10 times as long.")
             .free();
     public static final Key<Double> DEADLINE_FRACTION = key("deadline.fraction", numberFromTo(0, 1), 0.5)
-            .text("Fraction of the agents that must have reported before quorum-fraction goes on without the others.")
+            .text("Share of the agents that must have reported before quorum-fraction continues without the others.")
             .free()
             .onlyWith(DEADLINE_ACTION, DeadlineAction.QUORUM_FRACTION);
 
     public static final Key<String> OUTPUT_DIR = key("output.dir", path(), "runs")
-            .text("Directory that the run's directory is made in, on any Hadoop file system.")
+            .text("Directory in which the run's directory is created, on any Hadoop file system.")
             .free();
 
     public static final Key<LossName> SIMULATION_LOSS = choice("simulation.loss", LossName.WAVY_DOUBLE_WELL)
-            .text("Loss that bin/quorum simulate descends; formulas in docs/mathematics.md.");
+            .text("Loss that bin/quorum simulate minimises; the formulas are in docs/mathematics.md.");
     public static final Key<Optional<String>> SIMULATION_EXPRESSION = optionalKey(
                     "simulation.expression",
                     text(
@@ -599,7 +605,7 @@ public final class Keys {
             .text("Coupling gains k; each is simulated from the same starts with the same noise.");
     public static final Key<Integer> SIMULATION_SIMULATIONS = key("simulation.simulations", integerAtLeast(1), 30)
             .unit("simulations")
-            .text("Simulations of each gain, of agents agents each.");
+            .text("Number of simulations per gain.");
     public static final Key<Integer> SIMULATION_STEPS =
             key("simulation.steps", integerAtLeast(1), 4000).unit("steps").text("Steps of each simulation.");
     public static final Key<Integer> SIMULATION_MEASURE_EVERY_STEPS = key(
@@ -612,7 +618,7 @@ public final class Keys {
     public static final Key<Optional<Integer>> SIMULATION_HALVE_EVERY_STEPS = optionalKey(
                     "simulation.halve-every-steps", integerAtLeast(1))
             .unit("steps")
-            .text("Steps after which the learning rate is halved, again and again; null keeps it.");
+            .text("Steps between two halvings of the learning rate; null keeps it constant.");
     public static final Key<Double> SIMULATION_LEARNING_RATE_FLOOR = key(
                     "simulation.learning-rate-floor", numberAtLeast(0), 0.0)
             .unit("1 / step")

@@ -71,12 +71,12 @@ public final class ReferencePrinter {
 
                 A run is described by a [HOCON](https://github.com/lightbend/config/blob/main/HOCON.md) file that sets what differs
                 from the defaults below; `--set path=value` sets single keys on the command line and wins over the file.
-                An unknown key or a value out of bounds ends the program before any work, with all problems at once.
-                Quote paths in files: `//` begins a comment there. `null` means not given.
-                A resumed run may change the keys marked so: they decide how long a run is, what is written and how it is kept safe, but
-                no bit of any round. It is refused with every other key that differs.
+                These keys include all hyperparameters. Unknown keys and invalid values are all reported at once, before any work starts.
+                Quote paths in files, because `//` starts a comment there. `null` means that a key is not set.
+                A resumed run may change only the keys that are marked for it. These control the length of a run, its output and its
+                fault tolerance, but not the result of any round.
 
-                This page is printed from `Keys.java` by `%s`.
+                This page is generated from `Keys.java` by `%s`.
                 """.formatted(COMMAND));
         String section = null;
         for (Key<?> key : keys()) {

@@ -40,7 +40,7 @@ import picocli.CommandLine.Option;
 /** {@code quorum batch CONF}: the runs of a grid or list, in one Spark application. */
 @Command(
         name = "batch",
-        description = "Does the runs that the batch section of a configuration describes and compares them.",
+        description = "Runs the hyperparameter sweep in the batch section of a configuration, and compares the runs.",
         mixinStandardHelpOptions = true)
 final class BatchCommand implements Callable<Integer> {
     @Mixin
@@ -50,9 +50,7 @@ final class BatchCommand implements Callable<Integer> {
             names = "--parallel",
             paramLabel = "N",
             description =
-                    "Runs at a time; they share the cores, and their bits do not depend on it. Default: on one machine"
-                            + " as many as there are cores and memory for; on a cluster 1, of those that are one task each (placement)"
-                            + " as many as there are cores.")
+                    "Number of runs that train at once and share the cores; results do not depend on it. Default: on one machine, as many as cores and memory allow; on a cluster 1, or one per core for runs that are a single task (placement).")
     private @Nullable Integer parallel;
 
     private final PrintStream console = System.out;

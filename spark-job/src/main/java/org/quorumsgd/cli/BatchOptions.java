@@ -34,8 +34,7 @@ final class BatchOptions {
             arity = "1..*",
             paramLabel = "CONF",
             description =
-                    "HOCON files with a batch section; of several files some may be single runs. Local paths or of any"
-                            + " Hadoop file system.")
+                    "HOCON files with a batch section, local or on any Hadoop file system. If there are several, some may be single runs.")
     private List<String> files = List.of();
 
     @Option(
@@ -44,14 +43,14 @@ final class BatchOptions {
             description = "Overrides a key of every configuration; may be given several times.")
     private List<String> overrides = new ArrayList<>();
 
-    @Option(names = "--out", paramLabel = "DIR", description = "Directory that the batch directory is made in.")
+    @Option(names = "--out", paramLabel = "DIR", description = "Directory in which the batch directory is created.")
     private @Nullable String out;
 
     @Option(
             names = "--name",
             paramLabel = "NAME",
             description =
-                    "What the batch is called; default: the name in its file, of several files that of their directory.")
+                    "Name of the batch. Default: the name in its file or, for several files, the name of their directory.")
     private @Nullable String name;
 
     @Option(
@@ -64,8 +63,7 @@ final class BatchOptions {
             names = "--date",
             paramLabel = "DATE",
             description =
-                    "The night, as 2026-01-31: the batch directory is NAME-DATE, and where it is there already, only what"
-                            + " failed or is missing is done. For schedulers; today (in UTC) for one that gives no date.")
+                    "Date of a scheduled batch, such as 2026-01-31, or today (in UTC). The batch directory is NAME-DATE; if it exists, only what failed or is missing is run.")
     private @Nullable String date;
 
     /** A batch that goes on past midnight stays one night. */
@@ -74,24 +72,22 @@ final class BatchOptions {
     @Option(
             names = "--resume",
             description =
-                    "Goes on with what is in the directory of this --run-id: does what failed or is missing, to the same"
-                            + " bits as undisturbed.")
+                    "Resumes the batch with this --run-id: runs what failed or is missing, with the same results as an uninterrupted batch.")
     private boolean resume;
 
     @Option(
             names = "--notify",
             paramLabel = "URL|COMMAND",
             description =
-                    "Told at the end: JSON with exit code, runs by status and what changed since the nights before,"
-                            + " posted to the URL or given to the shell command as its input.")
+                    "A URL or a shell command that receives JSON when the batch ends: the exit code, the runs by status, and the changes since earlier nights.")
     private @Nullable String notify;
 
     @Option(
             names = "--notify-file",
             paramLabel = "FILE",
             description =
-                    "Holds what --notify would say, where that is a secret. Without either, the environment variable "
-                            + NOTIFY_VARIABLE + " says it.")
+                    "File that holds the value of --notify, to keep it secret. Without either option, the environment variable "
+                            + NOTIFY_VARIABLE + " is used.")
     private @Nullable String notifyFile;
 
     /** Adds every problem of the options themselves. */

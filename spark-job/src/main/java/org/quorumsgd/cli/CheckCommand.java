@@ -33,8 +33,7 @@ import picocli.CommandLine.Mixin;
 @Command(
         name = "check",
         description =
-                "Validates a configuration, prints it resolved and what a run of it needs; runs nothing. Of a batch:"
-                        + " validates every run and lists them.",
+                "Validates a configuration and prints its effective values and the resources that it needs, without training. For a batch, validates and lists every run.",
         mixinStandardHelpOptions = true)
 final class CheckCommand implements Callable<Integer> {
     @Mixin

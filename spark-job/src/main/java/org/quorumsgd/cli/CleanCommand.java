@@ -24,9 +24,7 @@ import picocli.CommandLine.Option;
 /** {@code quorum clean --older-than 30d}: old nights and event logs. */
 @Command(
         name = "clean",
-        description =
-                "Lists the nights of batches, and Spark's event logs, that are older than wanted; deletes them with --delete."
-                        + " Their rows in the table of all nights stay.",
+        description = "Lists old nightly batches and their Spark event logs; deletes them with --delete.",
         mixinStandardHelpOptions = true)
 final class CleanCommand implements Callable<Integer> {
     private static final Pattern AGE = Pattern.compile("(\\d{1,5})([dw])");
@@ -35,13 +33,13 @@ final class CleanCommand implements Callable<Integer> {
             names = "--older-than",
             required = true,
             paramLabel = "AGE|DATE",
-            description = "Days or weeks, as 30d or 8w, or the first night to keep, as 2026-01-31.")
+            description = "An age in days or weeks, such as 30d or 8w, or the first night to keep, such as 2026-01-31.")
     private String olderThan = "";
 
     @Option(names = "--out", paramLabel = "DIR", description = "Directory that runs are written to. Default: runs.")
     private String out = Keys.OUTPUT_DIR.defaultValue();
 
-    @Option(names = "--delete", description = "Deletes what is listed without it.")
+    @Option(names = "--delete", description = "Deletes the nights and logs instead of only listing them.")
     private boolean delete;
 
     private final PrintStream console = System.out;

@@ -7,7 +7,7 @@ import picocli.CommandLine.Parameters;
 
 /** Which configuration a command works on. */
 final class ConfigurationOptions {
-    @Parameters(paramLabel = "CONF", description = "HOCON file; a local path or one of any Hadoop file system.")
+    @Parameters(paramLabel = "CONF", description = "HOCON file, local or on any Hadoop file system.")
     private String file = "";
 
     @Option(

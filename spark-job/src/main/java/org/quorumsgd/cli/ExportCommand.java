@@ -30,7 +30,11 @@ final class ExportCommand implements Callable<Integer> {
             description = "Directories that runs or batches have written, on any Hadoop file system.")
     private List<String> runs = List.of();
 
-    @Option(names = "--to", required = true, paramLabel = "DIR", description = "Where to write; made when missing.")
+    @Option(
+            names = "--to",
+            required = true,
+            paramLabel = "DIR",
+            description = "Output directory; created if it does not exist.")
     private String to = "";
 
     private final PrintStream console = System.out;

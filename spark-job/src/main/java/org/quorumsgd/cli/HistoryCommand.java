@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
 final class HistoryCommand implements Callable<Integer> {
     private static final int MAX_PORT = 65_535;
 
-    @Option(names = "--port", paramLabel = "N", description = "Default: 18080.")
+    @Option(names = "--port", paramLabel = "N", description = "Port of the web server. Default: 18080.")
     private int port = 18_080;
 
     @Option(

@@ -24,29 +24,29 @@ import picocli.CommandLine.Parameters;
 /** {@code quorum init TABLE}: a first configuration, made from a look at the data. */
 @Command(
         name = "init",
-        description = "Looks at a table or at pictures and writes a configuration that trains on them, with comments.",
+        description = "Inspects a table or images and writes a commented configuration that trains on them.",
         mixinStandardHelpOptions = true)
 final class InitCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "DATA",
             description =
                     "A file or directory that Spark reads, such as customers.csv, a table of Spark's catalog, such as"
-                            + " shop.customers, a query in SQL, or pictures, such as a folder for each class.")
+                            + " shop.customers, an SQL query, or images, such as one folder per class.")
     private String data = "";
 
-    @Option(names = "--label", paramLabel = "COLUMN", description = "What is learnt; guessed if it is not given.")
+    @Option(names = "--label", paramLabel = "COLUMN", description = "The label column; inferred if it is not given.")
     private @Nullable String label;
 
     @Option(
             names = "--option",
             paramLabel = "NAME=VALUE",
-            description = "Of Spark's reader, such as encoding=windows-1252; may be given several times.")
+            description = "An option of Spark's reader, such as encoding=windows-1252; may be given several times.")
     private List<String> options = new ArrayList<>();
 
     @Option(
             names = "--to",
             paramLabel = "FILE",
-            description = "The configuration; default: the table's name with .conf.")
+            description = "The file to write; default: the table's name with .conf.")
     private @Nullable Path file;
 
     @Override

@@ -44,9 +44,9 @@ import picocli.CommandLine.Command;
         footer = {
             "",
             "bin/quorum also takes:",
-            "  --master URL     of Spark; this machine unless told",
-            "  --spark 3.5|4    which embedded Spark runs where SPARK_HOME names none",
-            "  -- OPTION...     for spark-submit"
+            "  --master URL     Spark's master; by default this machine",
+            "  --spark 3.5|4    the embedded Spark to use if SPARK_HOME is not set",
+            "  -- OPTION...     options for spark-submit"
         },
         synopsisSubcommandLabel = "COMMAND")
 public final class Quorum {

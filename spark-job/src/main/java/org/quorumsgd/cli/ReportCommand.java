@@ -38,7 +38,7 @@ final class ReportCommand implements Callable<Integer> {
     @Option(
             names = "--to",
             paramLabel = "FILE",
-            description = "Where to write. Default: report.html in RUN; several need it.")
+            description = "The HTML file to write. Default: report.html in RUN; required for several runs.")
     private @Nullable String to;
 
     @Option(names = "--figures", paramLabel = "DIR", description = "Writes each figure as SVG and PNG to DIR as well.")

@@ -10,7 +10,7 @@ import picocli.CommandLine.Option;
 
 /** Where a command writes, and whether it goes on with what is there. */
 final class RunOptions {
-    @Option(names = "--out", paramLabel = "DIR", description = "Directory that the run directory is made in.")
+    @Option(names = "--out", paramLabel = "DIR", description = "Directory in which the run directory is created.")
     private @Nullable String out;
 
     @Option(
@@ -22,8 +22,7 @@ final class RunOptions {
     @Option(
             names = "--resume",
             description =
-                    "Goes on with what is in the directory of this --run-id, from the newest checkpoint, to the same bits"
-                            + " as undisturbed; begins it where there is none yet.")
+                    "Resumes the run with this --run-id from its newest checkpoint, with the same result as an uninterrupted run; starts it if it does not exist.")
     private boolean resume;
 
     String id(Configuration configuration, Instant start) {

@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
 /** {@code quorum train CONF}: one training run. */
 @Command(
         name = "train",
-        description = "Trains the agents that a configuration describes and writes a run directory.",
+        description = "Trains the model that a configuration describes and writes a run directory.",
         mixinStandardHelpOptions = true)
 final class TrainCommand implements Callable<Integer> {
     @Mixin
@@ -35,7 +35,7 @@ final class TrainCommand implements Callable<Integer> {
             names = Replay.OPTION,
             paramLabel = "RUN",
             description =
-                    "Directory of a run with clock = real: commits come in the order that it has recorded, which gives its bits.")
+                    "Directory of a run with clock = real, whose recorded order of commits is replayed to reproduce its result.")
     private @Nullable String replay;
 
     private final PrintStream console = System.out;

@@ -39,8 +39,8 @@ import picocli.CommandLine.Option;
  */
 @Command(
         name = "bench",
-        description = "Measures the Spark job beside the same network without Spark, libtorch and Deeplearning4j's own"
-                + " training, in turn, and what a round costs.",
+        description =
+                "Benchmarks Quorum against other libraries on this machine, and measures the overhead of a round.",
         mixinStandardHelpOptions = true)
 public final class BenchCommand implements AddedCommand {
     @Option(names = "--quick", description = "Fewer and shorter repetitions; under 3 minutes on 2 cores.")
@@ -62,7 +62,10 @@ public final class BenchCommand implements AddedCommand {
             description = "Another checkout of Quorum, whose commands are timed beside ours.")
     private @Nullable Path against;
 
-    @Option(names = "--repetitions", paramLabel = "N", description = "Of every comparison; default: its own number.")
+    @Option(
+            names = "--repetitions",
+            paramLabel = "N",
+            description = "Repetitions of every comparison; by default each has its own number.")
     private int repetitions;
 
     @Option(

@@ -12,6 +12,7 @@ import org.apache.spark.sql.SaveMode;
 import org.apache.spark.sql.SparkSession;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.config.PlainLine;
 import org.quorumsgd.driver.EventLogs;
 import org.quorumsgd.driver.ExitCode;
 import org.quorumsgd.model.SavedRun;
@@ -141,7 +142,14 @@ final class ScoreCommand implements Callable<Integer> {
             Optional<ReportFile> file = report == null
                     ? Optional.empty()
                     : Optional.of(ReportFile.checked(report, session, input, destination));
-            RunRows.Rows rows = table.isEmpty() ? source.testRows(session) : read(session, source, table.get());
+            RunRows.Rows rows = table.isEmpty()
+                    ? source.testRows(session)
+                    : source.read(
+                            session,
+                            table.get(),
+                            dataFormat == null ? table.get().format() : dataFormat,
+                            destination.map(ScoreDestination::isText).orElse(false),
+                            note -> console.println(PlainLine.of("Note: " + note)));
             ScoredTable scored = new ScoredTable(
                     rows, model, keep != null ? keep : destination.isPresent() ? rows.keptByDefault() : List.of());
             context.setJobDescription("Scoring by " + directory.getName());
@@ -154,13 +162,6 @@ final class ScoreCommand implements Callable<Integer> {
                 review.approve();
             }
             scored.report().lines().forEach(console::println);
-        } catch (Exception e) { // Spark throws checked exceptions that it does not declare
-            for (Throwable cause = e; cause != null; cause = cause.getCause()) {
-                if (cause instanceof InvalidInputException invalid) {
-                    throw invalid;
-                }
-            }
-            throw e;
         }
         return ExitCode.DONE.code;
     }
@@ -178,15 +179,5 @@ final class ScoreCommand implements Callable<Integer> {
                 toFormat == null ? table.format() : toFormat,
                 existing == null ? ScoreDestination.Existing.REFUSE : existing.choice(),
                 Optional.ofNullable(partition).map(ScoreDestination.Partition::parse)));
-    }
-
-    private RunRows.Rows read(SparkSession session, RunRows source, Table table) {
-        String format = dataFormat == null ? table.format() : dataFormat;
-        return source.rows(table.read(
-                        session,
-                        format,
-                        source.readerOptions(format),
-                        source.run().reading())
-                .typed());
     }
 }

@@ -107,6 +107,27 @@ public record ColumnReading(
         };
     }
 
+    /** Returns whether a value is text that {@link #convert} rejects. */
+    Column isUnreadable(Column text, ZoneId zone) {
+        UDF1<@Nullable String, Boolean> unreadable = each -> {
+            try {
+                if (each != null && !isMissing(each)) {
+                    String written = each.strip();
+                    switch (type) {
+                        case NUMBER -> number(written);
+                        case BOOLEAN -> truth(written);
+                        case DATE, TIMESTAMP -> time(written, zone);
+                        default -> {}
+                    }
+                }
+                return false;
+            } catch (InvalidInputException e) {
+                return true;
+            }
+        };
+        return udf(unreadable, DataTypes.BooleanType).apply(text);
+    }
+
     private Column parsed(Column text, UDF1<String, @Nullable Object> parse, DataType result) {
         UDF1<@Nullable String, @Nullable Object> unlessMissing =
                 each -> each == null || isMissing(each) ? null : parse.call(each.strip());

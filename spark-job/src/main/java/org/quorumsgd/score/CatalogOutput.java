@@ -22,6 +22,7 @@ import org.quorumsgd.compat.Seqs;
 import org.quorumsgd.files.StagedDirectory;
 import org.quorumsgd.score.ScoreDestination.Existing;
 import org.quorumsgd.score.TableDirectories.Spec;
+import scala.Option;
 
 /**
  * An existing table of plain files in the session catalog. Spark writes the rows into a temporary table with the same definition, so
@@ -68,6 +69,9 @@ final class CatalogOutput implements Output {
         if (table.isPartitioned() && !table.table().tracksPartitionsInCatalog()) {
             throw to.invalid("a table whose partitions the catalog knows; run MSCK REPAIR TABLE");
         }
+        if (table.table().properties().get("transactional").exists("true"::equalsIgnoreCase)) {
+            throw to.invalid("a table that Spark can write; it is a transactional Hive table");
+        }
         columns.checkPartition();
         for (Path directory : affected().values()) {
             Path real = Footprint.resolved(directory, hadoop);
@@ -98,7 +102,12 @@ final class CatalogOutput implements Output {
             discard(left.getPath());
         }
         if (to.existing() == Existing.OVERWRITE && to.partition().isEmpty() && !columns.isShapedLike(rows)) {
-            new NewTableOutput(to, session, table.table().identifier(), provider).write(given, review);
+            new NewTableOutput(
+                            to,
+                            session,
+                            table.table().identifier(),
+                            provider.equalsIgnoreCase("hive") ? to.format() : provider)
+                    .write(given, review);
             return;
         }
         Dataset<Row> aligned = columns.align(rows);
@@ -109,12 +118,28 @@ final class CatalogOutput implements Output {
                     .sql();
             session.sql("CREATE TABLE " + twoParts(temporary.newName()) + " LIKE "
                     + twoParts(table.table().identifier()) + " LOCATION " + location);
-            aligned.write().insertInto(staging);
+            insert(aligned, staging);
             review.approve();
             to.checkVacant(this);
             publish(new TableDirectories(session, temporary.definition()), work);
         } finally {
             temporary.cleanUp(() -> discard(work));
+        }
+    }
+
+    /** Hive's tables accept partition values in the rows only in its nonstrict mode. */
+    private void insert(Dataset<Row> rows, String staging) {
+        String key = "hive.exec.dynamic.partition.mode";
+        Option<String> before = session.conf().getOption(key);
+        session.conf().set(key, "nonstrict");
+        try {
+            rows.write().insertInto(staging);
+        } finally {
+            if (before.isDefined()) {
+                session.conf().set(key, before.get());
+            } else {
+                session.conf().unset(key);
+            }
         }
     }
 

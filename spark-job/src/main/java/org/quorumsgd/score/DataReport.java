@@ -33,9 +33,11 @@ public final class DataReport {
     /**
      * The shares of all rows, from 0 to 1; NaN where one does not apply to the column or the run has not saved its range.
      *
-     * @param novel the share of the values present that are unseen, beyond the rare categories that training itself pooled
+     * @param unseenOfPresent the share of unseen categories among the values that are not missing
+     * @param novel the same beyond the rare categories that training itself pooled
      */
-    private record Shares(String name, double missing, double unseen, double outOfRange, double novel) {
+    private record Shares(
+            String name, double missing, double unseen, double outOfRange, double unseenOfPresent, double novel) {
         double largest() {
             return DoubleStream.of(missing, unseen, outOfRange)
                     .filter(Double::isFinite)
@@ -67,6 +69,7 @@ public final class DataReport {
                 missing / rows,
                 column.kind() == Column.Kind.CATEGORY ? unseen / rows : Double.NaN,
                 column.minimum().length > 0 ? tally.count(index, Status.OUT_OF_RANGE) / rows : Double.NaN,
+                ofPresent,
                 (ofPresent - column.pooledShare()) / (1 - column.pooledShare()));
     }
 
@@ -96,7 +99,7 @@ public final class DataReport {
             if (column.novel > limit) {
                 problems.invalid(
                         "column " + column.name,
-                        percent(column.unseen) + " of the rows have a category that training has not seen",
+                        percent(column.unseenOfPresent) + " of its values were not seen in training",
                         "at most " + percent(limit) + " by --max-unseen");
             }
         }
@@ -137,8 +140,8 @@ public final class DataReport {
         List<String> warnings = new ArrayList<>();
         for (Shares column : columns) {
             if (column.novel > MOSTLY) {
-                warnings.add("column " + column.name + " has a category that training has not seen in "
-                        + percent(column.unseen) + " of the rows; check its spelling and type");
+                warnings.add(percent(column.unseenOfPresent) + " of the values in column " + column.name
+                        + " were not seen in training; check their spelling and type");
             }
         }
         if (tally.rowsWithUnseenLabel > 0) {

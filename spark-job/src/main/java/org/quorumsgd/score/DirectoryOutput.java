@@ -3,6 +3,7 @@ package org.quorumsgd.score;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.FileSystem;
@@ -127,7 +128,7 @@ final class DirectoryOutput implements Output {
         boolean hadRoot = files.exists(root);
         boolean appending = to.existing() == Existing.APPEND;
         try (StagedDirectory staged = StagedDirectory.open(files, target, appending)) {
-            writer(rows).save(staged.content().toString());
+            writer(conformed(rows)).save(staged.content().toString());
             review.approveIn(files, staged.content());
             to.checkVacant(this);
             if (appending) {
@@ -140,6 +141,34 @@ final class DirectoryOutput implements Output {
                 finishRoot(hadRoot);
             }
         }
+    }
+
+    /** Files that are read as one table must agree on their columns' types. */
+    private Dataset<Row> conformed(Dataset<Row> rows) throws IOException {
+        boolean appending = to.existing() == Existing.APPEND;
+        if (!List.of("parquet", "orc", "avro").contains(to.format().toLowerCase(Locale.ROOT))
+                || (!appending && target.equals(root))) {
+            return rows;
+        }
+        Occupants directories = new Occupants(files);
+        for (FileStatus entry : visible(directories.list(root))) {
+            List<FileStatus> kept = appending || !entry.getPath().equals(target)
+                    ? visible(directories.list(entry.getPath()))
+                    : List.of();
+            if (!kept.isEmpty()) {
+                String file = kept.get(0).getPath().toString();
+                try {
+                    String literal = file.replaceAll("[\\\\*?\\[\\]{}]", "\\\\$0");
+                    return TableColumns.conformed(
+                            rows,
+                            session.read().format(to.format()).load(literal).schema());
+                } catch (Exception e) { // Spark throws checked exceptions that it does not declare
+                    throw to.invalid("a directory of " + to.format() + " files; "
+                            + kept.get(0).getPath().getName() + " is not one");
+                }
+            }
+        }
+        return rows;
     }
 
     private DataFrameWriter<Row> writer(Dataset<Row> rows) {

@@ -20,7 +20,7 @@ import org.apache.spark.sql.types.StructType;
 
 /** What the formats of Spark's writers need. */
 final class Formats {
-    private static final String CSV = "csv";
+    static final String CSV = "csv";
 
     private Formats() {}
 

@@ -42,8 +42,12 @@ final class Labels {
         this.number = first + 1;
     }
 
-    /** Returns a label column as text and as a number; either is null where it has no such value. */
-    static List<Column> columns(StructField label) {
+    /**
+     * Returns a label column as text and as a number; either is null where it has no such value.
+     *
+     * @param unreadable the text of those labels that are null because they could not be converted to the column's type
+     */
+    static List<Column> columns(StructField label, Column unreadable) {
         DataType type = label.dataType();
         Column column = Names.column(label.name());
         String quoted = Names.quoted(label.name());
@@ -59,7 +63,7 @@ final class Labels {
         } else {
             number = functions.lit(null);
         }
-        return List.of(column.cast("string"), number.cast("double"));
+        return List.of(functions.coalesce(column.cast("string"), unreadable), number.cast("double"));
     }
 
     boolean isMissing(InternalRow row) {

@@ -72,16 +72,14 @@ record Outputs(ScoreDestination to, SparkSession session) {
                 if (table.tableType().equals(CatalogTableType.VIEW())) {
                     throw to.invalid("a table; it is a view");
                 }
-                String provider =
-                        table.provider().isDefined() ? table.provider().get() : "hive";
-                if (Formats.isPlainFiles(session, provider)
-                        && !table.properties().contains("table_type")) {
+                boolean isIceberg = table.properties().get("table_type").exists("iceberg"::equalsIgnoreCase);
+                String provider = isIceberg
+                        ? "iceberg"
+                        : table.provider().isDefined() ? table.provider().get() : "hive";
+                if (Formats.isPlainFiles(session, provider)) {
                     return new CatalogOutput(to, session, table);
                 }
-                checkWriter(
-                        table.properties().contains("table_type")
-                                ? table.properties().apply("table_type")
-                                : provider);
+                checkWriter(provider);
             } else if (Formats.isPlainFiles(session, to.format())) {
                 return new NewTableOutput(to, session, identifier, to.format());
             } else {

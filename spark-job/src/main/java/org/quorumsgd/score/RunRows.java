@@ -1,16 +1,29 @@
 package org.quorumsgd.score;
 
+import static org.apache.spark.sql.functions.lit;
+import static org.apache.spark.sql.functions.not;
+import static org.apache.spark.sql.functions.when;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
+import org.apache.spark.sql.types.StringType;
+import org.apache.spark.sql.types.StructField;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.Keys;
+import org.quorumsgd.data.ComposedText;
 import org.quorumsgd.data.image.AgentImages;
 import org.quorumsgd.data.image.DataSettings;
 import org.quorumsgd.data.image.ImageDataSet;
@@ -18,12 +31,16 @@ import org.quorumsgd.data.image.ImageDataSets;
 import org.quorumsgd.data.io.HadoopFiles;
 import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.model.SavedRun;
+import org.quorumsgd.reading.OpenedTable;
 import org.quorumsgd.reading.TableOpener;
 import org.quorumsgd.reading.TaskErrors;
 import org.quorumsgd.table.TableData;
 
 /** Finds the rows that a finished run's model is applied to. */
 public record RunRows(SavedRun run) {
+    private static final String COPY = "_quorum_kept_";
+    private static final String UNREADABLE_LABEL = "_quorum_unreadable_label";
+
     /**
      * The run's own test data, as its agents hold them, so that judging the model gives the run's own test error: number, label and pixels
      * of images, or label and numbers of rows.
@@ -73,40 +90,80 @@ public record RunRows(SavedRun run) {
         return footprint;
     }
 
-    /** Options that the run's table was read with, where it was files of this format. */
-    public Map<String, String> readerOptions(String format) {
-        return TableOpener.options(run.configuration(), format);
+    /**
+     * Reads new rows as training read its own; they need not have the label.
+     *
+     * @param format the format of the table if it is a path
+     * @param asText whether kept columns will be written as text
+     * @param notes receives what the user should know about the reading
+     */
+    public Rows read(SparkSession session, Table table, String format, boolean asText, Consumer<String> notes)
+            throws IOException {
+        OpenedTable opened =
+                table.read(session, format, TableOpener.options(run.configuration(), format), run.reading());
+        opened.notes().forEach(notes);
+        return rows(opened, !asText && format.equals(Formats.CSV) && table.isPath(session));
     }
 
-    /** Any rows with the columns that the run was trained on; they need not have its label. */
-    public Rows rows(Dataset<Row> table) {
-        Configuration configuration = run.configuration();
+    /**
+     * Kept columns stay as they came.
+     *
+     * @param typesKept whether those that training read as numbers, booleans or dates are converted to these types all the same
+     */
+    private Rows rows(OpenedTable opened, boolean typesKept) {
         Preprocessing preprocessing = run.preparation();
-        Optional<String> label = Optional.of(
-                        preprocessing == null ? configuration.value(Keys.DATA_LABEL_COLUMN) : preprocessing.label())
-                .filter(List.of(table.columns())::contains);
+        Dataset<Row> raw = opened.raw();
+        String trainedLabel =
+                preprocessing == null ? run.configuration().value(Keys.DATA_LABEL_COLUMN) : preprocessing.label();
+        Optional<String> label = Stream.of(raw.columns())
+                .filter(name -> ComposedText.of(name).equalsIgnoreCase(ComposedText.of(trainedLabel)))
+                .max(Comparator.comparing(trainedLabel::equals));
         if (preprocessing == null) {
-            return Rows.ofRecords(table, configuration.value(Keys.DATA_IMAGE_COLUMN), label);
+            return Rows.ofRecords(raw, run.configuration().value(Keys.DATA_IMAGE_COLUMN), label);
         }
+        List<Column> columns = new ArrayList<>();
+        Map<String, Column> asWritten = new LinkedHashMap<>();
+        for (String name : raw.columns()) {
+            Column column = Names.column(name);
+            String copy = COPY + asWritten.size();
+            asWritten.put(name, Names.column(copy));
+            columns.add(column.as(copy));
+            if (label.equals(Optional.of(name))) { // a label that cannot be read is reported and stops nothing
+                Column unreadable = opened.isUnreadable(trainedLabel);
+                columns.add(when(unreadable, column.cast("string")).as(UNREADABLE_LABEL));
+                columns.add(when(not(unreadable), column).as(trainedLabel));
+            } else {
+                columns.add(column);
+            }
+        }
+        Dataset<Row> typed =
+                new OpenedTable(raw.select(columns.toArray(Column[]::new)), opened.reading(), List.of()).typed();
+        Set<String> used = new HashSet<>(Set.of(trainedLabel));
+        preprocessing.columns().forEach(column -> used.add(column.name()));
+        for (StructField field : typed.schema().fields()) {
+            if (typesKept && used.contains(field.name()) && !(field.dataType() instanceof StringType)) {
+                asWritten.replace(field.name(), Names.column(field.name()));
+            }
+        }
+        Optional<Label> read = label.map(name ->
+                new Label(name, Labels.columns(typed.schema().apply(trainedLabel), Names.column(UNREADABLE_LABEL))));
         return new Rows(
-                table,
-                ModelColumns.ofTable(table.schema(), preprocessing),
-                label,
-                Rows.byName(table),
-                List.of(table.columns()));
+                typed, ModelColumns.ofTable(typed.schema(), preprocessing), read, asWritten, List.of(raw.columns()));
     }
+
+    /** The label column, and the expressions by which {@link Labels} reads it. */
+    public record Label(String name, List<Column> columns) {}
 
     /**
      * Rows that a model can be applied to.
      *
-     * @param label the name of the label column, if they have one
      * @param asWritten the columns that can be written beside the predictions, by their names
      * @param keptByDefault the names of those that are written unless the user chooses
      */
     public record Rows(
             Dataset<Row> table,
             ModelColumns features,
-            Optional<String> label,
+            Optional<Label> label,
             Map<String, Column> asWritten,
             List<String> keptByDefault) {
         /** Rows that have the model's whole input, such as an image, in one column. */
@@ -114,7 +171,9 @@ public record RunRows(SavedRun run) {
             List<String> others = Stream.of(table.columns())
                     .filter(name -> !name.equals(features))
                     .toList();
-            return new Rows(table, ModelColumns.ofRecords(table.schema(), features), label, byName(table), others);
+            Optional<Label> read = label.map(
+                    name -> new Label(name, Labels.columns(table.schema().apply(name), lit(null))));
+            return new Rows(table, ModelColumns.ofRecords(table.schema(), features), read, byName(table), others);
         }
 
         private static Map<String, Column> byName(Dataset<Row> table) {

@@ -52,6 +52,11 @@ public record ScoreDestination(Table table, String format, Existing existing, Op
         }
     }
 
+    /** Whether rows are written as CSV, which has no types. */
+    public boolean isText() {
+        return format.equalsIgnoreCase(Formats.CSV);
+    }
+
     /** Checks the destination by itself; see {@link #check(SparkSession, Footprint)}. */
     public void check(SparkSession session) throws IOException {
         check(session, new Footprint(session.sparkContext().hadoopConfiguration()));

@@ -35,7 +35,7 @@ public final class ScoredTable {
     public ScoredTable(RunRows.Rows given, TrainedModel model, List<String> kept) {
         check(given, kept);
         this.model = model;
-        this.label = given.label();
+        this.label = given.label().map(RunRows.Label::name);
         given.table().sparkSession().sparkContext().register(tallies);
         List<StructField> fields = fields(model.classes());
         List<Column> columns = new ArrayList<>();
@@ -47,9 +47,7 @@ public final class ScoredTable {
             added.add(DataTypes.createStructField("_quorum_" + field.name(), field.dataType(), field.nullable()));
             columns.add(Names.column("_quorum_" + field.name()).as(field.name()));
         }
-        List<Column> labelColumns = label.map(
-                        name -> Labels.columns(given.table().schema().apply(name)))
-                .orElse(List.of());
+        List<Column> labelColumns = given.label().map(RunRows.Label::columns).orElse(List.of());
         Tally.Counter counter = new Tally.Counter(
                 tallies, label.isPresent() ? given.features().columns().size() : -1);
         this.rows = RowScoring.append(

@@ -12,6 +12,7 @@ import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.catalyst.expressions.Cast;
 import org.apache.spark.sql.functions;
 import org.apache.spark.sql.types.DataType;
+import org.apache.spark.sql.types.StringType;
 import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
 import org.quorumsgd.config.InvalidInputException;
@@ -65,8 +66,7 @@ record TableColumns(ScoreDestination to, SparkSession session, StructType schema
         return rows.schema().size() == schema.size()
                 && Arrays.stream(rows.schema().fields())
                         .allMatch(given -> find(schema, given.name())
-                                .filter(own -> Cast.canUpCast(
-                                        given.dataType(), own.dataType().asNullable()))
+                                .filter(own -> isLossless(given.dataType(), own.dataType()))
                                 .isPresent());
     }
 
@@ -86,8 +86,9 @@ record TableColumns(ScoreDestination to, SparkSession session, StructType schema
             if (given.isEmpty()) {
                 problems.invalid(
                         "column of " + to.table().name(), own.name(), "one of " + String.join(", ", all.columns()));
-            } else if (!Cast.canANSIStoreAssign(
-                    given.get().dataType(), own.dataType().asNullable())) {
+            } else if (!isLossless(given.get().dataType(), own.dataType())
+                    && !Cast.canANSIStoreAssign(
+                            given.get().dataType(), own.dataType().asNullable())) {
                 problems.invalid(
                         "type of column " + own.name() + " of " + to.table().name(),
                         own.dataType().simpleString(),
@@ -98,6 +99,21 @@ record TableColumns(ScoreDestination to, SparkSession session, StructType schema
         }
         problems.throwIfAny();
         return all.select(columns.toArray(Column[]::new));
+    }
+
+    /** Gives columns the types that they have in the files beside which they will lie, where that loses nothing. */
+    static Dataset<Row> conformed(Dataset<Row> rows, StructType existing) {
+        return rows.select(Arrays.stream(rows.schema().fields())
+                .map(given -> find(existing, given.name())
+                        .filter(own -> isLossless(given.dataType(), own.dataType()))
+                        .map(own -> stored(given, own.dataType()).as(given.name()))
+                        .orElse(Names.column(given.name())))
+                .toArray(Column[]::new));
+    }
+
+    /** Text counts, since the kept columns of a CSV file are text, and {@link #stored} rejects any that does not fit. */
+    private static boolean isLossless(DataType given, DataType own) {
+        return Cast.canUpCast(given, own.asNullable()) || (given instanceof StringType && Cast.canAnsiCast(given, own));
     }
 
     /** Casts a column, since not every connector does. A value that does not fit is an error, also without ANSI mode. */

@@ -143,7 +143,7 @@ final class ScoreReportTest {
                         "  column            missing   unseen  out of range",
                         "  city                 0.0%    75.0%             -",
                         "  x                   10.0%        -         25.0%",
-                        "Warning: column city has a category that training has not seen in 75.0% of the rows; check its spelling and type",
+                        "Warning: 75.0% of the values in column city were not seen in training; check their spelling and type",
                         "Warning: 4 of 20 rows have a label in column paid that training has not seen (maybe); the metrics leave them out");
 
         Path report = directory.resolve("report.json");
@@ -151,7 +151,7 @@ final class ScoreReportTest {
         InProcess strict =
                 score("paid", data, "--to", scores.toString(), "--max-unseen", "0.5", "--report", report.toString());
         assertThat(strict.exitCode()).isEqualTo(2);
-        assertThat(strict.err()).singleElement().asString().startsWith("Invalid column city: 75.0% of the rows");
+        assertThat(strict.err()).singleElement().asString().startsWith("Invalid column city: 75.0% of its values");
         assertThat(directory.toFile().list()).containsExactlyInAnyOrder("new.csv", "report.json");
         JsonNode json = new ObjectMapper().readTree(report.toFile());
         assertThat(json.get("columns").toString())
@@ -160,6 +160,20 @@ final class ScoreReportTest {
         assertThat(json.get("label").toString())
                 .isEqualTo(
                         "{\"name\":\"paid\",\"evaluated_rows\":15,\"missing_rows\":1,\"unseen_rows\":4,\"unseen_values\":{\"maybe\":4}}");
+    }
+
+    @Test
+    void keptColumnsAreWrittenAsTheyCame() throws IOException {
+        String row = "+33 1,007,1.10,\"a \"\"b\"\"\",1.50,Lyon";
+        String data = csv(directory.resolve("new.csv"), "phone,code,version,note,x,city", 1, i -> row);
+        Path scores = directory.resolve("scores.csv");
+        assertThat(score("paid", data, "--to", scores.toString()).exitCode()).isZero();
+        try (Stream<Path> files = Files.list(scores)) {
+            Path file = files.filter(any -> any.toString().endsWith(".csv"))
+                    .findAny()
+                    .orElseThrow();
+            assertThat(Files.readAllLines(file).get(1)).startsWith(row + ",");
+        }
     }
 
     @Test

@@ -72,7 +72,7 @@ final class ScoreDestinationTest {
         spark.sql("insert into default.nights values (1, date'2026-12-16'), (2, date'2026-12-17')");
         to("default.nights", REFUSE, "night=2026-12-18").write(row(3));
         to("default.nights", OVERWRITE, "NIGHT=2026-12-17").write(row(4));
-        to("default.nights", APPEND, "night=2026-12-18").write(row(5));
+        to("default.nights", APPEND, "night=2026-12-18").write(spark.sql("select '5' id"));
         assertThatThrownBy(
                 () -> to("default.nights", OVERWRITE, "night=2026-12-16").write(failing(spark)));
 
@@ -126,7 +126,9 @@ final class ScoreDestinationTest {
         assertThatThrownBy(() -> to(scores, OVERWRITE, "").write(failing(spark)));
         assertThatThrownBy(() -> to(scores, APPEND, "").write(failing(spark)));
         Path link = Files.createSymbolicLink(directory.resolve("latest"), scores);
-        to(link, APPEND, "").write(row(2));
+        to(link, APPEND, "").write(spark.sql("select '2' id"));
+        assertThatThrownBy(() -> to(scores, APPEND, "").write(spark.sql("select 'two' id")))
+                .hasStackTraceContaining("does not fit");
 
         assertThat(lines(spark.read().parquet(scores.toString()))).containsExactly("1", "2");
         assertThat(directory.toFile().list()).containsExactlyInAnyOrder("scores", "latest");
@@ -148,7 +150,7 @@ final class ScoreDestinationTest {
                 "file:" + rows + "/")) {
             Footprint input = input().addInput(data);
             assertRejected(to(directory + "/in/../in/rows", OVERWRITE, ""), input, "it is the input " + rows);
-            assertRejected(to(rows.getParent(), OVERWRITE, ""), input, "it holds the input");
+            assertRejected(to(directory.resolve("in"), OVERWRITE, ""), input, "it holds the input");
             assertRejected(to(link.resolve("scores"), REFUSE, ""), input, "it lies inside the input");
             to(directory.resolve("in/rows2"), REFUSE, "").check(spark, input);
         }
@@ -195,7 +197,7 @@ final class ScoreDestinationTest {
                     to(table.resolve("night=1"), OVERWRITE, ""),
                     input(),
                     "lies inside the " + lake.getKey() + " table");
-            assertRejected(to(table.getParent(), OVERWRITE, ""), input(), "it holds the");
+            assertRejected(to(directory.resolve("lake"), OVERWRITE, ""), input(), "it holds the");
         }
     }
 

@@ -12,6 +12,7 @@ import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
+import org.apache.spark.sql.functions;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -44,7 +45,9 @@ final class ScoredTableTest {
                         "if(id < 2, null, 20d) monthly",
                         "if(id < 3, 'daily', 'monthly') contract",
                         "if(id < 4, 'Yes', 'no') churn");
-        ScoredTable scored = new ScoredTable(new RunRows(run).rows(rows), run.model(), List.of());
+        rows.createOrReplaceTempView("customers");
+        ScoredTable scored = new ScoredTable(
+                new RunRows(run).read(spark, new Table("customers"), "", false, note -> {}), run.model(), List.of());
         ForeachPartitionFunction<Row> failingAtFirst = all -> {
             all.forEachRemaining(row -> {});
             if (TaskContext.get().attemptNumber() == 0) {
@@ -78,8 +81,8 @@ final class ScoredTableTest {
         List<Integer> found = new ArrayList<>();
         for (String label : labels) {
             Dataset<Row> row = spark.sql("select * from values (" + label + ") t(label)");
-            Dataset<Row> read =
-                    row.select(Labels.columns(row.schema().apply("label")).toArray(Column[]::new));
+            Dataset<Row> read = row.select(Labels.columns(row.schema().apply("label"), functions.lit(null))
+                    .toArray(Column[]::new));
             found.add(new Labels(names, 0)
                     .index(read.queryExecution().executedPlan().executeCollect()[0]));
         }

@@ -1,4 +1,8 @@
-/** The named inputs of a network, and the preprocessing that makes them from a table's columns. This package is internal. */
+/**
+ * The named inputs of a network, and the preprocessing that makes them from a table's columns. This package is internal.
+ *
+ * <p>This package is internal (docs/api.md).
+ */
 @NullMarked
 package org.quorumsgd.features;
 

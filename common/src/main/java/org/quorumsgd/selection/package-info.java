@@ -1,4 +1,8 @@
-/** Model selection: which of the evaluated models a run delivers, and when it stops early. */
+/**
+ * Model selection: which of the evaluated models a run delivers, and when it stops early.
+ *
+ * <p>This package is internal (docs/api.md).
+ */
 @NullMarked
 package org.quorumsgd.selection;
 

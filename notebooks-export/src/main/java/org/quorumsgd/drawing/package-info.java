@@ -1,4 +1,8 @@
-/** Curves in panels, as SVG and PNG. */
+/**
+ * Curves in panels, as SVG and PNG.
+ *
+ * <p>This package is internal (docs/api.md).
+ */
 @NullMarked
 package org.quorumsgd.drawing;
 

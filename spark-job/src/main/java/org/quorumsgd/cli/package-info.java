@@ -1,4 +1,8 @@
-/** The commands, their options, and the main class. */
+/**
+ * The commands, their options, and the main class.
+ *
+ * <p>This package is internal, except for {@code Quorum} (docs/api.md).
+ */
 @NullMarked
 package org.quorumsgd.cli;
 

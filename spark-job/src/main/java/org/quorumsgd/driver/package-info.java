@@ -1,4 +1,8 @@
-/** The process in which a command runs: its exit code, signals, versions and event logs, and its end on YARN. */
+/**
+ * The process in which a command runs: its exit code, signals, versions and event logs, and its end on YARN.
+ *
+ * <p>This package is internal (docs/api.md).
+ */
 @NullMarked
 package org.quorumsgd.driver;
 

@@ -1,4 +1,8 @@
-/** A configuration put together: algorithm, schedules, topology, data and model, and what theory says of them. */
+/**
+ * A configuration put together: algorithm, schedules, topology, data and model, and what theory says of them.
+ *
+ * <p>This package is internal (docs/api.md).
+ */
 @NullMarked
 package org.quorumsgd.experiment;
 

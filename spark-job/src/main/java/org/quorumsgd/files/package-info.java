@@ -1,4 +1,8 @@
-/** Where a run's files are kept: a directory on any Hadoop file system. */
+/**
+ * Where a run's files are kept: a directory on any Hadoop file system.
+ *
+ * <p>This package is internal (docs/api.md).
+ */
 @NullMarked
 package org.quorumsgd.files;
 

@@ -1,4 +1,8 @@
-/** What {@code init} finds out about a table from a sample: the task, useless columns, the split and leaks. */
+/**
+ * What {@code init} finds out about a table from a sample: the task, useless columns, the split and leaks.
+ *
+ * <p>This package is internal (docs/api.md).
+ */
 @NullMarked
 package org.quorumsgd.init;
 

@@ -1,4 +1,8 @@
-/** What examples and networks have in common, whatever the data and the backend: losses, the problem, its objective, evaluation. */
+/**
+ * What examples and networks have in common, whatever the data and the backend: losses, the problem, its objective, evaluation.
+ *
+ * <p>This package is internal (docs/api.md).
+ */
 @NullMarked
 package org.quorumsgd.learning;
 

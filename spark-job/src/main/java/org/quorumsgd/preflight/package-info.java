@@ -1,4 +1,8 @@
-/** Whether a run fits what Spark grants it, told before any work. */
+/**
+ * Whether a run fits what Spark grants it, told before any work.
+ *
+ * <p>This package is internal (docs/api.md).
+ */
 @NullMarked
 package org.quorumsgd.preflight;
 

@@ -1,4 +1,8 @@
-/** The models of finished runs, applied to new rows where these are. */
+/**
+ * The models of finished runs, applied to new rows where these are.
+ *
+ * <p>This package is internal (docs/api.md).
+ */
 @NullMarked
 package org.quorumsgd.score;
 

@@ -1,4 +1,8 @@
-/** One training run inside a Spark context, from its plan to its last file. */
+/**
+ * One training run inside a Spark context, from its plan to its last file.
+ *
+ * <p>This package is internal (docs/api.md).
+ */
 @NullMarked
 package org.quorumsgd.session;
 

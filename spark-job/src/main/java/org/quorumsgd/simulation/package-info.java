@@ -1,4 +1,8 @@
-/** Runs of simulations on a loss given by a formula. */
+/**
+ * Runs of simulations on a loss given by a formula.
+ *
+ * <p>This package is internal (docs/api.md).
+ */
 @NullMarked
 package org.quorumsgd.simulation;
 

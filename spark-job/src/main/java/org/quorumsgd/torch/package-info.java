@@ -1,4 +1,8 @@
-/** libtorch behind the {@code Objective} seam: presets and TorchScripts, and their gradients. */
+/**
+ * libtorch behind the {@code Objective} seam: presets and TorchScripts, and their gradients.
+ *
+ * <p>This package is internal (docs/api.md).
+ */
 @NullMarked
 package org.quorumsgd.torch;
 

@@ -1,4 +1,8 @@
-/** Finished runs told to experiment trackers, from their directories. */
+/**
+ * Finished runs told to experiment trackers, from their directories.
+ *
+ * <p>This package is internal (docs/api.md).
+ */
 @NullMarked
 package org.quorumsgd.tracking;
 

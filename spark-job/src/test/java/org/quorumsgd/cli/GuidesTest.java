@@ -17,6 +17,9 @@ final class GuidesTest {
     private static final Pattern BLOCK = Pattern.compile("(?ms)^```(hocon|sh)\n(.*?)^```");
     private static final Pattern WORD = Pattern.compile("'([^']*)'|(\\S+)");
 
+    /** Keeps the training short, whatever settings a preset would choose. */
+    private static final String BRIEFLY = " --set epochs=8 --set theory.lanczos-steps=0";
+
     /** Takes the place of the guides' directory {@code work}. */
     @TempDir
     private Path work;
@@ -70,7 +73,7 @@ final class GuidesTest {
             if (block.group(1).equals("hocon")) {
                 Files.write(Path.of(lines.get(0).substring("# ".length())), lines);
             } else {
-                lines.forEach(GuidesTest::run);
+                lines.forEach(line -> run(line + (line.startsWith("bin/quorum train") ? BRIEFLY : "")));
             }
         }
     }

@@ -1,4 +1,8 @@
-/** What {@code quorum bench} measures: the comparisons, their contenders, and the command itself. */
+/**
+ * The command {@code quorum bench}, its comparisons and the programs that they measure.
+ *
+ * <p>This package is internal (docs/api.md).
+ */
 @NullMarked
 package org.quorumsgd.suite;
 

@@ -1,4 +1,8 @@
-/** Images: their file formats, splits, normalisation and augmentation. */
+/**
+ * Images: their file formats, splits, normalisation and augmentation.
+ *
+ * <p>This package is internal (docs/api.md).
+ */
 @NullMarked
 package org.quorumsgd.data.image;
 

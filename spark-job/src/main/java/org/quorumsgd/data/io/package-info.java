@@ -1,4 +1,8 @@
-/** Files on any Hadoop file system: patterns, archives, lake tables and fingerprints. */
+/**
+ * Files on any Hadoop file system: patterns, archives, lake tables and fingerprints.
+ *
+ * <p>This package is internal (docs/api.md).
+ */
 @NullMarked
 package org.quorumsgd.data.io;
 

@@ -1,6 +1,8 @@
 /**
  * Common networks as a fixed sequence of ND4J's operators on fixed arrays, with the bits of Deeplearning4j's own pass. Whatever adds
  * more than two numbers, or is no basic operation, is left to the operator that Deeplearning4j calls, on arrays of the same shape and order.
+ *
+ * <p>This package is internal (docs/api.md).
  */
 @NullMarked
 package org.quorumsgd.dl4j.prepared;

@@ -1,4 +1,8 @@
-/** Quorum as a training master of Deeplearning4j's Spark module. */
+/**
+ * Quorum as a training master of Deeplearning4j's Spark module.
+ *
+ * <p>This package is internal, except for {@code QuorumTrainingMaster} (docs/api.md).
+ */
 @NullMarked
 package org.quorumsgd.dl4j.spark;
 

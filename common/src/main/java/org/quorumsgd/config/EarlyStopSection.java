@@ -26,14 +26,14 @@ final class EarlyStopSection {
             "measure",
             oneOf(EarlyStopMeasure.class),
             EarlyStopMeasure.VALIDATION_LOSS,
-            "By what the runs are held against each other; needs a validation split.");
+            "Metric by which the runs are compared; needs a validation split.");
     static final Key<List<Double>> RUNGS = key(
             "rungs",
             listOf(numberBetween(0, 1)),
             List.of(0.1, 0.3),
-            "Fractions of each run's length, increasing; the runs are judged where they are evaluated first from there on.");
-    static final Key<Double> ETA =
-            key("eta", numberAbove(1), 3.0, "Of halving: one run in eta goes on past a rung, at least one.");
+            "Increasing fractions of each run's length. Runs are compared at their first evaluation from each fraction on.");
+    static final Key<Double> ETA = key(
+            "eta", numberAbove(1), 3.0, "With halving, one in every eta runs passes a rung, and at least one does.");
 
     static final List<Key<?>> KEYS = List.of(RULE, MEASURE, RUNGS, ETA);
 

@@ -31,6 +31,11 @@ public record FirstConfiguration(String text, List<String> remarks) {
     private static final String USAGE =
             "# Train with bin/quorum train FILE, or try it first with bin/quorum check FILE. All keys: conf/reference.conf";
 
+    /** On one machine, a table with at least this many rows gets one agent for each core. */
+    private static final long LARGE_TABLE = 200_000;
+
+    private static final int AGENTS_OF_SMALL_TABLE = 8;
+
     private static final long MOST_EPOCHS = 20;
     private static final long FEWEST_EPOCHS = 5;
 
@@ -125,18 +130,16 @@ public record FirstConfiguration(String text, List<String> remarks) {
                 Locale.ROOT, "# Predicts %s from a table of %,d rows.", PlainLine.of(look.label()), look.rows()));
         lines.add(USAGE);
         lines.add("name = " + quoted(name));
-        if (executors > 1) {
-            lines.add("# One agent for each executor of the cluster.");
+        boolean isLarge = look.rows() >= LARGE_TABLE;
+        int local = isLarge ? Runtime.getRuntime().availableProcessors() : AGENTS_OF_SMALL_TABLE;
+        if (executors > 0) {
+            lines.add("# One agent for each executor of the cluster, and at least 2.");
         }
-        lines.add("agents = " + Math.max(2, executors));
+        lines.add("agents = " + Math.max(2, executors > 0 ? executors : local));
         lines.add("");
-        lines.addAll(List.of(
-                "batch-size = 32",
-                "epochs = 20",
-                "optimiser { name = nesterov, momentum = 0.9 }",
-                "learning-rate { initial = 0.02, schedule = plateau }",
-                "coupling.period = 10",
-                "model.hidden = [64, 32]"));
+        lines.add(
+                "# The batch size, the learning rate and the length of the run follow from the data; check prints them.");
+        lines.add("model.preset = table");
         if (look.classes().isEmpty()) {
             lines.add(
                     "# The label is a number: squared predicts its mean, absolute its median, and poisson is for counts.");
@@ -162,10 +165,10 @@ public record FirstConfiguration(String text, List<String> remarks) {
             lines.add("data.split-column = " + quoted(look.split().get()));
         } else {
             lines.add(
-                    "# A hash of each row holds out one in five for the test, and one in five of the others for validation.");
+                    "# A hash of each row holds out one in five for the test, and a part of the others for validation.");
             lines.add("data.test-fraction = 0.2");
         }
-        lines.add("data.validation-fraction = 0.2");
+        lines.add("data.validation-fraction = " + (isLarge ? 0.1 : 0.2));
         return String.join("\n", lines) + "\n";
     }
 

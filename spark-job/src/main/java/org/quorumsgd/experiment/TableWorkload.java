@@ -44,10 +44,12 @@ record TableWorkload(
 
     /** Looks at the table, once for all runs of a command, in the Spark application that is there, or in one for the look alone. */
     static TableWorkload prepare(Configuration configuration, org.apache.hadoop.conf.Configuration hadoop) {
+        Optional<TableReading> earlier =
+                ChosenNetwork.earlierRun(configuration, hadoop).flatMap(SavedRun::reading);
         TableData look = LOOKS.get(
                 hadoop,
-                TableData.lookOf(configuration),
-                keys -> TableSession.with(session -> TableData.open(session, configuration)));
+                List.of(TableData.lookOf(configuration), earlier),
+                keys -> TableSession.with(session -> TableData.open(session, configuration, earlier)));
         return of(configuration, look, hadoop);
     }
 

@@ -24,8 +24,6 @@ record SampledColumn(StructField field, List<@Nullable Object> values, long pres
     /** Fewer rows than this can all differ by chance. */
     private static final int FEWEST_ROWS = 20;
 
-    private static final int WORDS_OF_FREE_TEXT = 3;
-
     String name() {
         return field.name();
     }
@@ -80,10 +78,9 @@ record SampledColumn(StructField field, List<@Nullable Object> values, long pres
         }
         boolean isUnique = sampled >= FEWEST_ROWS && distinct == sampled;
         if (type() == ColumnType.TEXT) {
-            double words = filled().mapToInt(text -> text.toString().split("\\s+").length)
-                    .average()
-                    .orElse(0);
-            boolean isIdentifier = isUnique && words < WORDS_OF_FREE_TEXT && !holdsNumbersAsText();
+            boolean isIdentifier = isUnique
+                    && filled().noneMatch(text -> text.toString().strip().contains(" "))
+                    && !holdsNumbersAsText();
             return isIdentifier ? Optional.of("it is an identifier, with another text in each row") : Optional.empty();
         }
         if (type() != ColumnType.NUMBER || filled().anyMatch(value -> (Double) value != Math.rint((Double) value))) {

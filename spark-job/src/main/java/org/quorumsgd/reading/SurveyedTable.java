@@ -1,6 +1,7 @@
 package org.quorumsgd.reading;
 
 import java.time.ZoneId;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -46,25 +47,24 @@ public final class SurveyedTable {
 
     private Map<String, ColumnSurvey> survey(
             Dataset<Row> rows, RawTable.Typing typing, Optional<TableReading> trained, Predicate<String> wanted) {
-        List<String> texts = Arrays.stream(schema.fields())
-                .filter(field -> ColumnType.of(field.dataType()) == ColumnType.TEXT)
-                .map(StructField::name)
-                .filter(wanted)
-                .toList();
-        if (trained.isPresent()) {
-            texts = trained.get().columns().stream()
-                    .filter(column -> column.type() != ColumnType.TEXT)
-                    .flatMap(column -> TableReading.find(schema, column.name()).stream())
-                    .map(StructField::name)
-                    .filter(texts::contains)
-                    .toList();
-        } else if (typing == RawTable.Typing.TYPED && !texts.isEmpty()) {
-            List<String> all = texts;
-            List<Row> first = TaskErrors.unwrapped(() -> select(rows, all).takeAsList(PEEKED_ROWS));
-            texts = IntStream.range(0, all.size())
+        List<String> texts = new ArrayList<>();
+        List<String> unknown = new ArrayList<>();
+        for (StructField field : schema.fields()) {
+            Optional<ColumnReading> known = trained.flatMap(reading -> reading.of(field.name()));
+            boolean isText = ColumnType.of(field.dataType()) == ColumnType.TEXT;
+            if (isText
+                    && known.filter(column -> column.type() != ColumnType.TEXT).isPresent()) {
+                texts.add(field.name());
+            } else if (isText && known.isEmpty() && wanted.test(field.name())) {
+                (typing == RawTable.Typing.TYPED ? unknown : texts).add(field.name());
+            }
+        }
+        if (!unknown.isEmpty()) {
+            List<Row> first = TaskErrors.unwrapped(() -> select(rows, unknown).takeAsList(PEEKED_ROWS));
+            IntStream.range(0, unknown.size())
                     .filter(i -> mayBeDates(first, i))
-                    .mapToObj(all::get)
-                    .toList();
+                    .mapToObj(unknown::get)
+                    .forEach(texts::add);
         }
         return texts.isEmpty() ? Map.of() : ColumnSurvey.of(select(rows, texts), options);
     }
@@ -104,6 +104,23 @@ public final class SurveyedTable {
     OpenedTable detectedBasically(SparkSession session) {
         RawTable basis = table.typing() == RawTable.Typing.TYPED ? table.withSurveys(Map.of()) : table;
         return opened(session, new TypeDetection(basis, options, "", true).reading(schema, zone));
+    }
+
+    /** Returns the detected reading with the columns that an earlier run knows read as they were then. */
+    OpenedTable continuing(OpenedTable detected, TableReading earlier, String label) {
+        List<ColumnReading> shared = new ArrayList<>();
+        for (ColumnReading column : detected.reading().columns()) {
+            earlier.of(column.name())
+                    .filter(known -> !column.name().equals(label) || known.type() == column.type())
+                    .filter(known -> known.name().equals(column.name()))
+                    .ifPresent(shared::add);
+        }
+        TableReading known =
+                earlier.withColumns(new NewDataForms(earlier.withColumns(shared), table, schema, options).columns());
+        List<ColumnReading> columns = detected.reading().columns().stream()
+                .map(column -> known.of(column.name()).orElse(column))
+                .toList();
+        return new OpenedTable(detected.raw(), detected.reading().withColumns(columns), detected.notes());
     }
 
     /** Reads the source as new data for a model. */

@@ -25,6 +25,7 @@ import org.quorumsgd.data.ComposedText;
 /** Opens the tables that a configuration names. Each source is surveyed once, however often it is opened. */
 public final class TableOpener {
     private final Configuration configuration;
+    private final Optional<TableReading> earlier;
     private final String label;
     private final Set<String> notes = new LinkedHashSet<>();
     private @Nullable SurveyedTable training;
@@ -32,7 +33,13 @@ public final class TableOpener {
     private @Nullable TableReading reading;
 
     public TableOpener(Configuration configuration) {
+        this(configuration, Optional.empty());
+    }
+
+    /** @param earlier how an earlier run read the columns that it shares with this table, which are then not detected again */
+    public TableOpener(Configuration configuration, Optional<TableReading> earlier) {
         this.configuration = configuration;
+        this.earlier = earlier.filter(reading -> !isBasic());
         label = ComposedText.of(configuration.value(Keys.DATA_LABEL_COLUMN));
     }
 
@@ -90,14 +97,17 @@ public final class TableOpener {
         if (training == null) {
             Key<Optional<String>> key =
                     configuration.value(Keys.DATA_TABLE).isPresent() ? Keys.DATA_TABLE : Keys.DATA_PATH;
-            training = survey(session, key.name(), configuration.value(key).orElseThrow(), Optional.empty());
+            training = survey(session, key.name(), configuration.value(key).orElseThrow(), earlier);
         }
         return training;
     }
 
     private OpenedTable opened(SparkSession session) {
         SurveyedTable table = surveyed(session);
-        return table.detected(session, label, name -> isUsed(name) && (!table.isIndex(name) || isNamed(name)));
+        OpenedTable detected =
+                table.detected(session, label, name -> isUsed(name) && (!table.isIndex(name) || isNamed(name)));
+        return earlier.map(reading -> table.continuing(detected, reading, label))
+                .orElse(detected);
     }
 
     private SurveyedTable survey(SparkSession session, String key, String place, Optional<TableReading> trained) {
@@ -146,7 +156,7 @@ public final class TableOpener {
             given.putIfAbsent("escape", CsvDialect.BACKSLASH); // as the categories of such a run were read
         }
         ReadRequest request = new ReadRequest(session, place, new ReaderOptions(given), trained, false);
-        SurveyedTable table = survey(key, request, format, name -> true);
+        SurveyedTable table = survey(key, request, format, name -> trained.isEmpty());
         return trained.isPresent() ? table.like(session, trained.get()) : table.detectedBasically(session);
     }
 

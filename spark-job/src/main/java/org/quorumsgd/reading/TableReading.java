@@ -101,6 +101,13 @@ public record TableReading(
         return comma ? WrittenForm.DECIMAL_COMMA : WrittenForm.DECIMAL_POINT;
     }
 
+    /** Returns the reading of a column, whose name may differ in case. */
+    Optional<ColumnReading> of(String name) {
+        return columns.stream()
+                .filter(column -> column.name().equalsIgnoreCase(name))
+                .findFirst();
+    }
+
     TableReading withColumns(List<ColumnReading> others) {
         return new TableReading(format, separator, header, decimalComma, zone, others);
     }

@@ -49,7 +49,7 @@ public record RunRows(SavedRun run) {
         Configuration configuration = run.configuration();
         if (run.preparation() != null) {
             return Rows.ofRecords(
-                    TableData.open(session, configuration).test(session, run.preparation()),
+                    TableData.open(session, configuration, run.reading()).test(session, run.preparation()),
                     TableData.NUMBERS,
                     Optional.of(TableData.LABEL));
         }

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.DataFormat;
@@ -118,15 +119,21 @@ record ResumePoint(
         }
     }
 
-    /** Returns the configuration with the table preset's choices and the order of rows that the run started with; earlier versions always stored that order. */
+    /** Returns the configuration with the table preset's choices, the order of rows and the detection that the run started with; earlier versions always stored that order. */
     static Configuration asBegun(Manifest manifest, Configuration given) throws JsonProcessingException {
         Configuration configuration = given.withChoicesOf(configuration(manifest));
-        Object before = manifest.configuration().getOrDefault(Keys.SHUFFLE.name(), Shuffle.STORED.label());
-        return configuration.value(Keys.DATA_FORMAT) != DataFormat.TABLE
-                        || before.equals(configuration.value(Keys.SHUFFLE).label())
+        if (configuration.value(Keys.DATA_FORMAT) != DataFormat.TABLE) {
+            return configuration;
+        }
+        List<String> overrides = new ArrayList<>(manifest.readingOverrides());
+        overrides.add(Keys.SHUFFLE.name() + "="
+                + manifest.configuration().getOrDefault(Keys.SHUFFLE.name(), Shuffle.STORED.label()));
+        Stream.of(Keys.DATA_DETECTION, Keys.SHUFFLE)
+                .forEach(key -> overrides.remove(
+                        key.name() + "=" + configuration.value(key).label()));
+        return overrides.isEmpty()
                 ? configuration
-                : ConfigurationLoader.fromText(
-                        configuration.render(), "the run to resume", List.of(Keys.SHUFFLE.name() + "=" + before));
+                : ConfigurationLoader.fromText(configuration.render(), "the run to resume", overrides);
     }
 
     /** What the run of the manifest was begun with. */

@@ -70,7 +70,12 @@ public final class TableData {
      * @throws InvalidInputException with every problem of the table
      */
     public static TableData open(SparkSession session, Configuration configuration) {
-        TableOpener reader = new TableOpener(configuration);
+        return open(session, configuration, Optional.empty());
+    }
+
+    /** Does the same, but reads the columns that an earlier run knows as that run did. */
+    public static TableData open(SparkSession session, Configuration configuration, Optional<TableReading> known) {
+        TableOpener reader = new TableOpener(configuration, known);
         Dataset<Row> table = reader.open(session);
         SelectedColumns named = SelectedColumns.of(table.schema(), configuration);
         SelectedColumns columns = isBinned(configuration) ? named.binned(table) : named;

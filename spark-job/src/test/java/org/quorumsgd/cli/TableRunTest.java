@@ -102,12 +102,12 @@ final class TableRunTest {
     /** From a table to a model in two commands, whatever the table is kept in. */
     @Test
     void theSameRowsGiveTheSameModelWhateverTheyAreIn() throws IOException {
-        assertOneModel("customers", ".csv .parquet .orc catalog", "churn", "dl4j", "auc", 0.8);
+        assertOneModel("customers", ".csv .parquet .orc catalog", "churn", "java", "auc", 0.8);
     }
 
     @Tag("long")
     @ParameterizedTest
-    @CsvSource({"people, .csv catalog, income, dl4j, auc, 0.8", "customers, .csv .orc, revenue, torch, r2, 0.9"})
+    @CsvSource({"people, .csv catalog, income, java, auc, 0.8", "customers, .csv .orc, revenue, torch, r2, 0.9"})
     void soDoOtherRowsAndNumbersAsLabels(
             String table, String forms, String label, String backend, String measure, double least) throws IOException {
         assertOneModel(table, forms, label, backend, measure, least);
@@ -123,7 +123,7 @@ final class TableRunTest {
             InProcess init = InProcess.run("init", data, "--label", label, "--to", file.toString());
             assertThat(init.exitCode()).as("%s", init).isZero();
             assertThat(init.out())
-                    .anyMatch(line -> line.startsWith("Left out: customer_id, because"))
+                    .anyMatch(line -> line.startsWith("Label: " + label + ", "))
                     .endsWith("Wrote " + file + "; next: bin/quorum train " + file);
             InProcess train = InProcess.run(
                     "train",
@@ -134,6 +134,10 @@ final class TableRunTest {
                     id,
                     "--set",
                     "epochs=12",
+                    "--set",
+                    "agents=2",
+                    "--set",
+                    "model.hidden=[32]",
                     "--set",
                     "model.backend=" + backend);
             assertThat(train.exitCode()).as("%s", train).isZero();

@@ -94,7 +94,7 @@ final class KubernetesIT {
     @Tag("long")
     @Test
     void clusterModeTrainsOnATableAndScoresItAsLocalModeDoes() throws IOException {
-        String model = "model { preset = mlp, hidden = [8] }";
+        String model = "model.preset = table";
         Path volume = kubelet.claim("quorum-runs");
         ClusterTable.write(volume.resolve("customers.csv"));
         String table = "/data/quorum/runs/customers.csv";

@@ -28,21 +28,27 @@ public final class Configuration implements Serializable {
     /** What the user has given, if the table preset chooses the rest. */
     private final transient Map<Key<?>, Object> stated;
 
+    private final transient List<Key<?>> chosen;
+
     /** Takes what the user has given and adds the defaults that depend on it. */
     static Configuration of(Map<Key<?>, Object> stated, TableSize size) {
         boolean chooses = stated.get(Keys.MODEL_PRESET) == ModelPreset.TABLE;
         Map<Key<?>, Object> given = chooses ? TableSettings.choose(stated, size) : new HashMap<>(stated);
+        List<Key<?>> chosen = Keys.all().stream()
+                .filter(key -> given.containsKey(key) && !stated.containsKey(key))
+                .toList();
         CrossChecks.addDependentDefaults(given);
-        return new Configuration(given, chooses ? Map.copyOf(stated) : Map.of());
+        return new Configuration(given, chooses ? Map.copyOf(stated) : Map.of(), chosen);
     }
 
     /** The values by key; a key that is missing takes its default. */
     Configuration(Map<Key<?>, Object> given) {
-        this(given, Map.of());
+        this(given, Map.of(), List.of());
     }
 
-    private Configuration(Map<Key<?>, Object> given, Map<Key<?>, Object> stated) {
+    private Configuration(Map<Key<?>, Object> given, Map<Key<?>, Object> stated, List<Key<?>> chosen) {
         this.stated = stated;
+        this.chosen = chosen;
         Map<Key<?>, Object> complete = new LinkedHashMap<>();
         for (Key<?> key : Keys.all()) {
             Object value = given.get(key);
@@ -66,32 +72,27 @@ public final class Configuration implements Serializable {
         if (stated.isEmpty()) {
             return this;
         }
-        Configuration chosen = of(stated, size);
+        Configuration complete = of(stated, size);
         KeyProblems problems = new KeyProblems();
-        problems.checkTogether(chosen);
+        problems.checkTogether(complete);
         problems.throwIfAny();
-        return chosen;
+        return complete;
     }
 
-    /** Returns the configuration in which the table preset chooses nothing anew: keys that were not given have an earlier run's values. */
+    /** Returns the configuration in which the table preset chooses nothing anew: all keys that were not given have an earlier run's values. */
     public Configuration withChoicesOf(Configuration earlier) {
         if (stated.isEmpty()) {
             return this;
         }
-        Map<Key<?>, Object> all = new HashMap<>(values);
-        for (Key<?> key : Keys.all()) {
-            if (!stated.containsKey(key) && TableSettings.KEYS.contains(key)) {
-                all.put(key, earlier.value(key));
-            }
-        }
+        Map<Key<?>, Object> all = new HashMap<>(earlier.values);
+        all.putAll(stated);
+
         return new Configuration(all);
     }
 
     /** Returns the keys whose values the table preset chooses, because the user has not given them. */
     public List<Key<?>> chosenKeys() {
-        return Keys.all().stream()
-                .filter(key -> !stated.isEmpty() && !stated.containsKey(key) && TableSettings.KEYS.contains(key))
-                .toList();
+        return chosen;
     }
 
     /** The value of {@code key}, never null: a key that may be left out has an {@code Optional}. */

@@ -81,6 +81,9 @@ final class CrossChecks {
         if (given.get(Keys.ALGORITHM) == Algorithm.SD_QSGD) {
             given.putIfAbsent(Keys.QUORUM_REPORTED, Reported.CENTRE);
         }
+        if (given.get(Keys.MODEL_PRESET) == ModelPreset.TABLE) {
+            given.putIfAbsent(Keys.DATA_FORMAT, DataFormat.TABLE);
+        }
         if (given.get(Keys.DATA_PATH) instanceof Optional<?> path && path.isPresent()) {
             given.putIfAbsent(Keys.DATA_FORMAT, DataFormat.AUTO);
         }

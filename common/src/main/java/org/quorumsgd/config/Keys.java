@@ -375,7 +375,8 @@ public final class Keys {
             .text(
                     "Dropout probability of the output layer's inputs; the preset table applies it after every hidden layer.");
     public static final Key<Double> MODEL_L2 = key("model.l2", numberAtLeast(0), 0.0)
-            .text("L2 regularisation lambda: lambda/2 times the squared norm of the weights is added to the loss.");
+            .text(
+                    "L2 regularisation lambda: lambda/2 times the squared norm of the weights is added to the loss. With the preset table, only the weights of bins and categories count.");
     public static final Key<Boolean> MODEL_BATCH_NORM = key("model.batch-norm", flag(), true)
             .text("Whether the convolutions of boffi-cnn are followed by batch normalisation.");
     public static final Key<BatchNormEvaluation> MODEL_BATCH_NORM_EVALUATION = choice(

@@ -1,72 +1,201 @@
 package org.quorumsgd.config;
 
+import java.math.BigDecimal;
+import java.math.MathContext;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.stream.IntStream;
 
-/** Chooses the training settings of the table preset from the size of the data and the number of agents. A key that the user gives stays. */
+/**
+ * Chooses the training settings of the table preset from the size of the data and the number of agents. A key that the user gives stays,
+ * and the later choices follow it. docs/tables.md explains the rules.
+ */
 final class TableSettings {
-    /** The keys that it may choose. */
-    static final Set<Key<?>> KEYS = Set.of(
-            Keys.MODEL_BACKEND,
-            Keys.MODEL_HIDDEN,
-            Keys.MODEL_DROPOUT,
-            Keys.GROUPS,
-            Keys.START,
-            Keys.ALGORITHM,
-            Keys.OPTIMISER_NAME,
-            Keys.LEARNING_RATE_INITIAL,
-            Keys.BATCH_SIZE,
-            Keys.EPOCHS,
-            Keys.LEARNING_RATE_SCHEDULE,
-            Keys.LEARNING_RATE_OVER_EPOCHS,
-            Keys.COUPLING_PERIOD,
-            Keys.EVALUATION_EVERY_EPOCHS,
-            Keys.SELECTION_KEEP);
+    /** The largest ensemble. Further members gain next to nothing, and each costs time in scoring. */
+    private static final int MOST_GROUPS = 8;
+
+    /** An ensemble is trained only as far as its members together stay within so many examples. */
+    private static final double ENSEMBLE_EXAMPLES = 6e6;
+
+    private static final int FEWEST_STEPS = 500;
+    private static final int MOST_EVALUATIONS = 30;
+
+    /** Keys by which a user chooses how agents are coupled. */
+    private static final List<Key<?>> COUPLING = List.of(
+            Keys.ALGORITHM, Keys.CLOCK, Keys.COUPLING_GAIN, Keys.COUPLING_SCHEDULE, Keys.COUPLING_VELOCITY_GAIN);
 
     private final Map<Key<?>, Object> values;
     private final TableSize size;
+    private final int agents;
+    private final double rows;
 
     private TableSettings(Map<Key<?>, Object> stated, TableSize size) {
         this.values = new HashMap<>(stated);
         this.size = size;
+        this.agents = value(Keys.AGENTS);
+        this.rows = size.trainingRows();
     }
 
     /** Returns the stated values and the chosen ones. */
     static Map<Key<?>, Object> choose(Map<Key<?>, Object> stated, TableSize size) {
         TableSettings settings = new TableSettings(stated, size);
-        settings.chooseAll();
+        settings.chooseNetwork();
+        settings.chooseGroups();
+        settings.chooseLength();
+        settings.chooseOptimiser();
+        settings.chooseEvaluation();
         return settings.values;
     }
 
-    private void chooseAll() {
-        choose(Keys.DATA_FORMAT, DataFormat.TABLE);
+    private void chooseNetwork() {
         choose(Keys.MODEL_BACKEND, Backend.JAVA);
         choose(Keys.MODEL_HIDDEN, List.of(128, 128));
-        choose(Keys.MODEL_DROPOUT, 0.15);
-        int agents = (Integer) values.getOrDefault(Keys.AGENTS, Keys.AGENTS.defaultValue());
-        int groups = choose(Keys.GROUPS, values.containsKey(Keys.ALGORITHM) ? 1 : agents);
+        choose(Keys.MODEL_DROPOUT, isClassification() && rows < 100_000 ? 0.15 : 0.05);
+        choose(Keys.MODEL_L2, rounded((isClassification() ? 9 : 1) / Math.max(rows, 300)));
+    }
+
+    private void chooseGroups() {
+        boolean own = COUPLING.stream().anyMatch(values::containsKey);
+        boolean oneGroup =
+                own ? value(Keys.ALGORITHM) != Algorithm.NONE : value(Keys.PLACEMENT) == AgentPlacement.SHARDED;
+        int most = oneGroup ? 1 : own ? agents : affordableGroups();
+        int groups = choose(
+                Keys.GROUPS,
+                IntStream.rangeClosed(1, Math.min(most, agents))
+                        .filter(count -> agents % count == 0)
+                        .max()
+                        .orElse(1));
         choose(Keys.START, groups > 1 ? StartPoint.OWN : StartPoint.COMMON);
-        choose(Keys.ALGORITHM, Algorithm.LOCAL_SGD);
-        choose(Keys.OPTIMISER_NAME, OptimiserName.ADAMW);
-        choose(Keys.LEARNING_RATE_INITIAL, 0.003);
-        int batch = choose(Keys.BATCH_SIZE, 128);
-        double epochs = choose(Keys.EPOCHS, groups * 60.0);
+        if (own) {
+            return;
+        }
+        choose(Keys.ALGORITHM, groupSize() > 2 ? Algorithm.DILOCO : Algorithm.LOCAL_SGD);
+        if (groupSize() > 2) {
+            choose(Keys.OUTER_LEARNING_RATE, 1.0);
+            choose(Keys.OUTER_MOMENTUM, rounded(Math.min(0.9, 1 - 1 / Math.sqrt(2.0 * groupSize()))));
+        }
+    }
+
+    /** Returns how often a network of its own should see each row: less often the more rows there are. */
+    private double passes() {
+        return Math.max(
+                FEWEST_STEPS * 128 / Math.max(rows, 128), Math.max(2, Math.min(60, 60 * Math.sqrt(5000 / rows))));
+    }
+
+    private int affordableGroups() {
+        return (int) Math.max(1, Math.min(MOST_GROUPS, ENSEMBLE_EXAMPLES / (passes() * rows)));
+    }
+
+    private void chooseLength() {
+        // A step costs time for every feature, whether the minibatch has it or not.
+        double joint = Math.max(
+                128 * StrictMath.cbrt(Math.max(1, rows / 10_000)), Math.min(rows / 50, size.features() / 256.0));
+        choose(Keys.BATCH_SIZE, Math.max(groupSize() > 1 && rows < 100_000 ? 64 : 128, Integer.highestOneBit((int)
+                Math.min(1 << 14, joint / Math.sqrt(groupSize())))));
+        // More than two agents share the work of up to twice as many passes.
+        double work = Math.max(value(Keys.GROUPS) / 2.0, Math.max(1, affordableGroups() / 2.0))
+                * Math.max(1, Math.min(2, Math.sqrt(agents / 2.0)));
+        Optional<Integer> rounds = value(Keys.ROUNDS);
+        if (rounds.isEmpty()) {
+            choose(Keys.EPOCHS, Math.round(passes()) * Math.round(2 * work) / 2.0);
+        }
+        double steps = value(Keys.EPOCHS) * rows / examplesPerStep();
+        if (!isAsynchronous()) {
+            choose(Keys.COUPLING_PERIOD, (int) Math.max(1, Math.min(1 << 20, Math.round(steps / plannedRounds()))));
+        }
+    }
+
+    /** Uncoupled agents meet only to be evaluated. Coupled ones must exchange the more often the more they are. */
+    private double plannedRounds() {
+        return groupSize() == 1 ? 120 : groupSize() <= 4 ? 300 : 600;
+    }
+
+    private void chooseOptimiser() {
+        double epochs = epochs();
         if (choose(Keys.LEARNING_RATE_SCHEDULE, ScheduleName.COSINE) == ScheduleName.COSINE) {
             choose(Keys.LEARNING_RATE_OVER_EPOCHS, Optional.of(epochs));
         }
-        choose(Keys.COUPLING_PERIOD, (int) Math.max(1, epochs * size.trainingRows() / agents / batch / 120));
-        choose(Keys.EVALUATION_EVERY_EPOCHS, epochs / 30);
+        OptimiserName optimiser =
+                isAsynchronous() ? value(Keys.OPTIMISER_NAME) : choose(Keys.OPTIMISER_NAME, OptimiserName.ADAMW);
+        if (optimiser != OptimiserName.ADAMW && optimiser != OptimiserName.ADAM) {
+            return;
+        }
+        double rate = choose(Keys.LEARNING_RATE_INITIAL, 0.01);
+        choose(Keys.OPTIMISER_BETA2, 0.999);
+        if (value(Keys.ALGORITHM) == Algorithm.DILOCO) {
+            // The outer step has the momentum. With 0.9 in the agents too, the two overshoot and all ReLUs can die.
+            choose(Keys.OPTIMISER_MOMENTUM, 0.5);
+            choose(Keys.LEARNING_RATE_WARM_UP_EPOCHS, rounded(epochs / 30));
+        }
+        // A large epsilon lets weights with small gradients, those of useless columns and rare categories, learn
+        // slowly.
+        choose(Keys.OPTIMISER_EPSILON, size.features() > 5000 ? 1e-6 : rows < 100_000 ? 1e-3 : 1e-4);
+        if (optimiser == OptimiserName.ADAMW) {
+            double steps = Math.max(FEWEST_STEPS, epochs * rows / examplesPerStep());
+            double outerGain = value(Keys.ALGORITHM) == Algorithm.DILOCO
+                    ? value(Keys.OUTER_LEARNING_RATE) / (1 - value(Keys.OUTER_MOMENTUM))
+                    : 1;
+            choose(Keys.OPTIMISER_WEIGHT_DECAY, rounded((isClassification() ? 5 : 2) / (rate * steps * outerGain)));
+        }
+    }
+
+    private void chooseEvaluation() {
+        // Evaluating a row costs about a third of training on it, and is to add a tenth to the run.
+        double affordable = 0.3 * epochs() * rows / Math.max(1, size.validationRows() * value(Keys.GROUPS));
+        double evaluations =
+                Math.max(5, Math.min(MOST_EVALUATIONS, rows < 100_000 ? MOST_EVALUATIONS : Math.floor(affordable)));
+        choose(Keys.EVALUATION_EVERY_EPOCHS, rounded(epochs() / evaluations));
         choose(Keys.SELECTION_KEEP, size.validationRows() > 0 ? KeptModel.BEST : KeptModel.LAST);
+        double rounds = epochs() * rows / examplesPerStep() / value(Keys.COUPLING_PERIOD);
+        if (!isAsynchronous() && choose(Keys.QUORUM_AVERAGE, AverageName.EXPONENTIAL) == AverageName.EXPONENTIAL) {
+            // The average reaches back over a fifteenth of the run.
+            choose(Keys.QUORUM_AVERAGE_WEIGHT, Math.floor(1000 * Math.max(0, 1 - 15 / rounds)) / 1000);
+        }
+        choose(Keys.LOG_EVERY_ROUNDS, (int) Math.max(1, rounds / 100));
         choose(Keys.PROBE_EVERY_EPOCHS, 0.0);
         choose(Keys.THEORY_LANCZOS_STEPS, 0);
     }
 
-    /** Returns the stated value if there is one, and else takes the given one. */
-    @SuppressWarnings("unchecked") // only values of a key's own type are stored under it
+    private boolean isAsynchronous() {
+        return value(Keys.CLOCK) != ClockName.NONE || !value(Keys.ALGORITHM).runsWithoutClock();
+    }
+
+    private boolean isClassification() {
+        return value(Keys.MODEL_LOSS).isOfClasses();
+    }
+
+    private int groupSize() {
+        return Math.max(1, agents / value(Keys.GROUPS));
+    }
+
+    private double examplesPerStep() {
+        List<Integer> each = value(Keys.BATCH_SIZES);
+        return each.isEmpty()
+                ? (double) agents * value(Keys.BATCH_SIZE)
+                : each.stream().mapToDouble(Integer::doubleValue).sum();
+    }
+
+    private double epochs() {
+        return value(Keys.ROUNDS)
+                .map(rounds -> (double) rounds * value(Keys.COUPLING_PERIOD) * examplesPerStep() / rows)
+                .orElse(value(Keys.EPOCHS));
+    }
+
+    /** Rounds to three digits, so that people can read and repeat the value. */
+    private static double rounded(double value) {
+        return BigDecimal.valueOf(value).round(new MathContext(3)).doubleValue();
+    }
+
+    /** Returns the stated value if there is one, and otherwise takes the given one. */
     private <T> T choose(Key<T> key, T value) {
-        return (T) values.computeIfAbsent(key, unstated -> value);
+        values.putIfAbsent(key, value);
+        return value(key);
+    }
+
+    @SuppressWarnings("unchecked") // only values of a key's own type are stored under it
+    private <T> T value(Key<T> key) {
+        return (T) values.getOrDefault(key, key.defaultValue());
     }
 }

@@ -1,10 +1,16 @@
 package org.quorumsgd.features;
 
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /** Chooses the scaling, the bins and the points of a number from a sample of its training values. */
 public final class BinFitter {
+    private static final int MOST_POINTS = 64;
+    private static final int FEWEST_ROWS_AT_POINT = 5;
+    private static final double SHARE_AT_POINTS = 0.6;
+
     private BinFitter() {}
 
     /**
@@ -28,7 +34,49 @@ public final class BinFitter {
         while (origin + 1 < edges.length && edges[origin + 1] <= median) {
             origin++;
         }
-        return Optional.of(new BinnedNumber(index, part, median, scale(sorted), edges, origin, new float[0], gaps));
+        float[] points = bins > 0 && distinct.length > edges.length && edges.length > 0
+                ? points(sorted, distinct, median)
+                : new float[0];
+        return Optional.of(new BinnedNumber(index, part, median, scale(sorted), edges, origin, points, gaps));
+    }
+
+    /**
+     * Finds the values that are far more frequent than their neighbours, as list prices or tax allowances are. Such a value may mean
+     * something that the values beside it do not. Chance makes a few of them in any column, so they count only if most rows have one.
+     */
+    private static float[] points(float[] sorted, float[] distinct, float median) {
+        int[] counts = new int[distinct.length];
+        for (int row = 0, value = 0; row < sorted.length; row++) {
+            value += sorted[row] == distinct[value] ? 0 : 1;
+            counts[value]++;
+        }
+        int atMedian = Arrays.binarySearch(distinct, median);
+        int[] spikes = IntStream.range(0, counts.length)
+                .filter(value -> value != atMedian && isSpike(counts, value))
+                .toArray();
+        if (IntStream.of(spikes).map(value -> counts[value]).sum()
+                < SHARE_AT_POINTS * (sorted.length - counts[atMedian])) {
+            return new float[0];
+        }
+        int[] kept = IntStream.of(spikes)
+                .boxed()
+                .sorted(Comparator.comparingInt(value -> -counts[value]))
+                .limit(MOST_POINTS)
+                .mapToInt(Integer::intValue)
+                .sorted()
+                .toArray();
+        float[] points = new float[kept.length];
+        for (int j = 0; j < kept.length; j++) {
+            points[j] = distinct[kept[j]];
+        }
+        return points;
+    }
+
+    /** A spike has three times the rows of one of the two values on either side of it. */
+    private static boolean isSpike(int[] counts, int value) {
+        return counts[value] >= FEWEST_ROWS_AT_POINT
+                && IntStream.rangeClosed(Math.max(0, value - 2), Math.min(counts.length - 1, value + 2))
+                        .anyMatch(neighbour -> counts[value] >= 3 * counts[neighbour]);
     }
 
     /** Returns the interquartile range; half the range where that is 0; and 1 where that is 0 too. */

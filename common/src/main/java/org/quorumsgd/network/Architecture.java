@@ -54,6 +54,22 @@ public record Architecture(List<Input> inputs, List<Node> nodes) implements Seri
         return layers().stream().flatMap(layer -> layer.parameters().stream()).toList();
     }
 
+    /**
+     * Returns the arrays that the L2 penalty applies to. These are all weights, or only those of the gated embeddings if there are any:
+     * there the penalty works through the gates to select columns, and on the hidden layers it would only cost accuracy.
+     */
+    public List<ParameterSpec> penalized() {
+        List<ParameterSpec> gated = layers().stream()
+                .filter(layer -> layer.op() instanceof Op.GatedEmbedding)
+                .map(layer -> layer.parameter("weight"))
+                .toList();
+        return gated.isEmpty()
+                ? parameters().stream()
+                        .filter(spec -> spec.kind() == ParameterSpec.Kind.WEIGHT)
+                        .toList()
+                : gated;
+    }
+
     /** Returns n, the number of trained parameters. */
     public int parameterCount() {
         return count(false);

@@ -1,5 +1,7 @@
 package org.quorumsgd.cpu;
 
+import org.quorumsgd.config.Configuration;
+import org.quorumsgd.config.Keys;
 import org.quorumsgd.learning.NetworkBackend;
 import org.quorumsgd.learning.NetworkComputation;
 import org.quorumsgd.learning.NetworkLoss;
@@ -11,6 +13,10 @@ import org.quorumsgd.network.Architecture;
  * @param l2 the coefficient c of the penalty c/2 |w|^2 on weights
  */
 public record JavaBackend(double l2) implements NetworkBackend {
+    public static JavaBackend of(Configuration configuration) {
+        return new JavaBackend(configuration.value(Keys.MODEL_L2));
+    }
+
     @Override
     public String device() {
         return "cpu";

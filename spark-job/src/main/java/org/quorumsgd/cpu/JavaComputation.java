@@ -42,9 +42,7 @@ final class JavaComputation implements NetworkComputation {
             byName.put(layer.name(), step);
             steps.add(step);
         }
-        weights = architecture.parameters().stream()
-                .filter(spec -> spec.kind() == ParameterSpec.Kind.WEIGHT)
-                .toList();
+        weights = architecture.penalized();
     }
 
     @Override
@@ -68,9 +66,11 @@ final class JavaComputation implements NetworkComputation {
     private double addPenalty(float[] parameters, float[] gradient) {
         double squares = 0;
         for (ParameterSpec spec : weights) {
-            for (int j = spec.offset(); j < spec.offset() + spec.length(); j++) {
-                squares += (double) parameters[j] * parameters[j];
-                gradient[j] += (float) l2 * parameters[j];
+            int end = spec.offset() + spec.length();
+            float coefficient = (float) l2;
+            squares += kernels.dot(parameters, parameters, spec.offset(), end);
+            for (int j = spec.offset(); j < end; j++) {
+                gradient[j] += coefficient * parameters[j];
             }
         }
         return l2 / 2 * squares;

@@ -18,7 +18,7 @@ final class LaneKernels implements Kernels {
 
     /** Returns whether the processor has vectors with a fused multiply-add: AVX2 on x86-64, or any 64-bit ARM. */
     static boolean fitProcessor() {
-        return L >= 8 || "aarch64".equals(System.getProperty("os.arch"));
+        return L <= PARTIAL_SUMS && (L >= 8 || "aarch64".equals(System.getProperty("os.arch")));
     }
 
     @Override
@@ -212,6 +212,20 @@ final class LaneKernels implements Kernels {
             c00 = a0.fma(b0, c00);
         }
         c00.intoArray(c, cAt);
+    }
+
+    @Override
+    public float dot(float[] x, float[] y, int begin, int end) {
+        float[] partial = new float[PARTIAL_SUMS];
+        int whole = end - (end - begin) % PARTIAL_SUMS;
+        for (int lane = 0; lane < PARTIAL_SUMS; lane += L) {
+            FloatVector sum = FloatVector.zero(LANES);
+            for (int j = begin + lane; j < whole; j += PARTIAL_SUMS) {
+                sum = FloatVector.fromArray(LANES, x, j).fma(FloatVector.fromArray(LANES, y, j), sum);
+            }
+            sum.intoArray(partial, lane);
+        }
+        return PlainKernels.finishDot(partial, x, y, whole, end);
     }
 
     @Override

@@ -72,6 +72,24 @@ final class PlainKernels implements Kernels {
     }
 
     @Override
+    public float dot(float[] x, float[] y, int begin, int end) {
+        return finishDot(new float[PARTIAL_SUMS], x, y, begin, end);
+    }
+
+    /** Adds the remaining terms to the partial sums of {@link #dot} and returns their total. */
+    static float finishDot(float[] partial, float[] x, float[] y, int begin, int end) {
+        for (int j = begin; j < end; j++) {
+            int lane = (j - begin) & PARTIAL_SUMS - 1;
+            partial[lane] = Math.fma(x[j], y[j], partial[lane]);
+        }
+        float total = 0;
+        for (float sum : partial) {
+            total += sum;
+        }
+        return total;
+    }
+
+    @Override
     public void gather(SparseRows rows, Matrix table, float[] sums) {
         int n = table.columns();
         reserve(0, n);

@@ -17,9 +17,15 @@ final class Steps {
         if (op instanceof Op.Embedding) {
             return new Embedding(layer);
         }
+        if (op instanceof Op.GatedEmbedding gated) {
+            return new GatedEmbedding(layer, gated);
+        }
         List<Step> inputs = layer.inputs().stream().map(earlier).toList();
         if (op instanceof Op.Linear) {
             return new Linear(layer, inputs.get(0));
+        }
+        if (op instanceof Op.Gate gate) {
+            return new Gate(layer, gate, inputs.get(0));
         }
         if (op instanceof Op.Add) {
             return new Add(inputs);
@@ -134,6 +140,47 @@ final class Steps {
             Arrays.fill(parameterGradient, weights, weights + rows * width, 0);
             pass.kernels()
                     .scatter(pass.inputs().sparse(input), gradient, Matrix.of(parameterGradient, weights, rows, width));
+        }
+    }
+
+    private static final class Gate extends Step {
+        private final Step input;
+        private final int gates;
+        private final float gain;
+
+        Gate(Layer layer, Op.Gate op, Step input) {
+            super(input.width);
+            this.input = input;
+            gates = layer.parameter("gate").offset();
+            gain = (float) op.gain();
+        }
+
+        @Override
+        void forward(Pass pass) {
+            scale(input.output, output, pass);
+        }
+
+        private void scale(float[] from, float[] to, Pass pass) {
+            float[] parameters = pass.parameters();
+            for (int at = 0; at < pass.size() * width; at += width) {
+                for (int j = 0; j < width; j++) {
+                    to[at + j] = from[at + j] * (gain * parameters[gates + j]);
+                }
+            }
+        }
+
+        @Override
+        void backward(Pass pass, float[] parameterGradient) {
+            Arrays.fill(parameterGradient, gates, gates + width, 0);
+            for (int at = 0; at < pass.size() * width; at += width) {
+                for (int j = 0; j < width; j++) {
+                    parameterGradient[gates + j] += gain * gradient[at + j] * input.output[at + j];
+                }
+            }
+            if (input.needsGradient()) {
+                scale(gradient, gradient, pass);
+                input.receive(gradient, pass.size());
+            }
         }
     }
 

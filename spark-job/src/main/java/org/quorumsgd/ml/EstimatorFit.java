@@ -1,6 +1,5 @@
 package org.quorumsgd.ml;
 
-import static org.apache.spark.ml.functions.vector_to_array;
 import static org.apache.spark.sql.functions.col;
 import static org.apache.spark.sql.functions.lit;
 import static org.apache.spark.sql.functions.when;
@@ -13,14 +12,15 @@ import java.util.UUID;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.SparkContext;
-import org.apache.spark.ml.linalg.Vector;
 import org.apache.spark.ml.param.Params;
 import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
+import org.quorumsgd.config.Backend;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.Keys;
+import org.quorumsgd.config.ModelPreset;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.driver.ExitCode;
 import org.quorumsgd.session.GuestTraining;
@@ -40,11 +40,10 @@ final class EstimatorFit {
 
         String name = estimator.uid() + "-" + UUID.randomUUID().toString().substring(0, 8);
         String view = name.replaceAll("\\W", "_");
-        Optional<String> weight = column(estimator, KeyParams.WEIGHT_COL);
-        Optional<String> validation = column(estimator, KeyParams.VALIDATION_INDICATOR_COL);
-        List<Column> columns = new ArrayList<>(List.of(
-                vector_to_array(quoted(features), "float32").as(FEATURES),
-                quoted(label).as(LABEL)));
+        Optional<String> weight = text(estimator, KeyParams.WEIGHT_COL);
+        Optional<String> validation = text(estimator, KeyParams.VALIDATION_INDICATOR_COL);
+        List<Column> columns = new ArrayList<>(
+                List.of(quoted(features).as(FEATURES), quoted(label).as(LABEL)));
         weight.ifPresent(of -> columns.add(quoted(of).as(WEIGHT)));
         validation.ifPresent(of -> columns.add(
                 when(quoted(of), lit("validation")).otherwise(lit("train")).as(SPLIT)));
@@ -55,8 +54,14 @@ final class EstimatorFit {
                 Keys.DATA_TABLE.name() + "=" + view,
                 Keys.DATA_LABEL_COLUMN.name() + "=" + LABEL,
                 Keys.DATA_FEATURES.name() + "=[" + FEATURES + "]",
-                Keys.DATA_TEST_FRACTION.name() + "=0",
-                Keys.DATA_VALIDATION_FRACTION.name() + "=0"));
+                Keys.DATA_TEST_FRACTION.name() + "=0"));
+        boolean tablePreset = usesTablePreset(estimator);
+        if (tablePreset) {
+            keys.add(Keys.MODEL_PRESET.name() + "=" + ModelPreset.TABLE.label());
+        }
+        if (!tablePreset || validation.isPresent()) {
+            keys.add(Keys.DATA_VALIDATION_FRACTION.name() + "=0");
+        }
         weight.ifPresent(of -> keys.add(Keys.DATA_WEIGHT_COLUMN.name() + "=" + WEIGHT));
         validation.ifPresent(of -> keys.add(Keys.DATA_SPLIT_COLUMN.name() + "=" + SPLIT));
         keys.addAll(defaults);
@@ -69,6 +74,15 @@ final class EstimatorFit {
             training.register(selected, view);
             return train(training, rows.sparkSession().sparkContext(), configuration, name, kept);
         });
+    }
+
+    /** The table preset is the default, unless the estimator names another network, its layers, or a backend that lacks the preset. */
+    private static boolean usesTablePreset(Params estimator) {
+        return text(estimator, Keys.MODEL_PRESET.name())
+                .map(ModelPreset.TABLE.label()::equals)
+                .orElseGet(() -> text(estimator, Keys.MODEL_HIDDEN.name()).isEmpty()
+                        && text(estimator, Keys.MODEL_FILE.name()).isEmpty()
+                        && !text(estimator, Keys.MODEL_BACKEND.name()).equals(Optional.of(Backend.DL4J.label())));
     }
 
     private static TrainedRun train(
@@ -97,7 +111,7 @@ final class EstimatorFit {
         }
     }
 
-    private static Optional<String> column(Params estimator, String param) {
+    private static Optional<String> text(Params estimator, String param) {
         return estimator.isSet(estimator.getParam(param))
                 ? Optional.of(
                         String.valueOf(estimator.get(estimator.getParam(param)).get()))
@@ -106,14 +120,5 @@ final class EstimatorFit {
 
     private static Column quoted(String name) {
         return col("`" + name.replace("`", "``") + "`");
-    }
-
-    static float[] floats(Vector features) {
-        double[] values = features.toArray();
-        float[] floats = new float[values.length];
-        for (int i = 0; i < floats.length; i++) {
-            floats[i] = (float) values[i];
-        }
-        return floats;
     }
 }

@@ -83,7 +83,7 @@ public final class QuorumClassificationModel extends ProbabilisticClassification
 
     @Override
     public int numFeatures() {
-        return run.model().width();
+        return Transformation.numFeatures(run.model());
     }
 
     @Override
@@ -148,7 +148,7 @@ public final class QuorumClassificationModel extends ProbabilisticClassification
     /** Of one row; a table goes through {@link #transform}, many rows at a time. */
     @Override
     public Vector predictRaw(Vector features) {
-        return Vectors.dense(logarithms(byClass(run.model().outputs(EstimatorFit.floats(features)), places())));
+        return Vectors.dense(logarithms(byClass(Transformation.outputs(run.model(), features), places())));
     }
 
     @Override

@@ -54,7 +54,7 @@ public final class QuorumRegressionModel extends RegressionModel<Vector, QuorumR
 
     @Override
     public int numFeatures() {
-        return run.model().width();
+        return Transformation.numFeatures(run.model());
     }
 
     @Override
@@ -71,7 +71,7 @@ public final class QuorumRegressionModel extends RegressionModel<Vector, QuorumR
     /** Of one row; a table goes through {@link #transform}, many rows at a time. */
     @Override
     public double predict(Vector features) {
-        return run.model().prediction(run.model().outputs(EstimatorFit.floats(features))[0]);
+        return run.model().prediction(Transformation.outputs(run.model(), features)[0]);
     }
 
     @Override

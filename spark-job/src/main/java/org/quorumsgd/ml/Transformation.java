@@ -11,6 +11,8 @@ import org.apache.spark.sql.functions;
 import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
 import org.jspecify.annotations.Nullable;
+import org.quorumsgd.features.Transform;
+import org.quorumsgd.model.ModelInput;
 import org.quorumsgd.model.TrainedModel;
 import org.quorumsgd.score.ModelColumns;
 import org.quorumsgd.score.Names;
@@ -45,6 +47,22 @@ final class Transformation {
         }
         Column vectors = List.of(rows.columns()).contains(features) ? Names.column(features) : functions.col(features);
         return RowScoring.append(rows, model, ModelColumns.ofVectors(vectors, features), added, outputs);
+    }
+
+    /** Returns what the network gives for one vector. */
+    static float[] outputs(TrainedModel model, org.apache.spark.ml.linalg.Vector features) {
+        InternalRow row =
+                new GenericInternalRow(new Object[] {new org.apache.spark.ml.linalg.VectorUDT().serialize(features)});
+        return model.outputs(
+                ModelColumns.ofVectors(functions.lit(0), "features").record(model, row));
+    }
+
+    /** Returns the length of the vectors that a model takes. */
+    static int numFeatures(TrainedModel model) {
+        return model.input() instanceof ModelInput.Columns table
+                        && table.preparation().columns().get(0).transform() instanceof Transform.Entries entries
+                ? entries.dimension()
+                : model.width();
     }
 
     /** Returns a dense vector in the form in which Spark SQL stores it. */

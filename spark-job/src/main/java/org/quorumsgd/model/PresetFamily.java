@@ -52,7 +52,7 @@ final class PresetFamily implements ModelFamily {
         return switch (configuration.value(Keys.MODEL_BACKEND)) {
             case DL4J -> Optional.empty();
             case TORCH -> Optional.of(TorchBackend.of(configuration));
-            case JAVA -> Optional.of(new JavaBackend(configuration.value(Keys.MODEL_L2)));
+            case JAVA -> Optional.of(JavaBackend.of(configuration));
         };
     }
 

@@ -74,6 +74,11 @@ public record ModelColumns(List<Column> columns, Reader reader) {
         });
     }
 
+    /** Returns the record of a single row. */
+    public float[] record(TrainedModel model, InternalRow row) {
+        return reader.open(model).apply(row);
+    }
+
     /** Returns the same with further columns behind the model's, which the reader ignores. */
     ModelColumns and(List<Column> more) {
         return new ModelColumns(Stream.concat(columns.stream(), more.stream()).toList(), reader);

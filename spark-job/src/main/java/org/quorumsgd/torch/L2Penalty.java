@@ -8,7 +8,6 @@ import org.bytedeco.pytorch.Scalar;
 import org.bytedeco.pytorch.Tensor;
 import org.bytedeco.pytorch.global.torch.ScalarType;
 import org.quorumsgd.network.Architecture;
-import org.quorumsgd.network.ParameterSpec;
 
 /**
  * The penalty (c / 2) |w|^2 on a network's weights and its gradient c w.
@@ -20,8 +19,8 @@ record L2Penalty(float coefficient, List<Range> ranges) {
     record Range(int begin, int end) {}
 
     static L2Penalty of(Architecture network, double coefficient) {
-        List<Range> ranges = network.parameters().stream()
-                .filter(spec -> coefficient != 0 && spec.kind() == ParameterSpec.Kind.WEIGHT)
+        List<Range> ranges = network.penalized().stream()
+                .filter(spec -> coefficient != 0)
                 .map(spec -> new Range(spec.offset(), spec.offset() + spec.length()))
                 .toList();
         return new L2Penalty((float) coefficient, ranges);

@@ -6,6 +6,7 @@ import static org.apache.spark.sql.functions.expr;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,13 +46,7 @@ final class TableDataTest {
 
     @BeforeAll
     static void open() {
-        session = SparkSession.builder()
-                .master("local[2]")
-                .config("spark.ui.enabled", "false")
-                .config("spark.driver.host", "127.0.0.1")
-                .config("spark.driver.bindAddress", "127.0.0.1")
-                .config("spark.sql.shuffle.partitions", "3")
-                .getOrCreate();
+        session = LocalSession.open();
         customers = Customers.of(session, ROWS, 2).cache();
         customers.createOrReplaceTempView("customers");
         session.udf().register("compressed", (Vector vector) -> vector.compressed(), SQLDataTypes.VectorType());
@@ -80,6 +75,7 @@ final class TableDataTest {
                 "model.loss = squared | Invalid label churn: text (expected numbers with model.loss = squared)",
                 "data.table = \"SELECT * FROM customers WHERE churn = 'no'\" | Invalid label churn: only no (expected at least 2 different values)",
                 "data.split-column = contract | Invalid split contract: ",
+                "data.weight-column = w, data.table = \"SELECT *, 0 w FROM customers\" | Invalid weight w: 0 in all ",
                 "data.weight-column = use_0 | Invalid weight use_0: missing or below 0 in ",
                 "data.label-column = use_1, model.loss = poisson | Invalid label use_1: below 0 in ",
                 "data.label-column = s, data.table = \"SELECT *, array(1) s FROM customers\" | Invalid type of label s: array<int> (expected text or a number)",
@@ -135,6 +131,63 @@ final class TableDataTest {
         }
         assertThat(seen).isEqualTo(ROWS);
         assertThat(Math.abs(sum / data.trainingRows())).isLessThan(1e-4); // scaled on the training rows alone
+    }
+
+    @Test
+    void aSplitColumnThatNamesValidationRowsIsObeyed() {
+        String rows =
+                "data { label-column = y, features = [x], split-column = part, table = \"SELECT id x, id %% 2 y, element_at(array(%s), int(id %% 5) + 1) part FROM range(500)\" }";
+        TableData named = TableData.open(
+                session, configuration(rows.formatted("'train', 'train', 'train', 'Validation', 'test'")));
+        assertThat(List.of(named.trainingRows(), named.validationRows(), named.testRows()))
+                .containsExactly(300L, 100L, 100L);
+        TableData drawn =
+                TableData.open(session, configuration(rows.formatted("'train', 'train', 'train', 'train', 'test'")));
+        assertThat(drawn.validationRows()).isBetween(50L, 110L);
+    }
+
+    @Test
+    void aQueryThatSamplesGivesTheSameRowsInBothReadings() {
+        TableData data = TableData.open(
+                session,
+                configuration(
+                        "data { label-column = y, features = [x], table = \"SELECT id x, if(id < 40, id + 2, id % 2) y FROM range(400) WHERE rand() < 0.5\" }"));
+        DealtTable dealt = data.deal(session, HadoopFiles.ofClassPath(), directory.toString())
+                .table();
+        assertThat(dealt.parts().stream()
+                        .mapToLong(DealtTable.Part::trainingRows)
+                        .sum())
+                .isEqualTo(data.trainingRows());
+    }
+
+    @Test
+    void aSourceThatChangesBetweenTheTwoReadingsIsRejected() throws Exception {
+        Path file = Files.writeString(directory.resolve("rows.csv"), "x,y\n" + "1,a\n2,b\n".repeat(20));
+        TableData data = TableData.open(
+                session,
+                ConfigurationLoader.fromText(
+                        "agents = 1, data { format = table, label-column = y, test-fraction = 0, validation-fraction = 0, path = \""
+                                + file + "\" }",
+                        "test",
+                        List.of()));
+        Files.writeString(file, "x,y\n" + "1,a\n3,b\n".repeat(20));
+        assertThatThrownBy(() -> data.deal(
+                        session,
+                        HadoopFiles.ofClassPath(),
+                        directory.resolve("rows").toString()))
+                .hasMessageStartingWith("Invalid table: its rows changed between two readings");
+    }
+
+    @Test
+    void aColumnWithoutAnyTrainingValueHasNoEffectOnceItIsFilled() {
+        Preprocessing fitted = TableData.open(
+                        session,
+                        configuration(
+                                "data { label-column = y, features = [x, z], table = \"SELECT id x, double(null) z, id % 2 y FROM range(60)\" }"))
+                .deal(session, HadoopFiles.ofClassPath(), directory.toString())
+                .table()
+                .preprocessing();
+        assertThat(features(List.of(5f, 52_000f), fitted).get(1)).isZero();
     }
 
     @Test

@@ -1,0 +1,90 @@
+package org.quorumsgd.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class TableSettingsTest {
+    private static Configuration given(String text) {
+        return ConfigurationLoader.fromText("model.preset = table, data.path = rows\n" + text, "test", List.of());
+    }
+
+    private static Configuration chosen(String text, long rows) {
+        return given(text).forTable(new TableSize(rows, rows / 4, 300));
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 40, 900, 20_000, 210_000, 640_000, 1_000_000_000})
+    void anyNumberOfAgentsGetsValidSettingsAndAtMostTwiceThePassesOfTwo(long rows) {
+        double ofTwo = chosen("agents = 2", rows).value(Keys.EPOCHS);
+        for (int agents : new int[] {1, 2, 3, 4, 7, 8, 11, 12, 32, 64, 500}) {
+            Configuration chosen = chosen("agents = " + agents, rows);
+            assertThat(chosen.warnings()).isEmpty();
+            assertThat(chosen.value(Keys.EPOCHS)).as("%d agents", agents).isLessThanOrEqualTo(2 * ofTwo);
+            assertThat(ConfigurationLoader.fromText(chosen.render(), "manifest", List.of()))
+                    .isEqualTo(chosen);
+        }
+    }
+
+    @Test
+    void aSmallTableGetsAnEnsembleAndALargeOneASingleModel() {
+        assertThat(chosen("agents = 32", 5000).value(Keys.GROUPS)).isEqualTo(8);
+        assertThat(chosen("agents = 32", 5_000_000).value(Keys.GROUPS)).isEqualTo(1);
+    }
+
+    @Test
+    void aGivenKeyStaysEvenAtItsUsualDefaultAndTheOthersFollowIt() {
+        Configuration chosen = chosen("agents = 2, epochs = 10, batch-size = 128, model.dropout = 0", 5_000_000);
+        assertThat(chosen.value(Keys.BATCH_SIZE)).isEqualTo(128);
+        assertThat(chosen.value(Keys.MODEL_DROPOUT)).isZero();
+        assertThat(chosen.value(Keys.LEARNING_RATE_OVER_EPOCHS)).contains(10.0);
+        assertThat(chosen.chosenKeys())
+                .contains(Keys.LEARNING_RATE_INITIAL)
+                .doesNotContain(Keys.EPOCHS, Keys.BATCH_SIZE);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "coupling.gain = 2",
+                "algorithm = easgd",
+                "algorithm = sd-qsgd",
+                "algorithm = diloco",
+                "algorithm = gem",
+                "algorithm = dasgd",
+                "algorithm = downpour",
+                "algorithm = mdownpour",
+                "clock = virtual",
+                "placement = sharded"
+            })
+    void whoeverChoosesACouplingGetsOneGroup(String coupling) {
+        Configuration chosen = chosen(coupling, 5000);
+        assertThat(chosen.value(Keys.GROUPS)).isEqualTo(1);
+        assertThat(chosen.warnings()).isEmpty();
+    }
+
+    @Test
+    void withoutValidationRowsTheLastModelIsKept() {
+        assertThat(given("").forTable(new TableSize(100, 0, 5)).value(Keys.SELECTION_KEEP))
+                .isEqualTo(KeptModel.LAST);
+        assertThat(chosen("", 100).value(Keys.SELECTION_KEEP)).isEqualTo(KeptModel.BEST);
+    }
+
+    @Test
+    void aResumedRunKeepsTheChoicesThatItBeganWith() {
+        Configuration begun = chosen("agents = 8", 700_000);
+        assertThat(given("agents = 8").withChoicesOf(begun).forTable(new TableSize(5, 5, 5)))
+                .isEqualTo(begun);
+        assertThat(given("agents = 8, seed = 2").withChoicesOf(begun).value(Keys.SEED))
+                .isEqualTo(2);
+    }
+
+    @Test
+    void otherPresetsChooseNothing() {
+        Configuration mlp = ConfigurationLoader.fromText("data { format = table, path = rows }", "test", List.of());
+        assertThat(mlp.forTable(new TableSize(5000, 100, 30))).isSameAs(mlp);
+    }
+}

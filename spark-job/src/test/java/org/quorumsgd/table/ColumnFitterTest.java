@@ -1,0 +1,84 @@
+package org.quorumsgd.table;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.apache.spark.ml.linalg.SQLDataTypes;
+import org.apache.spark.ml.linalg.Vectors;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Row;
+import org.apache.spark.sql.SparkSession;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.quorumsgd.config.ConfigurationLoader;
+import org.quorumsgd.features.BinnedNumber;
+import org.quorumsgd.features.CalendarPart;
+import org.quorumsgd.features.Column;
+import org.quorumsgd.features.Preprocessing;
+import org.quorumsgd.features.Transform;
+
+/** What the table preset makes of each kind of column. */
+final class ColumnFitterTest {
+    private static final String EVERY_KIND = """
+            SELECT id % 2 y, sin(id) x, 7 constant, timestamp_seconds(1700000000 + 7001 * id) moment,
+              if(id % 10 = 0, concat('only', id), concat('c', id % 3)) near_id, concat('zip', id % 1200) zip,
+              concat('a review of item ', id, ' by user ', id % 7) review, hashed(id) hashed
+            FROM range(6000)""";
+
+    private static SparkSession session;
+
+    @BeforeAll
+    static void open() {
+        session = LocalSession.open();
+        session.udf()
+                .register(
+                        "hashed",
+                        (Long id) -> Vectors.sparse(
+                                1 << 18, new int[] {(int) (id % 50), 1000 + id.intValue()}, new double[] {2, -6}),
+                        SQLDataTypes.VectorType());
+    }
+
+    @AfterAll
+    static void close() {
+        session.stop();
+    }
+
+    private static Preprocessing fit(Dataset<Row> rows) {
+        rows.createOrReplaceTempView("rows");
+        return TableData.open(
+                        session,
+                        ConfigurationLoader.fromText(
+                                "model.preset = table, data { table = rows, label-column = y, test-fraction = 0, validation-fraction = 0 }",
+                                "test",
+                                List.of()))
+                .preprocessing();
+    }
+
+    @Test
+    void eachKindOfColumnGetsItsTransform() {
+        Map<String, Column> columns = fit(session.sql(EVERY_KIND)).columns().stream()
+                .collect(Collectors.toMap(Column::name, column -> column));
+        assertThat(columns.get("constant").transform()).isEqualTo(new Transform.Bins(List.of()));
+        assertThat(((Transform.Bins) columns.get("moment").transform()).binned())
+                .extracting(BinnedNumber::part)
+                .containsExactly(CalendarPart.values());
+        assertThat(columns.get("near_id").categories()).containsExactly("c0", "c1", "c2");
+        assertThat(columns.get("near_id").pooledShare()).isEqualTo(0.1);
+        assertThat(columns.get("zip").transform()).isEqualTo(new Transform.Lookup(1200, false, false, true));
+        assertThat(columns.get("review").kind()).isEqualTo(Column.Kind.TEXT);
+        assertThat(columns.get("hashed").transform()).isEqualTo(new Transform.Entries(1 << 18, 4));
+    }
+
+    /** There are more rows than the sample holds, and more texts than the first pass counts. */
+    @Test
+    void quantilesAndVocabulariesDependOnNeitherOrderNorPartitions() {
+        Dataset<Row> rows =
+                session.sql("SELECT id % 2 y, exp(sin(id)) x, concat('u', id % 55000) user FROM range(70000)");
+        Preprocessing inOrder = fit(rows.coalesce(1));
+        assertThat(inOrder.columns().get(0).categories()).hasSize(15_000);
+        assertThat(fit(rows.orderBy("x").repartition(5)).toJson()).isEqualTo(inOrder.toJson());
+    }
+}

@@ -7,7 +7,6 @@ import org.quorumsgd.agent.EvaluationSums;
 import org.quorumsgd.agent.Model;
 import org.quorumsgd.agent.ModelQuestion;
 import org.quorumsgd.agent.Objective;
-import org.quorumsgd.agent.Predictor;
 import org.quorumsgd.agent.Split;
 import org.quorumsgd.ensemble.Agents;
 import org.quorumsgd.random.RandomStreams;
@@ -43,13 +42,22 @@ public record FinalEvaluation(PredictionTask task, RandomStreams streams, int ag
             implements ModelQuestion<Answer> {
         @Override
         public Answer answer(Objective objective) {
-            return objective.predicting(split, model, this::sums).orElseThrow();
-        }
-
-        private Answer sums(Predictor predictor) {
             PredictionSums sums = kind.empty();
-            predictor.predict(IntStream.range(0, predictor.size()).toArray(), sums::add);
-            return new Answer(sums, ImportanceSums.of(predictor, kind, agents, members, streams));
+            int columns = objective
+                    .predicting(split, model, predictor -> {
+                        predictor.predict(IntStream.range(0, predictor.size()).toArray(), sums::add);
+                        return predictor.columns().size();
+                    })
+                    .orElseThrow();
+            int used = ImportanceSums.affordableMembers(columns, members);
+            Model some = Model.ensembleOf(
+                    model.members(model.parameters().length() / members).subList(0, used));
+            return new Answer(
+                    sums,
+                    objective
+                            .predicting(
+                                    split, some, predictor -> ImportanceSums.of(predictor, kind, agents, used, streams))
+                            .orElseThrow());
         }
     }
 

@@ -20,10 +20,13 @@ final class ImportanceSums implements Serializable {
     private static final long serialVersionUID = 1L;
 
     /** The sample of all agents is chosen to cost about this many forward passes of one example through one network. */
-    private static final int BUDGET = 60_000;
+    private static final int BUDGET = 40_000;
 
     private static final int FEWEST_EXAMPLES = 200;
     private static final int MOST_EXAMPLES = 4_000;
+
+    /** Too few examples cause more error than too few members, so members are left out to keep this many. */
+    private static final int EXAMPLES_BEFORE_MEMBERS = 500;
 
     /** The cost grows with the square of the width, so wider tables get no importance. */
     private static final int MOST_COLUMNS = 300;
@@ -31,13 +34,20 @@ final class ImportanceSums implements Serializable {
     private final String[] columns;
     private final double[] increases;
     private final double[] squaredIncreases;
+    private final int members;
     private long count;
     private double lossSum;
 
-    private ImportanceSums(List<String> columns) {
+    private ImportanceSums(List<String> columns, int members) {
+        this.members = members;
         this.columns = columns.size() > MOST_COLUMNS ? new String[0] : columns.toArray(String[]::new);
         this.increases = new double[this.columns.length];
         this.squaredIncreases = new double[this.columns.length];
+    }
+
+    /** Returns how many of an ensemble's members the budget allows for a table with this many columns. */
+    static int affordableMembers(int columns, int members) {
+        return Math.max(1, Math.min(members, BUDGET / Math.max(1, columns) / EXAMPLES_BEFORE_MEMBERS));
     }
 
     /**
@@ -47,7 +57,7 @@ final class ImportanceSums implements Serializable {
      * @param members the number of networks that a prediction costs
      */
     static ImportanceSums of(Predictor predictor, PredictionSums kind, int agents, int members, RandomStreams streams) {
-        ImportanceSums sums = new ImportanceSums(predictor.columns());
+        ImportanceSums sums = new ImportanceSums(predictor.columns(), members);
         if (sums.columns.length == 0 || predictor.size() < 2) {
             return sums;
         }
@@ -94,6 +104,7 @@ final class ImportanceSums implements Serializable {
         return new Importance(
                 task.isClassification() ? PredictionTask.LOG_LOSS : PredictionTask.RMSE,
                 count,
+                members,
                 IntStream.range(0, columns.length)
                         .mapToObj(column -> of(column, task))
                         .sorted(Comparator.comparingDouble(ColumnImportance::increase)

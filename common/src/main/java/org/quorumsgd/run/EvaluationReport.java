@@ -72,9 +72,10 @@ public record EvaluationReport(
      *
      * @param metric {@code log loss} or {@code RMSE}
      * @param examples the size of the sample
+     * @param members how many of an ensemble's members, from the first on, made the predictions
      * @param columns the most important first
      */
-    public record Importance(String metric, long examples, List<ColumnImportance> columns) {}
+    public record Importance(String metric, long examples, int members, List<ColumnImportance> columns) {}
 
     /** The increase of the metric for one column, with its standard error over the sampled examples. */
     public record ColumnImportance(String name, double increase, double standardError) {}

@@ -112,6 +112,13 @@ final class FinalEvaluationTest {
     }
 
     @Test
+    void aWideTableMeasuresImportanceWithFewerMembers() {
+        assertThat(List.of(5, 14, 300))
+                .map(columns -> ImportanceSums.affordableMembers(columns, 8))
+                .containsExactly(8, 5, 1);
+    }
+
+    @Test
     void aLaterFormatIsRefused() {
         String json = new String(
                 merged(new ClassSums(2), TWO_CLASSES, binary(0.5f, 0)).toJson(), StandardCharsets.UTF_8);

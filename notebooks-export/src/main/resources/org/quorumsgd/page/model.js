@@ -142,7 +142,7 @@ const DeliveredModel = (() => {
         svg('path', {class: 'reference', d: `M${x(0)} ${TOP}V${y(0)}`})]));
   }
 
-  function importance({importance: measured, classes}) {
+  function importance({importance: measured, classes}, members) {
     const columns = measured?.columns.filter(column => Number.isFinite(column.increase) && Number.isFinite(column.standard_error));
     if (!columns?.length) return null;
     const longest = Math.max(...columns.map(column => column.increase + column.standard_error)) || 1;
@@ -159,7 +159,8 @@ const DeliveredModel = (() => {
     const rest = columns.length > shown + 2 ? columns.slice(shown) : [];
     return figure('importance', 'Permutation importance', `increase in ${measured.metric}`, bars(columns.slice(0, columns.length - rest.length)),
       rest.length ? el('details', null, el('summary', null, `${rest.length} more columns`), bars(rest)) : null,
-      footnote(`Each column was shuffled in turn among ${count(measured.examples)} examples. The lines show one standard error.`));
+      footnote(`Each column was shuffled in turn among ${count(measured.examples)} examples`
+        + `${measured.members < members ? `, using ${measured.members} of the ${members} networks` : ''}. The lines show one standard error.`));
   }
 
   function sentences({delivered, epochs}, evaluation) {
@@ -181,7 +182,7 @@ const DeliveredModel = (() => {
       el('p', {id: 'quorum-delivered'}, sentences(summary, evaluation)),
       evaluation?.warning && el('p', {class: 'warning', role: 'alert'}, evaluation.warning),
       evaluation && el('div', {class: 'charts'}, metrics(evaluation), evaluation.classes.length ? confusion(evaluation) : null,
-        roc(evaluation), calibration(evaluation), residuals(evaluation), importance(evaluation)),
+        roc(evaluation), calibration(evaluation), residuals(evaluation), importance(evaluation, summary.delivered?.members)),
       el('h3', null, 'Training'),
     ].filter(Boolean);
   }

@@ -31,7 +31,8 @@ final class ModelReportIT {
 
     @Test
     void aClassifiersReportIsReproducibleAndShowsNamesAsText() throws IOException {
-        Training training = training("class", "selection.keep = best");
+        Training training =
+                training("class", "model.preset = table, groups = 2, selection { keep = best, models = 2 }");
         InProcess run = training.run("packed");
         assertThat(run.exitCode()).as("%s", run).isZero();
         assertThat(training.run("spread", "--set=placement=spread").exitCode()).isZero();
@@ -40,6 +41,8 @@ final class ModelReportIT {
         EvaluationReport report = report(files);
         assertThat(files.bytes(EvaluationReport.FILE))
                 .isEqualTo(training.files("spread").bytes(EvaluationReport.FILE));
+        assertThat(Objects.requireNonNull(files.summary().delivered()).members())
+                .isEqualTo(4);
         assertThat(report.split()).isEqualTo("test");
         assertThat(report.metrics().get(0).model())
                 .isCloseTo(Objects.requireNonNull(files.summary().testLoss()), within(1e-9));

@@ -70,6 +70,7 @@ final class TrainCommandTest {
                         "MLmodel",
                         "agents.csv",
                         "agents.parquet",
+                        "evaluation.json",
                         "layers.csv",
                         "layers.parquet",
                         "manifest.json",

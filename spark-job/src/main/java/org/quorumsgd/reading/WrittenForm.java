@@ -1,6 +1,7 @@
 package org.quorumsgd.reading;
 
 import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -48,7 +49,7 @@ public enum WrittenForm {
             case INTEGER -> WrittenNumbers.isInteger(text);
             case PLAIN_NUMBER, DECIMAL_POINT, DECIMAL_COMMA -> number(text) != null;
             case BOOLEAN -> text.equalsIgnoreCase("true") || text.equalsIgnoreCase("false");
-            case DATE_FORMAT, TIMESTAMP_FORMAT -> !pattern.isEmpty() && time(text, pattern, ZoneId.of("Z")) != null;
+            case DATE_FORMAT, TIMESTAMP_FORMAT -> !pattern.isEmpty() && time(text, pattern, ZoneOffset.UTC) != null;
             case ISO_DATE -> WrittenDates.ISO_DATE.matcher(text).matches();
             default -> match(text) != null;
         };

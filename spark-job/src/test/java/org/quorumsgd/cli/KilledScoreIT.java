@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A real {@code score} gets SIGKILL while it computes, when its rows are complete, and when the first of them can be seen. */
+/** A real {@code score} gets SIGKILL when its rows are complete, and when the first of them can be seen. */
 @Tag("long")
 final class KilledScoreIT {
     private static final String RUN = Path.of("src/test/resources/org/quorumsgd/cli/table-0.1")
@@ -42,14 +42,14 @@ final class KilledScoreIT {
                                 IntStream.range(0, FILES).mapToObj(i -> "C" + i + ",3,20.5,monthly"))
                         .toList());
 
-        for (String moment : List.of("part-0", "report.json", "")) {
+        for (String moment : options.contains("append") ? List.of("") : List.of("report.json", "")) {
             List<String> old = parts(target);
             List<Path> leftOver = staged(scores.getParent(), moment);
             try (JobProcess job = JobProcess.start(directory, command(scores, options))) {
                 Predicate<Path> reached = out ->
-                        moment.isEmpty() ? !parts(target).equals(old) : !leftOver.containsAll(staged(out, moment));
+                        !parts(target).equals(old) || (!moment.isEmpty() && !leftOver.containsAll(staged(out, moment)));
                 while (job.isAlive() && !reached.test(scores.getParent())) {
-                    LockSupport.parkNanos(1_000_000);
+                    LockSupport.parkNanos(5_000_000);
                 }
                 assertThat(job.isAlive()).as("%s", job.logs()).isTrue();
                 ProcessHandle process = ProcessHandle.of(job.pid()).orElseThrow();

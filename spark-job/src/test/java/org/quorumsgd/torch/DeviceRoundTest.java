@@ -134,19 +134,20 @@ final class DeviceRoundTest {
     void agentsWhoseStatesAreLostComeAgain(@TempDir Path checkpoints) {
         AgentRules rules = rules(new Nesterov(0.9));
         List<RoundRecord> oracle = run(local(NETWORK.torch(), rules, EASGD), rules, EASGD, 2);
-        try (JavaSparkContext context = spark();
-                SparkEnsemble ensemble = spark(context, NETWORK.onDevice(), rules, EASGD)) {
+        try (JavaSparkContext context = spark()) {
             context.setCheckpointDir(checkpoints.toString());
-            QuorumLoop loop = new QuorumLoop(ensemble, rules, EASGD, 2);
-            List<RoundRecord> records = new ArrayList<>();
-            for (int round = 0; round < ROUNDS; round++) {
-                if (round == 3) {
-                    context.getPersistentRDDs().values().forEach(rdd -> rdd.unpersist(true));
+            try (SparkEnsemble ensemble = spark(context, NETWORK.onDevice(), rules, EASGD)) {
+                QuorumLoop loop = new QuorumLoop(ensemble, rules, EASGD, 2);
+                List<RoundRecord> records = new ArrayList<>();
+                for (int round = 0; round < ROUNDS; round++) {
+                    if (round == 3) {
+                        context.getPersistentRDDs().values().forEach(rdd -> rdd.unpersist(true));
+                    }
+                    records.add(loop.advance());
+                    GradientMeasures.of(ensemble, loop);
                 }
-                records.add(loop.advance());
-                GradientMeasures.of(ensemble, loop);
+                assertSameBits(records, oracle);
             }
-            assertSameBits(records, oracle);
         }
     }
 

@@ -70,6 +70,8 @@ final class ArchitectureTest {
             .resideOutsideOfPackages(
                     "..quorumsgd.engine..",
                     "..quorumsgd.table..",
+                    "..quorumsgd.reading..",
+                    "..quorumsgd.init..",
                     "..quorumsgd.compat..",
                     "..quorumsgd.event..",
                     "..quorumsgd.ui..",

@@ -95,7 +95,7 @@ final class ParquetTable {
                 }
             }
         } catch (RuntimeException notParquet) {
-            return new Footer(Map.of(), Set.of()); // Spark reports the file, or skips it under ignoreCorruptFiles
+            return footer; // Spark reports the file, or skips it under ignoreCorruptFiles
         }
         return footer;
     }

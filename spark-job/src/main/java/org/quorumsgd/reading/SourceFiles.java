@@ -1,15 +1,12 @@
 package org.quorumsgd.reading;
 
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.ObjectInputStream;
 import java.io.Serializable;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import org.apache.commons.lang3.SerializationUtils;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.sql.DataFrameReader;
@@ -30,7 +27,7 @@ record SourceFiles(HadoopFiles hadoop, String path, List<String> names, List<Str
     /** More files than this are inspected by the executors. */
     private static final int MOST_ON_DRIVER = 64;
 
-    /** Something that is found out about one file. */
+    /** Something that is found out about one file. The result must not hold unmodifiable collections, which Kryo cannot read. */
     interface Inspection<T> extends Serializable {
         T of(HadoopFiles hadoop, Path file) throws IOException;
     }
@@ -78,23 +75,10 @@ record SourceFiles(HadoopFiles hadoop, String path, List<String> names, List<Str
         if (names.size() <= MOST_ON_DRIVER) {
             return names.stream().map(name -> inspect(files, name, inspection)).toList();
         }
-        // The results travel in Java's serialization, because Kryo cannot read records and unmodifiable lists.
         return TaskErrors.unwrapped(() -> JavaSparkContext.fromSparkContext(session.sparkContext())
-                        .parallelize(new ArrayList<>(names))
-                        .map(name -> SerializationUtils.serialize(inspect(files, name, inspection)))
-                        .collect())
-                .stream()
-                .map(SourceFiles::<T>deserialized)
-                .toList();
-    }
-
-    @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"})
-    private static <T> T deserialized(byte[] bytes) {
-        try (ObjectInputStream in = new ObjectInputStream(new ByteArrayInputStream(bytes))) {
-            return (T) in.readObject();
-        } catch (IOException | ClassNotFoundException e) {
-            throw new IllegalStateException(e);
-        }
+                .parallelize(new ArrayList<>(names))
+                .map(name -> inspect(files, name, inspection))
+                .collect());
     }
 
     private static <T> T inspect(HadoopFiles hadoop, String name, Inspection<T> inspection) {

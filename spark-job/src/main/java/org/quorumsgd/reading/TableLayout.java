@@ -29,6 +29,12 @@ record TableLayout(
     private static final Pattern TOTAL = Pattern.compile(
             "(?iu)((grand|overall) )?(totals?|totale?s?|sum|summe|gesamt(summe)?|insgesamt|totaal|average|mean)( ?\\(.*\\))?:?");
 
+    /** Copies the lists, because Kryo cannot read unmodifiable ones. */
+    TableLayout {
+        skipped = skipped.stream().<List<String>>map(ArrayList::new).collect(Collectors.toCollection(ArrayList::new));
+        notes = new ArrayList<>(notes);
+    }
+
     /**
      * Finds the layout.
      *

@@ -82,6 +82,16 @@ final class TableSourcesTest {
     }
 
     @Test
+    void theFootersOfManyParquetFilesAreReadByTheExecutors() throws IOException {
+        parquet("many/0.parquet", "optional int32 x;", row -> row.append("x", 1));
+        for (int i = 1; i < 69; i++) {
+            Files.copy(directory.resolve("many/0.parquet"), directory.resolve("many/" + i + ".parquet"));
+        }
+        parquet("many/last.parquet", "optional double x;", row -> row.append("x", 1.0));
+        assertThat(rows("many")).hasSize(70).containsOnly("{\"x\":1.0}");
+    }
+
+    @Test
     void parquetFromPandasHasTimesAndDatesButNoIndex() throws IOException {
         parquet(
                 "frame.parquet",

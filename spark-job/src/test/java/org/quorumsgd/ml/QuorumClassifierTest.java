@@ -16,6 +16,7 @@ import org.apache.spark.ml.evaluation.RegressionEvaluator;
 import org.apache.spark.ml.feature.StandardScaler;
 import org.apache.spark.ml.feature.StringIndexer;
 import org.apache.spark.ml.feature.VectorAssembler;
+import org.apache.spark.ml.linalg.SQLDataTypes;
 import org.apache.spark.ml.linalg.Vectors;
 import org.apache.spark.ml.param.DoubleParam;
 import org.apache.spark.ml.param.ParamMap;
@@ -93,6 +94,29 @@ final class QuorumClassifierTest {
                 .orderBy("x", "y")
                 .select("prediction", "probability", "rawPrediction")
                 .collectAsList();
+    }
+
+    /** The label is told by which one of 100 features is set; without a network's name the table preset takes the vectors as they are. */
+    @Test
+    void byDefaultLongSparseVectorsAreLearntByTheTablePreset() {
+        int dimension = 1 << 18;
+        List<Row> hashed = IntStream.range(0, 1000)
+                .mapToObj(i -> RowFactory.create(
+                        Vectors.sparse(dimension, new int[] {i % 100, 200_000 + i}, new double[] {1, 1}),
+                        (double) (i % 2)))
+                .toList();
+        Dataset<Row> table = spark.createDataFrame(
+                hashed,
+                new StructType().add("features", SQLDataTypes.VectorType()).add("label", DataTypes.DoubleType));
+        QuorumClassificationModel model = new QuorumClassifier()
+                .option("agents", 1)
+                .option("epochs", 4)
+                .option("coupling.period", 5)
+                .fit(table);
+        assertThat(model.numFeatures()).isEqualTo(dimension);
+        assertThat(model.summary().delivered()).isNotNull();
+        assertThat(model.transform(table).filter("prediction != label").count()).isLessThan(20);
+        assertThat(model.predict(hashed.get(1).getAs(0))).isEqualTo(1);
     }
 
     @Test

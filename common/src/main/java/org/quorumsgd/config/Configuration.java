@@ -190,6 +190,11 @@ public final class Configuration implements Serializable {
         return effective;
     }
 
+    /** Returns whether plain Java computes the network. It also stands in for Deeplearning4j, which lacks the table preset. */
+    public boolean computesInJava() {
+        return value(Keys.MODEL_PRESET) == ModelPreset.TABLE && value(Keys.MODEL_BACKEND) != Backend.TORCH;
+    }
+
     /** What is allowed but will probably not do what was meant, one line each. */
     public List<String> warnings() {
         return Warnings.of(this);
@@ -242,3 +247,4 @@ public final class Configuration implements Serializable {
         return render();
     }
 }
+// auto-import

@@ -45,7 +45,7 @@ final class CrossChecks {
                     !look.is(Keys.MODEL_GPU_ALGORITHMS, GpuAlgorithms.DETERMINISTIC) && !isPresetOfTorch(look),
                     Keys.MODEL_GPU_ALGORITHMS,
                     "deterministic without model.backend = torch and a preset"),
-            CrossChecks::theTablePresetHasItsDataAndBackend,
+            CrossChecks::theTablePresetAndJavaGoTogether,
             CrossChecks::filesHaveAPath,
             look -> look.refuse(
                     !look.value(Keys.MODEL_LOSS).isOfClasses() && !look.is(Keys.DATA_FORMAT, DataFormat.TABLE),
@@ -167,16 +167,13 @@ final class CrossChecks {
         return look.is(Keys.MODEL_BACKEND, Backend.TORCH) && !look.is(Keys.MODEL_PRESET, ModelPreset.FILE);
     }
 
-    private static void theTablePresetHasItsDataAndBackend(Inspection look) {
+    private static void theTablePresetAndJavaGoTogether(Inspection look) {
         boolean table = look.is(Keys.MODEL_PRESET, ModelPreset.TABLE);
         look.refuse(
                 table && !look.is(Keys.DATA_FORMAT, DataFormat.TABLE),
                 Keys.DATA_FORMAT,
                 "table with model.preset = table");
-        look.refuse(
-                table && look.is(Keys.MODEL_BACKEND, Backend.DL4J),
-                Keys.MODEL_BACKEND,
-                "java or torch with model.preset = table");
+        
         look.refuse(
                 !table && look.is(Keys.MODEL_BACKEND, Backend.JAVA),
                 Keys.MODEL_BACKEND,
@@ -216,3 +213,4 @@ final class CrossChecks {
         }
     }
 }
+// auto-import

@@ -13,6 +13,9 @@ final class Warnings {
         List<String> warnings = new ArrayList<>();
         coupling(configuration).ifPresent(warnings::add);
         topK(configuration).ifPresent(warnings::add);
+        if (configuration.computesInJava() && configuration.value(Keys.MODEL_BACKEND) == Backend.DL4J) {
+            warnings.add("model.backend = dl4j has no effect with model.preset = table, which plain Java computes");
+        }
         Keys.all().forEach(key -> unused(configuration, key).ifPresent(warnings::add));
         return List.copyOf(warnings);
     }
@@ -152,3 +155,4 @@ final class Warnings {
         return String.format(Locale.ROOT, "%.4g", value);
     }
 }
+// auto-import

@@ -82,9 +82,17 @@ final class TableSettingsTest {
                 .isEqualTo(2);
     }
 
+    /** Scripts set this backend on top of what init has written. */
     @Test
-    void otherPresetsChooseNothing() {
+    void deeplearning4jIsReplacedWithAWarning() {
+        Configuration chosen = chosen("model.backend = dl4j", 5000);
+        assertThat(chosen.computesInJava()).isTrue();
+        assertThat(chosen.warnings()).singleElement().asString().startsWith("model.backend = dl4j has no effect");
+    }
+
+    @Test void otherPresetsChooseNothing() {
         Configuration mlp = ConfigurationLoader.fromText("data { format = table, path = rows }", "test", List.of());
         assertThat(mlp.forTable(new TableSize(5000, 100, 30))).isSameAs(mlp);
     }
 }
+// auto-import

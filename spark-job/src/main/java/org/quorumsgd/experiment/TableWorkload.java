@@ -144,7 +144,7 @@ record TableWorkload(
     /** Rows stay in files. */
     @Override
     public MemoryEstimate agentMemory() {
-        boolean onHeap = configuration.value(Keys.MODEL_BACKEND) == Backend.JAVA;
+        boolean onHeap = configuration.computesInJava();
         double bytes = network.nativeBytes();
         return MemoryEstimate.of(parameters(), onHeap ? bytes : 0, onHeap ? 0 : bytes)
                 .withRows(
@@ -209,3 +209,4 @@ record TableWorkload(
         return measures;
     }
 }
+// auto-import

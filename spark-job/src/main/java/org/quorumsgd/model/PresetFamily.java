@@ -49,11 +49,10 @@ final class PresetFamily implements ModelFamily {
 
     /** Returns the backend that computes descriptions. Deeplearning4j is none, because it computes only its own translations. */
     private static Optional<NetworkBackend> backend(Configuration configuration) {
-        return switch (configuration.value(Keys.MODEL_BACKEND)) {
-            case DL4J -> Optional.empty();
-            case TORCH -> Optional.of(TorchBackend.of(configuration));
-            case JAVA -> Optional.of(JavaBackend.of(configuration));
-        };
+        if (configuration.computesInJava()) {
+            return Optional.of(JavaBackend.of(configuration));
+        }
+        return configuration.value(Keys.MODEL_BACKEND) == Backend.TORCH ? Optional.of(TorchBackend.of(configuration)) : Optional.empty();
     }
 
     @Override
@@ -157,3 +156,4 @@ final class PresetFamily implements ModelFamily {
         }
     }
 }
+// auto-import

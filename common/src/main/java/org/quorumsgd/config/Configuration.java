@@ -247,4 +247,3 @@ public final class Configuration implements Serializable {
         return render();
     }
 }
-// auto-import

@@ -173,7 +173,7 @@ final class CrossChecks {
                 table && !look.is(Keys.DATA_FORMAT, DataFormat.TABLE),
                 Keys.DATA_FORMAT,
                 "table with model.preset = table");
-        
+
         look.refuse(
                 !table && look.is(Keys.MODEL_BACKEND, Backend.JAVA),
                 Keys.MODEL_BACKEND,
@@ -213,4 +213,3 @@ final class CrossChecks {
         }
     }
 }
-// auto-import

@@ -19,6 +19,7 @@ final class TableSettings {
     /** An ensemble is trained only as far as its members together stay within so many examples. */
     private static final double ENSEMBLE_EXAMPLES = 6e6;
 
+    private static final double RATE = 0.01;
     private static final int FEWEST_STEPS = 500;
     private static final int MOST_EVALUATIONS = 30;
 
@@ -58,8 +59,7 @@ final class TableSettings {
 
     private void chooseGroups() {
         boolean own = COUPLING.stream().anyMatch(values::containsKey);
-        boolean oneGroup =
-                own ? value(Keys.ALGORITHM) != Algorithm.NONE : value(Keys.PLACEMENT) == AgentPlacement.SHARDED;
+        boolean oneGroup = own && value(Keys.ALGORITHM) != Algorithm.NONE;
         int most = oneGroup ? 1 : own ? agents : affordableGroups();
         int groups = choose(
                 Keys.GROUPS,
@@ -122,7 +122,7 @@ final class TableSettings {
         if (optimiser != OptimiserName.ADAMW && optimiser != OptimiserName.ADAM) {
             return;
         }
-        double rate = choose(Keys.LEARNING_RATE_INITIAL, 0.01);
+        double rate = choose(Keys.LEARNING_RATE_INITIAL, RATE);
         choose(Keys.OPTIMISER_BETA2, 0.999);
         if (value(Keys.ALGORITHM) == Algorithm.DILOCO) {
             // The outer step has the momentum. With 0.9 in the agents too, the two overshoot and all ReLUs can die.
@@ -137,7 +137,9 @@ final class TableSettings {
             double outerGain = value(Keys.ALGORITHM) == Algorithm.DILOCO
                     ? value(Keys.OUTER_LEARNING_RATE) / (1 - value(Keys.OUTER_MOMENTUM))
                     : 1;
-            choose(Keys.OPTIMISER_WEIGHT_DECAY, rounded((isClassification() ? 5 : 2) / (rate * steps * outerGain)));
+            choose(
+                    Keys.OPTIMISER_WEIGHT_DECAY,
+                    rounded((isClassification() ? 5 : 2) / (Math.max(rate, RATE) * steps * outerGain)));
         }
     }
 

@@ -155,4 +155,3 @@ final class Warnings {
         return String.format(Locale.ROOT, "%.4g", value);
     }
 }
-// auto-import

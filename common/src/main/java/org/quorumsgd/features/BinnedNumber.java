@@ -32,6 +32,11 @@ public record BinnedNumber(
         boolean gaps)
         implements Serializable {
 
+    /** Returns whether both are derived from the same number of a column in the same way. */
+    public boolean hasSourceOf(BinnedNumber other) {
+        return index == other.index && part == other.part;
+    }
+
     public int bins() {
         return Math.max(0, edges.length - 1);
     }

@@ -95,6 +95,10 @@ public final class FeatureSources {
                             known.getOrDefault(
                                     column.categories().get(j - Transform.Lookup.FIRST), (int) Column.UNSEEN);
                     });
+        } else if (column.transform() instanceof Transform.Bins
+                && column.kind() == earlier.kind()
+                && column.numbers() == earlier.numbers()) {
+            source = j -> j < earlierCount ? j : NONE;
         } else {
             source = j -> count == earlierCount ? j : NONE;
         }

@@ -65,7 +65,7 @@ class ConfigurationTest {
     void theMapIsNestedBySectionWithPlainValues() {
         Map<String, ?> map = load("algorithm = easgd, rounds = 3").asMap();
 
-        assertThat(map.keySet()).startsWith("name", "seed", "problem", "agents", "algorithm");
+        assertThat(map.keySet()).startsWith("name", "seed", "problem", "agents", "groups", "algorithm");
         assertThat(map.get("algorithm")).isEqualTo("easgd");
         assertThat(map.get("rounds")).isEqualTo(3);
         assertThat(map.get("coupling"))

@@ -57,8 +57,7 @@ final class TableSettingsTest {
                 "algorithm = dasgd",
                 "algorithm = downpour",
                 "algorithm = mdownpour",
-                "clock = virtual",
-                "placement = sharded"
+                "clock = virtual"
             })
     void whoeverChoosesACouplingGetsOneGroup(String coupling) {
         Configuration chosen = chosen(coupling, 5000);
@@ -90,9 +89,17 @@ final class TableSettingsTest {
         assertThat(chosen.warnings()).singleElement().asString().startsWith("model.backend = dl4j has no effect");
     }
 
-    @Test void otherPresetsChooseNothing() {
+    @Test
+    void placementChangesNoChoice() {
+        Configuration sharded = chosen("placement = sharded", 5000);
+        Configuration any = chosen("", 5000);
+        assertThat(any.chosenKeys())
+                .allSatisfy(key -> assertThat(sharded.text(key)).isEqualTo(any.text(key)));
+    }
+
+    @Test
+    void otherPresetsChooseNothing() {
         Configuration mlp = ConfigurationLoader.fromText("data { format = table, path = rows }", "test", List.of());
         assertThat(mlp.forTable(new TableSize(5000, 100, 30))).isSameAs(mlp);
     }
 }
-// auto-import

@@ -93,6 +93,8 @@ public final class SparkDefaults {
     /** What tables need, in every context that reads some. */
     public static SparkConf forTables(SparkConf conf) {
         TABLES.forEach(conf::setIfMissing);
+        // A vocabulary of millions of categories is one result of a task.
+        conf.setIfMissing("spark.kryoserializer.buffer.max", "1g");
         // Where there is a metastore its tables are meant, as in Spark's own shells.
         if (ClassLoader.getSystemResource("hive-site.xml") != null && SparkLine.hasHive()) {
             conf.setIfMissing("spark.sql.catalogImplementation", "hive");

@@ -9,7 +9,6 @@ import java.util.Optional;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.sql.SparkSession;
 import org.quorumsgd.agent.EvaluationSums;
-import org.quorumsgd.config.Backend;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
@@ -209,4 +208,3 @@ record TableWorkload(
         return measures;
     }
 }
-// auto-import

@@ -52,7 +52,9 @@ final class PresetFamily implements ModelFamily {
         if (configuration.computesInJava()) {
             return Optional.of(JavaBackend.of(configuration));
         }
-        return configuration.value(Keys.MODEL_BACKEND) == Backend.TORCH ? Optional.of(TorchBackend.of(configuration)) : Optional.empty();
+        return configuration.value(Keys.MODEL_BACKEND) == Backend.TORCH
+                ? Optional.of(TorchBackend.of(configuration))
+                : Optional.empty();
     }
 
     @Override
@@ -156,4 +158,3 @@ final class PresetFamily implements ModelFamily {
         }
     }
 }
-// auto-import

@@ -117,7 +117,7 @@ public record ChosenPlacement(Place place, String reason, boolean possible) impl
 
     private static String obstacleToShards(Configuration configuration) {
         if (configuration.value(Keys.GROUPS) > 1) {
-            return "the vectors of several groups cannot be sharded";
+            return "the vectors of several groups cannot be sharded; set groups = 1";
         }
         if (configuration.value(Keys.DEADLINE_ACTION) == DeadlineAction.SPECULATE) {
             return Keys.DEADLINE_ACTION.name() + " = speculate gives up executors, and their slices with them";

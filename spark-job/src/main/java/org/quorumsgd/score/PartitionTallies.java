@@ -1,5 +1,6 @@
 package org.quorumsgd.score;
 
+import java.util.Objects;
 import java.util.TreeMap;
 import org.apache.spark.util.AccumulatorV2;
 
@@ -48,7 +49,7 @@ final class PartitionTallies extends AccumulatorV2<PartitionTallies.Shard, Tally
     public synchronized void merge(AccumulatorV2<Shard, Tally> other) {
         waiting.putAll(((PartitionTallies) other).waiting.tailMap(next));
         while (waiting.containsKey(next)) {
-            added.add(waiting.remove(next++));
+            added.add(Objects.requireNonNull(waiting.remove(next++)));
         }
     }
 

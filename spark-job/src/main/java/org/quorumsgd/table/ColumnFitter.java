@@ -71,12 +71,29 @@ final class ColumnFitter {
         float[][] numbers = sample[feature];
         List<BinnedNumber> binned = new ArrayList<>();
         for (int j = 0; j < numbers.length; j++) {
+            float[] values = varying(
+                    numbers[j],
+                    scan.column(feature).minimum()[j],
+                    scan.column(feature).maximum()[j]);
             for (CalendarPart part : isDate ? List.of(CalendarPart.values()) : List.of(CalendarPart.NONE)) {
-                BinFitter.fit(j, part, numbers[j], numbers.length > LONGEST_BINNED ? 0 : BINS)
+                BinFitter.fit(j, part, values, numbers.length > LONGEST_BINNED ? 0 : BINS)
                         .ifPresent(binned::add);
             }
         }
         return new Transform.Bins(binned);
+    }
+
+    /** Adds the smallest and the largest value to a sample that has missed all rare values of a number, such as a flag. */
+    private static float[] varying(float[] sample, float minimum, float maximum) {
+        boolean constant =
+                IntStream.range(0, sample.length).allMatch(row -> Float.compare(sample[row], sample[0]) == 0);
+        if (!constant || minimum > maximum) {
+            return sample;
+        }
+        float[] values = Arrays.copyOf(sample, sample.length + 2);
+        values[sample.length] = minimum;
+        values[sample.length + 1] = maximum;
+        return values;
     }
 
     private float magnitude(int feature) {
@@ -141,10 +158,16 @@ final class ColumnFitter {
             return earlier;
         }
         boolean sameNumbers = earlier.kind() == fitted.kind() && earlier.numbers() == fitted.numbers();
-        return sameNumbers
-                        && earlier.transform() instanceof Transform.Bins was
-                        && !was.binned().isEmpty()
-                ? fitted.with(was)
-                : fitted;
+        if (!sameNumbers
+                || !(earlier.transform() instanceof Transform.Bins was)
+                || !(fitted.transform() instanceof Transform.Bins is)) {
+            return fitted;
+        }
+        // Numbers that were constant before come last, so that the earlier features keep their places.
+        List<BinnedNumber> all = new ArrayList<>(was.binned());
+        is.binned().stream()
+                .filter(number -> was.binned().stream().noneMatch(number::hasSourceOf))
+                .forEach(all::add);
+        return fitted.with(new Transform.Bins(all));
     }
 }

@@ -14,10 +14,15 @@ import org.apache.spark.unsafe.types.UTF8String;
 final class ColumnScan implements Serializable {
     private static final long serialVersionUID = 1L;
 
+    /** The texts of a column travel to the driver in one piece, so no more bytes of them are kept. */
+    private static final int MOST_TEXT_BYTES = 1 << 22;
+
     private final SelectedColumns.Kind kind;
     private final int mostTexts;
 
     private final HashMap<UTF8String, long[]> texts = new HashMap<>();
+    private long textBytes;
+    private boolean complete = true;
     private long present;
     private long blanks;
     private int length;
@@ -79,8 +84,11 @@ final class ColumnScan implements Serializable {
         long[] count = texts.get(text);
         if (count != null) {
             count[0] += rows;
-        } else if (texts.size() <= mostTexts) {
+        } else if (complete) {
             texts.put(text.copy(), new long[] {rows});
+            textBytes += text.numBytes();
+            complete = texts.size() <= mostTexts
+                    && (mostTexts == TableScan.MOST_CATEGORIES || textBytes <= MOST_TEXT_BYTES);
         }
     }
 
@@ -104,6 +112,7 @@ final class ColumnScan implements Serializable {
 
     void add(ColumnScan other) {
         other.texts.forEach((text, count) -> count(text, count[0]));
+        complete &= other.complete;
         present += other.present;
         blanks += other.blanks;
         uneven |= other.uneven;
@@ -116,7 +125,7 @@ final class ColumnScan implements Serializable {
 
     /** Returns whether {@link #counts} has all texts. If not, which of them it has depends on the order of the rows. */
     boolean isComplete() {
-        return texts.size() <= mostTexts;
+        return complete;
     }
 
     /** Returns the number of training rows of each text, in the order of the texts. */

@@ -1,8 +1,14 @@
 package org.quorumsgd.table;
 
 import java.io.Serializable;
+import java.util.Arrays;
+import org.apache.spark.sql.Column;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Row;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.util.ArrayData;
+import org.apache.spark.sql.expressions.Window;
+import org.apache.spark.sql.functions;
 import org.apache.spark.unsafe.types.UTF8String;
 import org.quorumsgd.random.RandomStreams;
 
@@ -10,9 +16,10 @@ import org.quorumsgd.random.RandomStreams;
  * A hash of what is learnt from a row of {@link SelectedColumns#select}: label, weight and features, numbers as floats. The same row has the
  * same hash whatever file, order or type its values came in, so it can say where a row belongs.
  *
- * @param key another one deals rows anew
+ * @param key another one partitions the rows anew
+ * @param numbered whether the rows are {@link #withCopyNumbers numbered}, so that equal ones get different hashes
  */
-record RowHash(long key, SelectedColumns columns) implements Serializable {
+record RowHash(long key, SelectedColumns columns, boolean numbered) implements Serializable {
     private static final long MISSING = 0x6d697373696e67L;
 
     /** @param row whose label is there */
@@ -30,7 +37,19 @@ record RowHash(long key, SelectedColumns columns) implements Serializable {
                 case TEXT -> row.isNullAt(place) ? missing(hash) : text(hash, row.getUTF8String(place));
             };
         }
-        return hash;
+        return numbered
+                ? RandomStreams.absorb(
+                        hash,
+                        row.getInt(SelectedColumns.FIRST_FEATURE
+                                + columns.features().size()))
+                : hash;
+    }
+
+    /** Appends a column that numbers the copies of each row from 1. Copies are alike, so their order cannot matter. */
+    static Dataset<Row> withCopyNumbers(Dataset<Row> selected) {
+        Column[] all = Arrays.stream(selected.columns()).map(functions::col).toArray(Column[]::new);
+        return selected.withColumn(
+                "copy", functions.row_number().over(Window.partitionBy(all).orderBy(all[SelectedColumns.LABEL])));
     }
 
     private static long missing(long hash) {

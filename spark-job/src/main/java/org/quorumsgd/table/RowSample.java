@@ -2,7 +2,9 @@ package org.quorumsgd.table;
 
 import java.io.Serializable;
 import java.util.Arrays;
+import java.util.OptionalInt;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.util.ArrayData;
 
@@ -70,11 +72,23 @@ final class RowSample implements Serializable {
 
     void add(RowSample other) {
         widest = Math.max(widest, other.widest);
+        largest = Math.min(largest, other.largest);
         other.rows.forEach(this::add);
+    }
+
+    /** Returns the number of different rows, if the sample holds all of them. */
+    OptionalInt distinctRows() {
+        return largest == Long.MAX_VALUE ? OptionalInt.of(rows.size()) : OptionalInt.empty();
     }
 
     /** Returns the sample as [feature column][number][row], with NaN where a value is missing. */
     float[][][] byColumn(int[] lengths) {
+        // How many rows are left so far may depend on when the widest one came, but it is at least this many.
+        int most = Math.max(
+                1, MOST_NUMBERS / (2 * lengths.length + IntStream.of(lengths).sum()));
+        while (rows.size() > most) {
+            rows.pollLastEntry();
+        }
         float[][][] values = new float[lengths.length][][];
         Arrays.setAll(values, i -> new float[lengths[i]][rows.size()]);
         int row = 0;

@@ -80,11 +80,18 @@ public final class TableData {
         SelectedColumns named = SelectedColumns.of(table.schema(), configuration);
         SelectedColumns columns = isBinned(configuration) ? named.binned(table) : named;
         Dataset<Row> rows = select(configuration, columns, table, reader.openTest(session));
-        RowHash hash = new RowHash(new RandomStreams(0).key(Purpose.SPLIT, 0, 0), columns);
+        RowHash hash = new RowHash(new RandomStreams(0).key(Purpose.SPLIT, 0, 0), columns, false);
         RowSplit split = split(configuration, rows);
         TrainingLoss loss = configuration.value(Keys.MODEL_LOSS);
         TableScan scan = TableScan.of(rows, columns, loss.isOfClasses(), hash, split);
         new TableChecks(columns, scan, loss).run();
+        // Where most rows are copies, a split by values alone would keep whole combinations of features and label from
+        // training.
+        if (columns.binned() && scan.isMostlyCopies()) {
+            rows = RowHash.withCopyNumbers(rows);
+            hash = new RowHash(hash.key(), columns, true);
+            scan = TableScan.of(rows, columns, loss.isOfClasses(), hash, split);
+        }
         Source source = new Source(reader, rows, columns, scan, hash, split);
         return new TableData(configuration, source, fit(source, loss, List.of()), null);
     }
@@ -303,9 +310,12 @@ public final class TableData {
     }
 
     private Dataset<Row> rows(SparkSession session) {
-        Dataset<Row> rows = source.rows.sparkSession().sparkContext().isStopped()
-                ? select(configuration, source.columns, source.reader.open(session), source.reader.openTest(session))
-                : source.rows;
+        Dataset<Row> rows = source.rows;
+        if (rows.sparkSession().sparkContext().isStopped()) {
+            Dataset<Row> again =
+                    select(configuration, source.columns, source.reader.open(session), source.reader.openTest(session));
+            rows = source.hash.numbered() ? RowHash.withCopyNumbers(again) : again;
+        }
         return rows.filter(functions.col("c" + SelectedColumns.LABEL).isNotNull());
     }
 

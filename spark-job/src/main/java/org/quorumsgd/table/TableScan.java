@@ -210,6 +210,11 @@ final class TableScan implements Serializable {
         return List.copyOf(columns[feature].counts().keySet());
     }
 
+    /** Returns whether there are more than twice as many training rows as different ones, as in a table of a few categories. */
+    boolean isMostlyCopies() {
+        return sample.distinctRows().stream().anyMatch(distinct -> 2L * distinct < count(RowSplit.Part.TRAINING));
+    }
+
     ColumnScan column(int feature) {
         return columns[feature];
     }

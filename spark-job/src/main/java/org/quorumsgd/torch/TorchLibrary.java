@@ -1,5 +1,9 @@
 package org.quorumsgd.torch;
 
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.StandardOpenOption;
 import java.util.Properties;
 import org.bytedeco.javacpp.Loader;
 import org.bytedeco.javacpp.PointerPointer;
@@ -44,7 +48,7 @@ public final class TorchLibrary {
         boolean oneDnn;
         try {
             alsoForGpus(Loader.loadProperties());
-            Loader.load(torch.class);
+            load();
             clearMemory();
             openblas.blas_set_num_threads(1);
             torch.set_num_threads(1);
@@ -143,6 +147,19 @@ public final class TorchLibrary {
             return String.valueOf(Loader.getVersion("org.bytedeco", "pytorch"));
         } catch (java.io.IOException e) {
             return "of an unknown version";
+        }
+    }
+
+    /** Loads the libraries in one process of this machine at a time, because one that is mapped while another process unpacks it crashes the JVM. */
+    private static void load() {
+        try (FileChannel turn = FileChannel.open(
+                Loader.getCacheDir().toPath().resolve("quorum-libtorch.lock"),
+                StandardOpenOption.CREATE,
+                StandardOpenOption.WRITE)) {
+            turn.lock(); // closing the channel releases it
+            Loader.load(torch.class);
+        } catch (IOException | OverlappingFileLockException noLock) {
+            Loader.load(torch.class);
         }
     }
 }

@@ -65,7 +65,8 @@ final class TablePresetTest {
         String settings =
                 "agents = 6, groups = 2, batch-size = 8, model.hidden = [16], epochs = 24, coupling.period = 5";
         assertThat(train("packed", query, settings).exitCode()).isZero();
-        assertThat(summary("packed").quorumSha256()).isEqualTo("PIN");
+        assertThat(summary("packed").quorumSha256())
+                .isEqualTo("0a7a5e203a862151ca467d716790776db54be51d57ff3dfbdd0a1c4098a0c5a9");
 
         RunFiles files = new RunFiles(directory.resolve("resumed"));
         InProcess interrupted = InProcess.interruptedAfter(3, files, () -> {

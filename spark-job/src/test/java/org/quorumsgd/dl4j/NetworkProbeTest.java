@@ -20,6 +20,7 @@ import org.quorumsgd.agent.Objective;
 import org.quorumsgd.agent.Split;
 import org.quorumsgd.config.BatchNormEvaluation;
 import org.quorumsgd.config.StartPoint;
+import org.quorumsgd.learning.AveragingComputation;
 import org.quorumsgd.vector.HeapVector;
 import org.quorumsgd.vector.Vector;
 
@@ -131,9 +132,11 @@ class NetworkProbeTest {
     private static Map<Integer, Minibatch> minibatches(Objective objective) throws ReflectiveOperationException {
         Field computation = objective.getClass().getDeclaredField("computation");
         computation.setAccessible(true);
+        Field averaged = AveragingComputation.class.getDeclaredField("computation");
+        averaged.setAccessible(true);
         Field minibatches = Dl4jComputation.class.getDeclaredField("minibatches");
         minibatches.setAccessible(true);
-        return (Map<Integer, Minibatch>) minibatches.get(computation.get(objective));
+        return (Map<Integer, Minibatch>) minibatches.get(averaged.get(computation.get(objective)));
     }
 
     /** A probe and a minibatch of all images of the agent are the same but for the order of the images. */

@@ -190,7 +190,7 @@ final class DescribedModelTest {
     @Test
     void theGradientOfEachArrayIsTheSlopeOfTheLossWithTheSameDropout() {
         Architecture network = residual(3);
-        Model model = network.initialModel(1);
+        Model model = network.initialModel(2);
         try (NetworkComputation torch = TorchBackend.of(TORCH).open(network, new CrossEntropy(3))) {
             Vector gradient = model.parameters().zeros();
             double loss = torch.gradient(

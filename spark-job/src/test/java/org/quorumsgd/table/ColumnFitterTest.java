@@ -17,6 +17,7 @@ import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.features.BinnedNumber;
 import org.quorumsgd.features.CalendarPart;
 import org.quorumsgd.features.Column;
+import org.quorumsgd.features.Input;
 import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.features.Transform;
 
@@ -70,6 +71,28 @@ final class ColumnFitterTest {
         assertThat(columns.get("zip").transform()).isEqualTo(new Transform.Lookup(1200, false, false, true));
         assertThat(columns.get("review").kind()).isEqualTo(Column.Kind.TEXT);
         assertThat(columns.get("hashed").transform()).isEqualTo(new Transform.Entries(1 << 18, 4));
+    }
+
+    @Test
+    void aFlagThatTheSampleMissesIsKept() {
+        Preprocessing fitted = fit(
+                session.sql(
+                        "SELECT id % 2 y, transform(sequence(0, 999), j -> float(if(j = 0, id, int(id = j)))) v FROM range(6000)"));
+        assertThat(Input.dense(fitted.inputs()).size()).isEqualTo(1000);
+    }
+
+    @Test
+    void copiesOfFewDifferentRowsAreSpreadOverAllSplits() {
+        session.sql("SELECT id % 2 a, id % 4 > 1 b, id % 8 > 3 y FROM range(4000)")
+                .createOrReplaceTempView("cells");
+        TableData data = TableData.open(
+                session,
+                ConfigurationLoader.fromText(
+                        "model.preset = table, data { table = cells, label-column = y }", "test", List.of()));
+        // Whole cells would give a multiple of 500. The counts' standard deviations are 25 and 23.
+        assertThat(data.testRows()).isBetween(675L, 925L);
+        assertThat(data.validationRows()).isBetween(525L, 755L);
+        assertThat(data.test(session, data.preprocessing()).distinct().count()).isEqualTo(8);
     }
 
     /** There are more rows than the sample holds, and more texts than the first pass counts. */

@@ -27,6 +27,7 @@ import org.quorumsgd.config.InvalidInputException;
  *
  * @param form how its values are written when they arrive as text
  * @param pattern the date format that the user has given, or an empty text
+ * @param unit the currency, percent sign or unit that the numbers had in training, or an empty text
  * @param missing the texts that are missing values; columns of numbers and dates also accept the usual spellings
  * @param digits the length of codes such as 01234, to which numbers are padded; 0 for other columns
  * @param booleans how a column of text spells true and false, for when it arrives as a boolean column
@@ -36,6 +37,7 @@ public record ColumnReading(
         ColumnType type,
         WrittenForm form,
         String pattern,
+        String unit,
         List<String> missing,
         int digits,
         List<String> booleans)
@@ -47,23 +49,24 @@ public record ColumnReading(
         Objects.requireNonNull(type, "type");
         Objects.requireNonNull(form, "form");
         Objects.requireNonNull(pattern, "pattern");
+        Objects.requireNonNull(unit, "unit");
         missing = List.copyOf(missing);
         booleans = List.copyOf(booleans);
     }
 
     /** Returns the reading of a column whose source knows its type. */
     static ColumnReading typed(String name, DataType type) {
-        return new ColumnReading(name, ColumnType.of(type), WrittenForm.NONE, "", List.of(), 0, List.of());
+        return new ColumnReading(name, ColumnType.of(type), WrittenForm.NONE, "", "", List.of(), 0, List.of());
     }
 
     ColumnReading withForm(WrittenForm other, String otherPattern) {
-        return new ColumnReading(name, type, other, otherPattern, missing, digits, booleans);
+        return new ColumnReading(name, type, other, otherPattern, unit, missing, digits, booleans);
     }
 
     ColumnReading withMissing(List<String> more) {
         List<String> all =
                 Stream.concat(missing.stream(), more.stream()).distinct().toList();
-        return new ColumnReading(name, type, form, pattern, all, digits, booleans);
+        return new ColumnReading(name, type, form, pattern, unit, all, digits, booleans);
     }
 
     /**
@@ -141,12 +144,22 @@ public record ColumnReading(
     private Double number(String text) {
         Double number = form.number(text);
         if (number != null) {
+            checkUnit(text);
             return number;
         }
         if (WrittenForm.BOOLEAN.fits(text, "")) {
             return Boolean.parseBoolean(text) ? 1.0 : 0.0;
         }
         throw invalid(text);
+    }
+
+    /** A number may omit the unit of training, but another unit would change its meaning. */
+    private void checkUnit(String text) {
+        String found = form == WrittenForm.TIME_OF_DAY || WrittenNumbers.isPlain(text) ? "" : WrittenNumbers.unit(text);
+        if (!found.isEmpty() && !found.equals(unit)) {
+            throw InvalidInputException.of("Invalid value of column " + name + ": " + text + " (expected a number "
+                    + (unit.isEmpty() ? "without a unit" : "in " + unit.strip()) + ", as in training)");
+        }
     }
 
     private Boolean truth(String text) {

@@ -181,6 +181,11 @@ final class ColumnSurvey implements Serializable {
                 || (units.size() == 1 && (!units.first().startsWith(" ") || others.size() == MOST_OTHERS));
     }
 
+    /** The currency or unit of the numbers if they have exactly one, or else an empty text. */
+    String unit() {
+        return units.size() == 1 ? units.first() : "";
+    }
+
     boolean hasUnits() {
         return !units.isEmpty();
     }

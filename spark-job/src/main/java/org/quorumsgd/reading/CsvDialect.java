@@ -8,6 +8,7 @@ import java.io.StringReader;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -38,8 +39,11 @@ record CsvDialect(String encoding, String separator, String escape, boolean mult
      * Detects what the user's options leave open.
      *
      * @param usual the escape and the line breaks to assume if the sample shows none
+     * @param trained the separator of the training table, or an empty text
+     * @param columns the number of columns that the model was trained with
      */
-    static CsvDialect of(TextSample sample, ReaderOptions options, Quoting usual, boolean basic) {
+    static CsvDialect of(
+            TextSample sample, ReaderOptions options, Quoting usual, boolean basic, String trained, int columns) {
         String head = sample.head();
         boolean doubled = !basic
                 && DOUBLED.matcher(head)
@@ -58,7 +62,10 @@ record CsvDialect(String encoding, String separator, String escape, boolean mult
         return commas.with(options.get(ReaderOptions.SEPARATOR)
                 .map(given -> given.replace("\\t", "\t").replace("\\\\", "\\"))
                 .filter(given -> head.contains(given) || SEPARATORS.stream().noneMatch(head::contains))
-                .orElseGet(() -> excel.lookingAt() ? excel.group(1) : commas.separator(head, options)));
+                .or(() -> excel.lookingAt() ? Optional.of(excel.group(1)) : Optional.empty())
+                .or(() -> Optional.of(trained)
+                        .filter(known -> !known.isEmpty() && commas.with(known).splits(head, options, columns)))
+                .orElseGet(() -> commas.separator(head, options, basic)));
     }
 
     /** What only the rows in the middle of a file may show. */
@@ -68,8 +75,18 @@ record CsvDialect(String encoding, String separator, String escape, boolean mult
         return new CsvDialect(encoding, other, escape, multiLine);
     }
 
-    /** Prefers the separator that gives the first line the most names, and then the one that gives most rows one length. */
-    private String separator(String head, ReaderOptions options) {
+    /** Whether the first line has as many values as most rows, and enough for the model's columns without the label. */
+    private boolean splits(String head, ReaderOptions options, int columns) {
+        List<List<String>> rows = rows(head, options);
+        int width = TableLayout.usualWidth(rows);
+        return width >= Math.max(2, columns - 1) && rows.get(0).size() == width;
+    }
+
+    /**
+     * Prefers the separator that gives the first line the most names, and then the one that gives most rows one length. The comma loses
+     * a tie, because it also occurs in numbers, except in the basic detection, which must repeat earlier runs.
+     */
+    private String separator(String head, ReaderOptions options, boolean basic) {
         String best = ",";
         long bestScore = 0;
         for (String each : SEPARATORS) {
@@ -78,7 +95,7 @@ record CsvDialect(String encoding, String separator, String escape, boolean mult
             int first = rows.isEmpty() ? 0 : rows.get(0).size();
             long even = rows.stream().filter(row -> row.size() == width).count();
             long score = first > 1 && Math.abs(first - width) <= 1 && width > 1
-                    ? ((long) first << 32) + even
+                    ? ((long) first << 32) + 2 * even + (basic || each.equals(",") ? 0 : 1)
                     : width > 1 ? 2 * even + (each.equals(",") ? 0 : 1) : 0;
             if (score > bestScore) {
                 best = each;

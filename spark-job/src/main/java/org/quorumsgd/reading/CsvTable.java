@@ -81,6 +81,7 @@ final class CsvTable {
                 ofAscii.name(),
                 request.header().orElse(null),
                 request.knownNames(),
+                request.trained().map(TableReading::separator).orElse(""),
                 request.basic());
         List<CsvFile> found = files.inspect(request.session(), inspector).stream()
                 .flatMap(Arrays::stream)
@@ -117,6 +118,7 @@ final class CsvTable {
             String ofAscii,
             @Nullable Boolean header,
             Set<String> known,
+            String trainedSeparator,
             boolean basic)
             implements SourceFiles.Inspection<CsvFile[]> {
         @Override
@@ -128,7 +130,7 @@ final class CsvTable {
                             .isPresent();
             TextSample sample = TextSample.of(
                     hadoop, file, named.filter(encoding -> !isHint), named.orElse(Charset.forName(ofAscii)));
-            CsvDialect dialect = CsvDialect.of(sample, options, quoting, basic);
+            CsvDialect dialect = CsvDialect.of(sample, options, quoting, basic, trainedSeparator, known.size());
             List<List<String>> head = dialect.rows(sample.head(), options);
             if (head.isEmpty()) {
                 return new CsvFile[0];

@@ -25,9 +25,13 @@ final class JsonTable {
         if (schema.isEmpty()) {
             throw InvalidInputException.of("Invalid table " + request.path() + ": no row (expected JSON objects)");
         }
-        return RawTable.of(
+        return new RawTable(
                 any -> files.load(any.read().format("json").schema(schema).options(options)),
                 RawTable.Typing.LOOSE,
-                List.of());
+                Map.of(),
+                "",
+                true,
+                List.of(),
+                true);
     }
 }

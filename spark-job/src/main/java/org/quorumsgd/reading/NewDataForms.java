@@ -51,6 +51,9 @@ final class NewDataForms {
     }
 
     private ColumnReading adapted(ColumnReading column, ColumnSurvey survey) {
+        if (column.form() == WrittenForm.INTEGER && survey.fits(WrittenForm.INTEGER)) {
+            return column;
+        }
         if (column.type() == ColumnType.NUMBER && column.form() != WrittenForm.TIME_OF_DAY) {
             return column.withForm(decimal(column, survey), "");
         }

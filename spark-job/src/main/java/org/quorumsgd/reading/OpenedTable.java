@@ -1,6 +1,7 @@
 package org.quorumsgd.reading;
 
 import java.time.ZoneId;
+import java.util.ArrayList;
 import java.util.List;
 import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
@@ -12,8 +13,35 @@ import org.apache.spark.sql.functions;
  *
  * @param raw the rows as they came; all columns of a CSV file are text
  * @param notes what the user should know about the reading, one line each
+ * @param omitsNulls whether a column without values may be absent, as in JSON
  */
-public record OpenedTable(Dataset<Row> raw, TableReading reading, List<String> notes) {
+public record OpenedTable(Dataset<Row> raw, TableReading reading, List<String> notes, boolean omitsNulls) {
+    public OpenedTable(Dataset<Row> raw, TableReading reading, List<String> notes) {
+        this(raw, reading, notes, false);
+    }
+
+    /**
+     * Adds the scalar features that the source may have omitted because they have no value, each with a note. If most features are
+     * absent, this is probably another table, and nothing is added.
+     */
+    public OpenedTable withOmitted(List<String> features) {
+        List<String> absent = features.stream()
+                .filter(name -> TableReading.find(raw.schema(), name).isEmpty())
+                .toList();
+        if (!omitsNulls || 2 * absent.size() > features.size()) {
+            return this;
+        }
+        Dataset<Row> rows = raw;
+        List<String> all = new ArrayList<>(notes);
+        for (ColumnReading column : reading.columns()) {
+            if (absent.contains(column.name()) && column.type() != ColumnType.OTHER) {
+                rows = rows.withColumn(column.name(), functions.lit(null).cast("string"));
+                all.add("No row has the field " + column.name() + ", so all of its values are missing");
+            }
+        }
+        return new OpenedTable(rows, reading, all, true);
+    }
+
     /** Returns an expression over {@link #raw} for a column in the type that it had in training. */
     public Column column(String name) {
         return reading.exactColumn(raw.schema(), name);

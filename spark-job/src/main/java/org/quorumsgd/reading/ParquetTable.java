@@ -45,8 +45,12 @@ final class ParquetTable {
     /** The stored type of each column of a file, and the columns that hold nanoseconds. */
     private record Footer(Map<String, String> types, Set<String> nanoseconds) implements Serializable {}
 
-    /** Files with the same footer, which Spark can read together. */
-    private record Group(SourceFiles files, Footer footer) {}
+    /**
+     * Files that agree on their types, which Spark can read together.
+     *
+     * @param differ whether some files lack columns that others have; by default Spark takes the columns of one file
+     */
+    private record Group(SourceFiles files, Footer footer, boolean differ) {}
 
     static RawTable open(ReadRequest request, SourceFiles files) {
         ReaderOptions options = request.options();
@@ -69,11 +73,11 @@ final class ParquetTable {
                     names.keySet().stream()
                             .flatMap(footer -> footer.nanoseconds().stream())
                             .collect(Collectors.toSet()));
-            return RawTable.of(
-                    session -> read(session, new Group(files, all), options), RawTable.Typing.TYPED, List.of());
+            Group whole = new Group(files, all, names.size() > 1);
+            return RawTable.of(session -> read(session, whole, options), RawTable.Typing.TYPED, List.of());
         }
         List<Group> groups = new ArrayList<>();
-        names.forEach((footer, some) -> groups.add(new Group(files.only(some), footer)));
+        names.forEach((footer, some) -> groups.add(new Group(files.only(some), footer, false)));
         return united(request, groups);
     }
 
@@ -106,7 +110,9 @@ final class ParquetTable {
             session.conf()
                     .set("spark.sql.legacy.parquet.nanosAsLong", "true"); // there is no option of the reader for it
         }
-        Dataset<Row> rows = group.files().load(session.read().format("parquet").options(options.forSpark()));
+        Map<String, String> merging = group.differ() ? Map.of("mergeSchema", "true") : Map.of();
+        Dataset<Row> rows = group.files()
+                .load(session.read().format("parquet").options(merging).options(options.forSpark()));
         for (String name : rows.columns()) {
             if (nanoseconds.contains(name)) {
                 rows = rows.withColumn(name, expr("timestamp_micros(`" + name.replace("`", "``") + "` div 1000)"));

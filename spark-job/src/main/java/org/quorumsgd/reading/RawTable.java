@@ -3,6 +3,7 @@ package org.quorumsgd.reading;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
@@ -14,6 +15,7 @@ import org.apache.spark.sql.SparkSession;
  * @param surveys the surveys of those columns of text that may hold something else
  * @param separator the separator of a CSV file; empty for other sources
  * @param notes what the user should know about the reading, one line each
+ * @param omitsNulls whether a column without values may be absent, as in JSON
  */
 record RawTable(
         Function<SparkSession, Dataset<Row>> rows,
@@ -21,7 +23,18 @@ record RawTable(
         Map<String, ColumnSurvey> surveys,
         String separator,
         boolean header,
-        List<String> notes) {
+        List<String> notes,
+        boolean omitsNulls) {
+
+    RawTable(
+            Function<SparkSession, Dataset<Row>> rows,
+            Typing typing,
+            Map<String, ColumnSurvey> surveys,
+            String separator,
+            boolean header,
+            List<String> notes) {
+        this(rows, typing, surveys, separator, header, notes, false);
+    }
 
     /** How far the source's own types can be trusted. */
     enum Typing {
@@ -38,6 +51,11 @@ record RawTable(
     }
 
     RawTable withSurveys(Map<String, ColumnSurvey> found) {
-        return new RawTable(rows, typing, found, separator, header, notes);
+        return new RawTable(rows, typing, found, separator, header, notes, omitsNulls);
+    }
+
+    RawTable withNote(String note) {
+        List<String> all = Stream.concat(Stream.of(note), notes.stream()).toList();
+        return new RawTable(rows, typing, surveys, separator, header, all, omitsNulls);
     }
 }

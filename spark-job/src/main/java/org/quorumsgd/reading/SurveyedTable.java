@@ -129,7 +129,7 @@ public final class SurveyedTable {
     }
 
     private OpenedTable opened(SparkSession session, TableReading reading) {
-        return new OpenedTable(composed(table.rows().apply(session)), reading, table.notes());
+        return new OpenedTable(composed(table.rows().apply(session)), reading, table.notes(), table.omitsNulls());
     }
 
     /** Returns the columns of a reading that stay text although they were probably meant as something else. */

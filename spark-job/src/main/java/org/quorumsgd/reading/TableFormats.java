@@ -5,6 +5,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.quorumsgd.config.InvalidInputException;
 
@@ -15,6 +16,11 @@ public final class TableFormats {
 
     static final String CSV = "csv";
     static final String XLSX = "xlsx";
+
+    /** The documentation of a folder, and the lock files of Excel. */
+    private static final Pattern NOT_DATA = Pattern.compile("(?i)(readme|licen[cs]e|notes)(\\.(te?xt|md))?|~\\$.*");
+
+    private static final int MOST_NAMED_FILES = 20;
 
     private TableFormats() {}
 
@@ -51,19 +57,38 @@ public final class TableFormats {
         }
         SourceFiles files = SourceFiles.of(request);
         String found = format.equals(DEFAULT) ? ofFolder(files.names()) : format;
-        if (!found.equals(format)) {
-            files = files.only(
-                    files.names().stream().filter(name -> isOf(name, found)).toList());
+        if (found.equals(format)) {
+            return open(request, files, format);
         }
-        SourceFiles chosen = files;
-        return switch (found) {
+        RawTable table = open(
+                request,
+                files.only(
+                        files.names().stream().filter(name -> isOf(name, found)).toList()),
+                found);
+        List<String> others = files.names().stream()
+                .filter(name -> !isOf(name, found) && isData(name))
+                .map(TableFormats::fileName)
+                .toList();
+        if (others.isEmpty()) {
+            return table;
+        }
+        int named = Math.min(MOST_NAMED_FILES, others.size());
+        return table.withNote("Only the " + found + " files of " + path + " are read, which leaves out "
+                + String.join(", ", others.subList(0, named))
+                + (named < others.size() ? " and " + (others.size() - named) + " more" : ""));
+    }
+
+    private static RawTable open(ReadRequest request, SourceFiles files, String format) {
+        return switch (format) {
             case CSV -> CsvTable.open(request, files);
             case XLSX -> WorkbookTable.open(request, files);
             case "json" -> JsonTable.open(request, files);
             case DEFAULT -> ParquetTable.open(request, files);
             default ->
                 RawTable.of(
-                        session -> chosen.load(session.read().format(found).options(options)),
+                        session -> files.load(session.read()
+                                .format(format)
+                                .options(request.options().forSpark())),
                         RawTable.Typing.TYPED,
                         List.of());
         };
@@ -84,6 +109,14 @@ public final class TableFormats {
     }
 
     private static boolean isOf(String file, String format) {
-        return byName(file).equals(Optional.of(format)) && !file.matches("(?i).*/(readme|license|notes|~\\$)[^/]*");
+        return byName(file).equals(Optional.of(format)) && isData(file);
+    }
+
+    private static boolean isData(String file) {
+        return !NOT_DATA.matcher(fileName(file)).matches();
+    }
+
+    private static String fileName(String file) {
+        return file.substring(file.lastIndexOf('/') + 1);
     }
 }

@@ -27,7 +27,10 @@ record TableLayout(
     private static final int MOST_TITLE_ROWS = 30;
     private static final int LONGEST_QUOTATION = 60;
     private static final Pattern TOTAL = Pattern.compile(
-            "(?iu)((grand|overall) )?(totals?|totale?s?|sum|summe|gesamt(summe)?|insgesamt|totaal|average|mean)( ?\\(.*\\))?:?");
+            "(?iu)((grand|overall) )?(totals?|totale?s?|sum|summe|gesamt(summe)?|insgesamt|totaal)( ?\\(.*\\))?:?");
+
+    /** These words can be values, such as a rating, so they mark a summary only directly below a row of totals. */
+    private static final Pattern AVERAGE = Pattern.compile("(?i)(average|mean):?");
 
     /** Copies the lists, because Kryo cannot read unmodifiable ones. */
     TableLayout {
@@ -48,7 +51,9 @@ record TableLayout(
         int width = usualWidth(head);
         int at = header.orElse(true) ? headerRow(head, width, known) : 0;
         List<String> first = head.get(at);
-        boolean isNamed = header.orElseGet(() -> at > 0 || matches(first, known) > 0 || !isData(first));
+        boolean hasDecimalCommas = first.stream().anyMatch(text -> text.matches("-?[\\d.]+,\\d+"));
+        boolean isNamed =
+                header.orElseGet(() -> at > 0 || matches(first, known) > 0 || !(isData(first) || hasDecimalCommas));
         List<List<String>> skipped = new ArrayList<>();
         List<String> notes = new ArrayList<>();
         for (List<String> title : head.subList(0, at)) {
@@ -70,7 +75,7 @@ record TableLayout(
         }
         for (int last = tail.size() - 1; last > 1 && !tail.get(last).equals(first); last--) {
             List<String> row = tail.get(last);
-            if (isTotals(row, tail.subList(0, last))) {
+            if (isSummary(TOTAL, tail, last) || (isSummary(AVERAGE, tail, last) && isSummary(TOTAL, tail, last - 1))) {
                 skip(row, "as a row of totals", skipped, notes);
             } else if (isFootnote(row, tail.subList(0, last), names.size())) {
                 skip(row, "below the table", skipped, notes);
@@ -80,7 +85,13 @@ record TableLayout(
         }
         boolean endsEmpty =
                 tail.size() > 2 && filled(tail.get(tail.size() - 1)) + filled(tail.get(tail.size() - 2)) == 0;
-        return new TableLayout(unique(names), isNamed, skipped, notes, at > 0 || !notes.isEmpty() || endsEmpty);
+        boolean hasEmptyRows = at > 0 || !notes.isEmpty() || endsEmpty;
+        if (hasEmptyRows
+                && !known.isEmpty()
+                && Stream.concat(rows.stream(), tail.stream().skip(at)).anyMatch(row -> filled(row) == 0)) {
+            notes.add("rows without any value are left out"); // in new data, each row is expected to get a prediction
+        }
+        return new TableLayout(unique(names), isNamed, skipped, notes, hasEmptyRows);
     }
 
     /** Returns the layout of a table that has only rows of data below its first line. */
@@ -163,12 +174,14 @@ record TableLayout(
     }
 
     /** A row of totals starts with a word such as "Total" that no other row has there, and has only numbers beside it. */
-    private static boolean isTotals(List<String> row, List<List<String>> above) {
+    private static boolean isSummary(Pattern word, List<List<String>> rows, int index) {
+        List<String> row = rows.get(index);
+        List<List<String>> above = rows.subList(0, index);
         List<String> texts = row.stream()
                 .filter(text -> !MissingValues.isUsual(text) && !isNumber(text))
                 .toList();
         return texts.size() == 1
-                && TOTAL.matcher(texts.get(0)).matches()
+                && word.matcher(texts.get(0)).matches()
                 && row.subList(0, row.indexOf(texts.get(0))).stream().allMatch(String::isEmpty)
                 && column(above, row.indexOf(texts.get(0))).noneMatch(texts.get(0)::equals);
     }

@@ -75,7 +75,7 @@ public final class TableOpener {
                 test = survey(session, Keys.DATA_TEST_PATH.name(), place, trained);
             }
             OpenedTable opened = trained.isPresent()
-                    ? test.like(session, trained.get())
+                    ? test.like(session, trained.get()).withOmitted(features(trained.get()))
                     : test.detected(session, label, this::isUsed);
             notes.addAll(opened.notes());
             return opened.typed();
@@ -158,6 +158,13 @@ public final class TableOpener {
         ReadRequest request = new ReadRequest(session, place, new ReaderOptions(given), trained, false);
         SurveyedTable table = survey(key, request, format, name -> trained.isEmpty());
         return trained.isPresent() ? table.like(session, trained.get()) : table.detectedBasically(session);
+    }
+
+    private List<String> features(TableReading trained) {
+        return trained.columns().stream()
+                .map(ColumnReading::name)
+                .filter(name -> !name.equals(label) && !isValueOf(Keys.DATA_WEIGHT_COLUMN, name))
+                .toList();
     }
 
     private boolean isBasic() {

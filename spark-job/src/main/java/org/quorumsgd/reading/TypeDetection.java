@@ -91,6 +91,7 @@ final class TypeDetection {
                 form.type,
                 form,
                 options.pattern(form),
+                form.type == ColumnType.NUMBER ? survey.unit() : "",
                 List.copyOf(missing),
                 survey.codeDigits(),
                 survey.booleans());

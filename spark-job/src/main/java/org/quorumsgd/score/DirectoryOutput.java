@@ -13,6 +13,7 @@ import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.catalyst.catalog.ExternalCatalogUtils;
+import org.apache.spark.sql.types.StructType;
 import org.quorumsgd.files.StagedDirectory;
 import org.quorumsgd.score.ScoreDestination.Existing;
 import org.quorumsgd.score.ScoreDestination.Partition;
@@ -156,19 +157,19 @@ final class DirectoryOutput implements Output {
                     ? visible(directories.list(entry.getPath()))
                     : List.of();
             if (!kept.isEmpty()) {
-                String file = kept.get(0).getPath().toString();
-                try {
-                    String literal = file.replaceAll("[\\\\*?\\[\\]{}]", "\\\\$0");
-                    return TableColumns.conformed(
-                            rows,
-                            session.read().format(to.format()).load(literal).schema());
-                } catch (Exception e) { // Spark throws checked exceptions that it does not declare
-                    throw to.invalid("a directory of " + to.format() + " files; "
-                            + kept.get(0).getPath().getName() + " is not one");
-                }
+                return TableColumns.conformed(rows, schemaOf(kept.get(0).getPath()));
             }
         }
         return rows;
+    }
+
+    private StructType schemaOf(Path file) {
+        try {
+            String literal = file.toString().replaceAll("[\\\\*?\\[\\]{}]", "\\\\$0");
+            return session.read().format(to.format()).load(literal).schema();
+        } catch (Exception e) { // Spark throws checked exceptions that it does not declare
+            throw to.invalid("a directory of " + to.format() + " files; " + file.getName() + " is not one");
+        }
     }
 
     private DataFrameWriter<Row> writer(Dataset<Row> rows) {

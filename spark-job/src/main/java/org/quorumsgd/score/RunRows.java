@@ -101,16 +101,28 @@ public record RunRows(SavedRun run) {
             throws IOException {
         OpenedTable opened =
                 table.read(session, format, TableOpener.options(run.configuration(), format), run.reading());
-        opened.notes().forEach(notes);
-        return rows(opened, !asText && format.equals(Formats.CSV) && table.isPath(session));
+        Preprocessing preprocessing = run.preparation();
+        List<String> features = preprocessing == null
+                ? List.of()
+                : preprocessing.columns().stream()
+                        .map(column -> column.name())
+                        .distinct()
+                        .toList();
+        OpenedTable complete = opened.withOmitted(features);
+        complete.notes().forEach(notes);
+        return rows(
+                complete,
+                List.of(opened.raw().columns()),
+                !asText && format.equals(Formats.CSV) && table.isPath(session));
     }
 
     /**
      * Kept columns stay as they came.
      *
+     * @param given the columns that the source has
      * @param typesKept whether those that training read as numbers, booleans or dates are converted to these types all the same
      */
-    private Rows rows(OpenedTable opened, boolean typesKept) {
+    private Rows rows(OpenedTable opened, List<String> given, boolean typesKept) {
         Preprocessing preprocessing = run.preparation();
         Dataset<Row> raw = opened.raw();
         String trainedLabel =
@@ -136,6 +148,7 @@ public record RunRows(SavedRun run) {
                 columns.add(column);
             }
         }
+        asWritten.keySet().retainAll(Set.copyOf(given));
         Dataset<Row> typed =
                 new OpenedTable(raw.select(columns.toArray(Column[]::new)), opened.reading(), List.of()).typed();
         Set<String> used = new HashSet<>(Set.of(trainedLabel));
@@ -147,8 +160,7 @@ public record RunRows(SavedRun run) {
         }
         Optional<Label> read = label.map(name ->
                 new Label(name, Labels.columns(typed.schema().apply(trainedLabel), Names.column(UNREADABLE_LABEL))));
-        return new Rows(
-                typed, ModelColumns.ofTable(typed.schema(), preprocessing), read, asWritten, List.of(raw.columns()));
+        return new Rows(typed, ModelColumns.ofTable(typed.schema(), preprocessing), read, asWritten, given);
     }
 
     /** The label column, and the expressions by which {@link Labels} reads it. */

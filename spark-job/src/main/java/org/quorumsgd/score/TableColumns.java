@@ -9,14 +9,17 @@ import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Encoders;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
+import org.apache.spark.sql.api.java.UDF1;
 import org.apache.spark.sql.catalyst.expressions.Cast;
 import org.apache.spark.sql.functions;
 import org.apache.spark.sql.types.DataType;
+import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StringType;
 import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Problems;
+import org.quorumsgd.reading.ColumnType;
 import org.quorumsgd.score.ScoreDestination.Partition;
 
 /** The columns of an existing table, to which the scored rows and {@code --partition} are matched by name. */
@@ -101,14 +104,37 @@ record TableColumns(ScoreDestination to, SparkSession session, StructType schema
         return all.select(columns.toArray(Column[]::new));
     }
 
-    /** Gives columns the types that they have in the files beside which they will lie, where that loses nothing. */
+    /**
+     * Gives columns the types that they have in the files beside which they will lie. A value that this would change ends the job.
+     *
+     * @throws InvalidInputException if a column's type cannot be converted
+     */
     static Dataset<Row> conformed(Dataset<Row> rows, StructType existing) {
         return rows.select(Arrays.stream(rows.schema().fields())
                 .map(given -> find(existing, given.name())
-                        .filter(own -> isLossless(given.dataType(), own.dataType()))
-                        .map(own -> stored(given, own.dataType()).as(given.name()))
+                        .map(own -> conformed(given, own.dataType()).as(given.name()))
                         .orElse(Names.column(given.name())))
                 .toArray(Column[]::new));
+    }
+
+    private static Column conformed(StructField field, DataType own) {
+        DataType given = field.dataType();
+        List<ColumnType> kinds = List.of(ColumnType.of(given), ColumnType.of(own));
+        boolean isNarrowed = kinds.equals(List.of(ColumnType.NUMBER, ColumnType.NUMBER))
+                || kinds.equals(List.of(ColumnType.TIMESTAMP, ColumnType.DATE));
+        if (isNarrowed && !given.equals(own)) {
+            String cast = tryCast(Names.quoted(field.name()), own);
+            Column value = Names.column(field.name());
+            // The double 0.1 survives as the float 0.1, which only their texts show.
+            Column survives = value.eqNullSafe(functions.expr(tryCast(cast, given)))
+                    .or(value.eqNullSafe(functions.expr(tryCast(tryCast(cast, DataTypes.StringType), given))));
+            return checked(field, own, survives);
+        }
+        if (!isLossless(given, own)) {
+            throw InvalidInputException.of("Invalid type of column " + field.name() + ": " + given.simpleString()
+                    + " (expected " + own.simpleString() + ", as in the files that are already there)");
+        }
+        return stored(field, own);
     }
 
     /** Text counts, since the kept columns of a CSV file are text, and {@link #stored} rejects any that does not fit. */
@@ -122,11 +148,32 @@ record TableColumns(ScoreDestination to, SparkSession session, StructType schema
         if (Cast.canUpCast(field.dataType(), type.asNullable())) {
             return value.cast(type.asNullable());
         }
-        Column cast = functions.expr("try_cast(" + Names.quoted(field.name()) + " as " + type.sql() + ")");
-        String misfit = "A value of column " + field.name() + " does not fit the table's type " + type.simpleString();
+        return checked(
+                field,
+                type,
+                value.isNull()
+                        .or(functions
+                                .expr(tryCast(Names.quoted(field.name()), type))
+                                .isNotNull()));
+    }
+
+    /** Casts the values that fit, and ends the job with an {@link InvalidInputException} at any other. */
+    private static Column checked(StructField field, DataType type, Column fits) {
+        String name = field.name();
+        String expected = type.simpleString();
+        UDF1<String, Object> reject = text -> {
+            throw InvalidInputException.of("Invalid value of column " + name + ": " + text
+                    + " (expected a value of the table's type " + expected + "; this one does not fit)");
+        };
         return functions
-                .when(value.isNotNull().and(cast.isNull()), functions.raise_error(functions.lit(misfit)))
-                .otherwise(cast);
+                .when(fits, functions.expr(tryCast(Names.quoted(name), type)))
+                .otherwise(functions
+                        .udf(reject, type.asNullable())
+                        .apply(Names.column(name).cast("string")));
+    }
+
+    private static String tryCast(String expression, DataType type) {
+        return "try_cast(" + expression + " as " + type.sql() + ")";
     }
 
     private static Optional<StructField> find(StructType schema, String name) {

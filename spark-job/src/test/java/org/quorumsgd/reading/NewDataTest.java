@@ -49,14 +49,22 @@ final class NewDataTest {
             "{\"zip\":\"01234\",\"member\":\"True\",\"joined\":\"2024-07-09T00:00:00.000Z\",\"amount\":1120.0,\"visits\":2.5}";
 
     private TableReading trained() throws IOException {
-        TableOpener opener = new TableOpener(Sources.configuration(write("train.csv", TRAINING), ""));
+        return trained(TRAINING);
+    }
+
+    private TableReading trained(String text) throws IOException {
+        TableOpener opener = new TableOpener(Sources.configuration(write("train.csv", text), ""));
         opener.open(session);
         return TableReading.fromJson(opener.reading().toJson(), TableReading.NAME);
     }
 
     private OpenedTable opened(String text) throws IOException {
-        String path = write("new.csv", text).toString();
-        return TableOpener.openNew(session, "--data", path, Optional.of("csv"), Map.of(), Optional.of(trained()));
+        return opened(trained(), "csv", text);
+    }
+
+    private OpenedTable opened(TableReading trained, String format, String text) throws IOException {
+        String path = write("new." + format, text).toString();
+        return TableOpener.openNew(session, "--data", path, Optional.of(format), Map.of(), Optional.of(trained));
     }
 
     private List<String> rows(String text) throws IOException {
@@ -76,6 +84,54 @@ final class NewDataTest {
         assertThatThrownBy(() -> rows("zip,member,joined,amount,visits\n01234,True,2024-07-09,1.120,2\n"))
                 .hasMessageStartingWith(
                         "Invalid column amount: written as 1.120 (expected numbers that show their decimal separator");
+    }
+
+    @Test
+    void wholeNumbersKeepTheirDigits() throws IOException {
+        assertThat(Sources.json(opened("zip;visits\n01234;9007199254740993\n").typed()))
+                .containsExactly("{\"zip\":\"01234\",\"visits\":9007199254740993}");
+    }
+
+    @Test
+    void theSeparatorOfTrainingIsTriedFirst() throws IOException {
+        assertThat(Sources.json(
+                        opened(trained("1;7\n5;2\n"), "csv", "1,5;2,5\n").typed()))
+                .containsExactly("{\"_c0\":1.5,\"_c1\":2.5}");
+    }
+
+    @Test
+    void emptyRowsAreNotLeftOutSilently() throws IOException {
+        assertThat(opened("zip;visits\n01234;1\n;\n;\n").notes())
+                .containsExactly("new.csv: rows without any value are left out");
+    }
+
+    @Test
+    void anotherUnitIsRejected() throws IOException {
+        TableReading trained = trained("price,share\n$5,12.5\n$6,7.5\n");
+        assertThat(Sources.json(trained.apply(session.sql("select '$7' price union all select '7'"))))
+                .containsOnly("{\"price\":7.0}");
+        assertThatThrownBy(() -> Sources.json(trained.apply(session.sql("select '£7' price"))))
+                .hasMessage("Invalid value of column price: £7 (expected a number in $, as in training)");
+        assertThatThrownBy(() -> Sources.json(trained.apply(session.sql("select '12.5%' share"))))
+                .hasMessage("Invalid value of column share: 12.5% (expected a number without a unit, as in training)");
+    }
+
+    @Test
+    void aFeatureThatJsonOmitsIsMissing() throws IOException {
+        TableReading trained = trained();
+        List<String> features = List.of("zip", "amount", "visits");
+        OpenedTable json = opened(trained, "json", "{\"zip\":\"01234\",\"visits\":2}\n");
+        assertThat(Sources.json(json.withOmitted(features).typed().select("visits", "amount")))
+                .containsExactly("{\"visits\":2}");
+        assertThat(json.withOmitted(features).notes())
+                .containsExactly("No row has the field amount, so all of its values are missing");
+        assertThat(json.withOmitted(List.of("zip", "amount", "joined")).raw().columns())
+                .hasSize(2);
+        assertThat(opened(trained, "csv", "zip;visits\n01234;2\n")
+                        .withOmitted(features)
+                        .raw()
+                        .columns())
+                .hasSize(2);
     }
 
     @Test

@@ -74,6 +74,29 @@ final class TableSourcesTest {
     }
 
     @Test
+    void noFileOfAFolderIsLeftOutSilently() throws IOException {
+        write("all/licenses_2025.csv", "a,b\n1,x\n");
+        write("all/notes_march.csv", "a,b\n2,y\n");
+        write("all/README.txt", "Exported each month.\n");
+        write("all/dec.xlsx", "x");
+        assertThat(rows("all")).hasSize(2);
+        assertThat(Sources.notes(session, directory.resolve("all"), ""))
+                .singleElement()
+                .asString()
+                .endsWith("which leaves out dec.xlsx");
+    }
+
+    @Test
+    void aColumnThatOnlyLaterParquetFilesHaveIsRead() throws IOException {
+        parquet("grown/a.parquet", "optional int32 x;", row -> row.append("x", 1));
+        parquet(
+                "grown/b.parquet",
+                "optional int32 x; optional int32 y;",
+                row -> row.append("x", 2).append("y", 3));
+        assertThat(rows("grown")).containsExactlyInAnyOrder("{\"x\":1}", "{\"x\":2,\"y\":3}");
+    }
+
+    @Test
     void manyPartitionsAreInspectedByTheExecutors() throws IOException {
         for (int day = 0; day < 70; day++) {
             write("days/day=" + day + "/part.csv", day % 2 == 0 ? "a,b\n1,x\n" : "b,a\nx,1\n");

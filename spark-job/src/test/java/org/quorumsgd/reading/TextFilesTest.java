@@ -108,6 +108,9 @@ final class TextFilesTest {
                 .isEqualTo(ROWS);
         assertThat(rows("kinds.csv", "kind,rent\nTotal,1\nPartial,2\nPartial,3\nTotal,4\n", utf8))
                 .hasSize(4);
+        String ratings = "rating,rent\nGood,1\nPoor,2\nGood,3\n";
+        assertThat(rows("ratings.csv", ratings + "Average,4\n", utf8)).hasSize(4);
+        assertThat(rows("summary.csv", ratings + "Total,6\nAverage,2\n", utf8)).hasSize(3);
     }
 
     /** The first lines are plain, so only the pass over all rows can find out. */
@@ -194,6 +197,8 @@ final class TextFilesTest {
     void aFirstLineOfNumbersIsARow() throws IOException {
         assertThat(rows("iris.csv", "5.1,3.5,setosa\n6.2,2.9,virginica\n", StandardCharsets.UTF_8))
                 .hasSize(2);
+        assertThat(rows("tie.csv", "1,5;2,5;a\n3,5;4,5;b\n", StandardCharsets.UTF_8))
+                .endsWith("{\"_c0\":3.5,\"_c1\":4.5,\"_c2\":\"b\"}");
         assertThat(rows("years.csv", "country,2019,2020\nFrance,1,2\n", StandardCharsets.UTF_8))
                 .containsExactly("{\"country\":\"France\",\"2019\":1,\"2020\":2}");
     }

@@ -30,6 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.files.HaltingFileSystem;
+import org.quorumsgd.reading.TaskErrors;
 
 /** Writing scores loses neither old scores nor anything else. */
 final class ScoreDestinationTest {
@@ -133,6 +134,21 @@ final class ScoreDestinationTest {
         assertThat(lines(spark.read().parquet(scores.toString()))).containsExactly("1", "2");
         assertThat(directory.toFile().list()).containsExactlyInAnyOrder("scores", "latest");
         assertRejected(to(scores, OVERWRITE, "night=1"), input(), "which is not partitioned");
+    }
+
+    @Test
+    void addedRowsTakeTheTypesOfADirectoryOrAreRejected() {
+        Path scores = directory.resolve("scores");
+        to(scores, REFUSE, "night=1").write(spark.sql("select 1 id, 0.5f share"));
+        to(scores, REFUSE, "night=2").write(spark.sql("select double(nullif(id, 3)) id, 0.1d share from range(2, 4)"));
+        assertThatThrownBy(() -> TaskErrors.unwrapped(() -> {
+                    to(scores, APPEND, "night=2").write(spark.sql("select 2.5d id, 0.5f share"));
+                    return scores;
+                }))
+                .hasMessageStartingWith("Invalid value of column id: 2.5 (expected a value of the table's type int");
+        assertThatThrownBy(() -> to(scores, APPEND, "night=2").write(spark.sql("select array(1) id")))
+                .hasMessageStartingWith("Invalid type of column id: array<int> (expected int");
+        assertThat(lines(spark.read().parquet(scores.toString()))).containsExactly("1 0.5 1", "2 0.1 2", "null 0.1 2");
     }
 
     @Test

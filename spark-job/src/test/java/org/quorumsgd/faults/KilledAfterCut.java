@@ -13,7 +13,7 @@ record KilledAfterCut() implements Fault {
     public long strike(FaultyRun run, SplittableRandom random) {
         run.awaitExecutors(1);
         LogTail log = LogTail.from(run.job().errFile());
-        run.job().await("a cut", () -> log.next().stream().anyMatch(line -> line.contains("Done checkpointing")));
+        run.job().await("a cut", () -> log.next().stream().anyMatch(line -> line.contains("Checkpointing took")));
         return new KilledExecutors(1).strike(run, random);
     }
 }

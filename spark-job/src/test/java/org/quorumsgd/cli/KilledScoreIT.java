@@ -44,7 +44,7 @@ final class KilledScoreIT {
 
         for (String moment : options.contains("append") ? List.of("") : List.of("report.json", "")) {
             List<String> old = parts(target);
-            List<Path> leftOver = staged(scores.getParent(), moment);
+            List<Path> leftOver = staged(Objects.requireNonNull(scores.getParent()), moment);
             try (JobProcess job = JobProcess.start(directory, command(scores, options))) {
                 Predicate<Path> reached = out ->
                         !parts(target).equals(old) || (!moment.isEmpty() && !leftOver.containsAll(staged(out, moment)));

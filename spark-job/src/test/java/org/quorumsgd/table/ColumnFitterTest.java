@@ -3,8 +3,6 @@ package org.quorumsgd.table;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
-import java.util.Map;
-import java.util.stream.Collectors;
 import org.apache.spark.ml.linalg.SQLDataTypes;
 import org.apache.spark.ml.linalg.Vectors;
 import org.apache.spark.sql.Dataset;
@@ -58,19 +56,25 @@ final class ColumnFitterTest {
                 .preprocessing();
     }
 
+    private static Column named(List<Column> columns, String name) {
+        return columns.stream()
+                .filter(column -> column.name().equals(name))
+                .findFirst()
+                .orElseThrow();
+    }
+
     @Test
     void eachKindOfColumnGetsItsTransform() {
-        Map<String, Column> columns = fit(session.sql(EVERY_KIND)).columns().stream()
-                .collect(Collectors.toMap(Column::name, column -> column));
-        assertThat(columns.get("constant").transform()).isEqualTo(new Transform.Bins(List.of()));
-        assertThat(((Transform.Bins) columns.get("moment").transform()).binned())
+        List<Column> columns = fit(session.sql(EVERY_KIND)).columns();
+        assertThat(named(columns, "constant").transform()).isEqualTo(new Transform.Bins(List.of()));
+        assertThat(((Transform.Bins) named(columns, "moment").transform()).binned())
                 .extracting(BinnedNumber::part)
                 .containsExactly(CalendarPart.values());
-        assertThat(columns.get("near_id").categories()).containsExactly("c0", "c1", "c2");
-        assertThat(columns.get("near_id").pooledShare()).isEqualTo(0.1);
-        assertThat(columns.get("zip").transform()).isEqualTo(new Transform.Lookup(1200, false, false, true));
-        assertThat(columns.get("review").kind()).isEqualTo(Column.Kind.TEXT);
-        assertThat(columns.get("hashed").transform()).isEqualTo(new Transform.Entries(1 << 18, 4));
+        assertThat(named(columns, "near_id").categories()).containsExactly("c0", "c1", "c2");
+        assertThat(named(columns, "near_id").pooledShare()).isEqualTo(0.1);
+        assertThat(named(columns, "zip").transform()).isEqualTo(new Transform.Lookup(1200, false, false, true));
+        assertThat(named(columns, "review").kind()).isEqualTo(Column.Kind.TEXT);
+        assertThat(named(columns, "hashed").transform()).isEqualTo(new Transform.Entries(1 << 18, 4));
     }
 
     @Test

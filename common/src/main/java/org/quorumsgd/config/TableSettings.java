@@ -23,6 +23,9 @@ final class TableSettings {
     private static final int FEWEST_STEPS = 500;
     private static final int MOST_EVALUATIONS = 30;
 
+    /** A network memorizes fewer training rows than this within its first few steps, so it starts slowly and is evaluated more often. */
+    private static final int TINY = 800;
+
     /** Keys by which a user chooses how agents are coupled. */
     private static final List<Key<?>> COUPLING = List.of(
             Keys.ALGORITHM, Keys.CLOCK, Keys.COUPLING_GAIN, Keys.COUPLING_SCHEDULE, Keys.COUPLING_VELOCITY_GAIN);
@@ -124,6 +127,9 @@ final class TableSettings {
         }
         double rate = choose(Keys.LEARNING_RATE_INITIAL, RATE);
         choose(Keys.OPTIMISER_BETA2, 0.999);
+        if (rows < TINY) {
+            choose(Keys.LEARNING_RATE_WARM_UP_EPOCHS, rounded(epochs / 10));
+        }
         if (value(Keys.ALGORITHM) == Algorithm.DILOCO) {
             // The outer step has the momentum. With 0.9 in the agents too, the two overshoot and all ReLUs can die.
             choose(Keys.OPTIMISER_MOMENTUM, 0.5);
@@ -148,7 +154,7 @@ final class TableSettings {
         double affordable = 0.3 * epochs() * rows / Math.max(1, size.validationRows() * value(Keys.GROUPS));
         double evaluations =
                 Math.max(5, Math.min(MOST_EVALUATIONS, rows < 100_000 ? MOST_EVALUATIONS : Math.floor(affordable)));
-        choose(Keys.EVALUATION_EVERY_EPOCHS, rounded(epochs() / evaluations));
+        choose(Keys.EVALUATION_EVERY_EPOCHS, rounded(epochs() / (rows < TINY ? 4 * evaluations : evaluations)));
         choose(Keys.SELECTION_KEEP, size.validationRows() > 0 ? KeptModel.BEST : KeptModel.LAST);
         double rounds = epochs() * rows / examplesPerStep() / value(Keys.COUPLING_PERIOD);
         if (!isAsynchronous() && choose(Keys.QUORUM_AVERAGE, AverageName.EXPONENTIAL) == AverageName.EXPONENTIAL) {

@@ -63,10 +63,10 @@ final class TablePresetTest {
         String query =
                 "SELECT id * 37 % 101 x, concat('c', id % 5) city, if(id * 37 % 101 > 50 + id % 7 * 3, 'high', 'low') y FROM range(600)";
         String settings =
-                "agents = 6, groups = 2, batch-size = 8, model.hidden = [16], epochs = 24, coupling.period = 5";
+                "agents = 6, groups = 2, batch-size = 8, model.hidden = [16], epochs = 24, coupling.period = 1";
         assertThat(train("packed", query, settings).exitCode()).isZero();
         assertThat(summary("packed").quorumSha256())
-                .isEqualTo("0a7a5e203a862151ca467d716790776db54be51d57ff3dfbdd0a1c4098a0c5a9");
+                .isEqualTo("f821ec6b7008ac07332536fdf9b14fa3f38e8b60f7507c53ee963191ae84ffee");
 
         RunFiles files = new RunFiles(directory.resolve("resumed"));
         InProcess interrupted = InProcess.interruptedAfter(3, files, () -> {

@@ -43,7 +43,8 @@ final class ParquetTable {
     private ParquetTable() {}
 
     /** The stored type of each column of a file, and the columns that hold nanoseconds. */
-    private record Footer(Map<String, String> types, Set<String> nanoseconds) implements Serializable {}
+    private record Footer(Map<String, String> types, Set<String> nanoseconds, boolean damaged)
+            implements Serializable {}
 
     /**
      * Files that agree on their types, which Spark can read together.
@@ -72,9 +73,17 @@ final class ParquetTable {
                     Map.of(),
                     names.keySet().stream()
                             .flatMap(footer -> footer.nanoseconds().stream())
-                            .collect(Collectors.toSet()));
+                            .collect(Collectors.toSet()),
+                    false);
             Group whole = new Group(files, all, names.size() > 1);
             return RawTable.of(session -> read(session, whole, options), RawTable.Typing.TYPED, List.of());
+        }
+        // A damaged file is in no group, so Spark would never see it.
+        for (int i = 0; i < footers.size(); i++) {
+            if (footers.get(i).damaged()) {
+                throw InvalidInputException.of(
+                        "Invalid file: " + files.names().get(i) + " (expected Parquet; its footer cannot be read)");
+            }
         }
         List<Group> groups = new ArrayList<>();
         names.forEach((footer, some) -> groups.add(new Group(files.only(some), footer, false)));
@@ -82,7 +91,7 @@ final class ParquetTable {
     }
 
     private static Footer footer(HadoopFiles hadoop, Path file) throws IOException {
-        Footer footer = new Footer(new TreeMap<>(), new TreeSet<>());
+        Footer footer = new Footer(new TreeMap<>(), new TreeSet<>(), false);
         HadoopInputFile input = HadoopInputFile.fromPath(file, hadoop.configuration());
         if (input.getLength() == 0 || file.getName().startsWith("_")) {
             return footer;
@@ -99,7 +108,10 @@ final class ParquetTable {
                 }
             }
         } catch (RuntimeException notParquet) {
-            return footer; // Spark reports the file, or skips it under ignoreCorruptFiles
+            return new Footer(
+                    new TreeMap<>(),
+                    new TreeSet<>(),
+                    true); // Spark reports the file, or skips it under ignoreCorruptFiles
         }
         return footer;
     }

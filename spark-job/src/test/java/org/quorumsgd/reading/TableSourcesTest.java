@@ -136,6 +136,8 @@ final class TableSourcesTest {
                 "optional double x; optional binary city (STRING);",
                 row -> row.append("x", 2.5).append("city", "Lyon"));
         assertThat(rows("parts")).containsExactly("{\"x\":1.0}", "{\"x\":2.5,\"city\":\"Lyon\"}");
+        write("parts/c.parquet", "the rest of this file was lost");
+        assertThatThrownBy(() -> rows("parts")).hasMessageContaining("c.parquet (expected Parquet");
     }
 
     @Test

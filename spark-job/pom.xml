@@ -271,6 +271,14 @@
         </includes>
         <filtering>true</filtering>
       </resource>
+      <!-- For spark-submit's option py-files, and for the Python workers. -->
+      <resource>
+        <directory>../python</directory>
+        <includes>
+          <include>quorumsgd/**/*.py</include>
+          <include>org/**/*.py</include>
+        </includes>
+      </resource>
     </resources>
     <plugins>
       <plugin>

@@ -1,7 +1,6 @@
 package org.quorumsgd;
 
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -52,9 +51,7 @@ final class ArchitectureTest {
             // Deeplearning4j looks its oneDNN switch up under this name.
             .resideOutsideOfPackage("org.nd4j..")
             .should()
-            // ONNX's messages come with ND4J's copy of Protocol Buffers, which is plain Java.
-            .dependOnClassesThat(resideInAnyPackage("org.nd4j..", "org.deeplearning4j..")
-                    .and(resideOutsideOfPackage("org.nd4j.shade.protobuf..")));
+            .dependOnClassesThat(resideInAnyPackage("org.nd4j..", "org.deeplearning4j..", "onnx.."));
 
     @ArchTest
     static final ArchRule onlyTheAdapterKnowsTorch = noClasses()

@@ -1,9 +1,12 @@
 package org.quorumsgd.model;
 
+import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.features.Input;
@@ -12,6 +15,7 @@ import org.quorumsgd.learning.NetworkLoss;
 import org.quorumsgd.network.Architecture;
 import org.quorumsgd.network.ArchitectureJson;
 import org.quorumsgd.run.ModelCard;
+import org.quorumsgd.vector.Vector;
 
 /** The files that a run writes of its model: the family's own, safetensors and ONNX of a described network, and {@code model.json}. */
 public final class ModelFiles {
@@ -24,6 +28,19 @@ public final class ModelFiles {
                 data: model.onnx
                 loader_module: mlflow.onnx
             """;
+
+    /** An ONNX file, or a file that is of no use without one. */
+    private record OnnxFile(ModelWriter writer) implements ModelWriter {
+        @Override
+        public void write(OutputStream out, Vector parameters, Vector statistics) throws IOException {
+            writer.write(out, parameters, statistics);
+        }
+
+        @Override
+        public Optional<String> obstacle(long values) {
+            return OnnxModel.obstacle(values);
+        }
+    }
 
     private ModelFiles() {}
 
@@ -52,9 +69,11 @@ public final class ModelFiles {
                             StateDict.write(out, Members.of(architecture, parameters, statistics), metadata));
             files.put(
                     "model.onnx",
-                    (out, parameters, statistics) ->
-                            OnnxModel.write(out, Members.of(architecture, parameters, statistics), input, loss));
-            files.put("MLmodel", (out, parameters, statistics) -> out.write(MLFLOW.getBytes(StandardCharsets.UTF_8)));
+                    new OnnxFile((out, parameters, statistics) ->
+                            OnnxModel.write(out, Members.of(architecture, parameters, statistics), input, loss)));
+            files.put(
+                    "MLmodel",
+                    new OnnxFile((out, parameters, statistics) -> out.write(MLFLOW.getBytes(StandardCharsets.UTF_8))));
         }
         String family = ModelFamily.of(configuration).name();
         int dimension = model.network().dimension();

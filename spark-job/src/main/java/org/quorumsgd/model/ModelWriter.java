@@ -3,6 +3,7 @@ package org.quorumsgd.model;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.Serializable;
+import java.util.Optional;
 import org.quorumsgd.vector.Vector;
 
 /** Writes a model as one file. It neither flushes nor closes the stream. */
@@ -10,4 +11,9 @@ import org.quorumsgd.vector.Vector;
 public interface ModelWriter extends Serializable {
     /** The vectors of an ensemble hold those of its members one after another. */
     void write(OutputStream out, Vector parameters, Vector statistics) throws IOException;
+
+    /** Returns why the file cannot hold a model with so many parameters and statistics, if it cannot. The run then goes without it. */
+    default Optional<String> obstacle(long values) {
+        return Optional.empty();
+    }
 }

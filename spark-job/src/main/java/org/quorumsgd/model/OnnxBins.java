@@ -1,6 +1,6 @@
 package org.quorumsgd.model;
 
-import static onnx.Onnx.TensorProto.DataType.FLOAT;
+import static org.quorumsgd.model.OnnxProto.Type.FLOAT;
 
 import java.util.ArrayList;
 import java.util.List;

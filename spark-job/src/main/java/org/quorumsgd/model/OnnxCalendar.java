@@ -1,7 +1,7 @@
 package org.quorumsgd.model;
 
-import static onnx.Onnx.TensorProto.DataType.FLOAT;
-import static onnx.Onnx.TensorProto.DataType.INT64;
+import static org.quorumsgd.model.OnnxProto.Type.FLOAT;
+import static org.quorumsgd.model.OnnxProto.Type.INT64;
 
 import org.quorumsgd.features.CalendarPart;
 

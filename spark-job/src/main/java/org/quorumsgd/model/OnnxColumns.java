@@ -1,7 +1,7 @@
 package org.quorumsgd.model;
 
-import static onnx.Onnx.TensorProto.DataType.FLOAT;
-import static onnx.Onnx.TensorProto.DataType.INT64;
+import static org.quorumsgd.model.OnnxProto.Type.FLOAT;
+import static org.quorumsgd.model.OnnxProto.Type.INT64;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -39,7 +39,7 @@ final class OnnxColumns {
     static OnnxInputs features(OnnxGraph graph, Preprocessing preprocessing) {
         OnnxColumns features = new OnnxColumns(graph);
         String any = preprocessing.numbers() > 0
-                ? graph.input(preprocessing.numbers())
+                ? graph.input(OnnxModel.INPUT, FLOAT, preprocessing.numbers())
                 : preprocessing.columns().get(0).name() + ".values";
         int first = 0;
         int firstLookup = 0;
@@ -131,8 +131,8 @@ final class OnnxColumns {
     }
 
     private OnnxInputs.Entries entries(String column, Transform.Entries entries) {
-        String indices = graph.raggedInput(column + ".indices", INT64, column + ".entries");
-        String values = graph.raggedInput(column + ".values", FLOAT, column + ".entries");
+        String indices = graph.input(column + ".indices", INT64, column + ".entries");
+        String values = graph.input(column + ".values", FLOAT, column + ".entries");
         String finite = graph.apply("Where", graph.missing(values), graph.floats(0), values);
         return new OnnxInputs.Entries(indices, softClip(graph.apply("Div", finite, graph.floats(entries.scale()))));
     }

@@ -1,47 +1,79 @@
 package org.quorumsgd.model;
 
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
-import java.util.Arrays;
+import static org.quorumsgd.model.OnnxProto.integer;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.DoubleStream;
 import java.util.stream.LongStream;
-import onnx.Onnx.AttributeProto;
-import onnx.Onnx.AttributeProto.AttributeType;
-import onnx.Onnx.GraphProto;
-import onnx.Onnx.ModelProto;
-import onnx.Onnx.NodeProto;
-import onnx.Onnx.OperatorSetIdProto;
-import onnx.Onnx.TensorProto;
-import onnx.Onnx.TensorShapeProto;
-import onnx.Onnx.TypeProto;
-import onnx.Onnx.ValueInfoProto;
-import org.nd4j.shade.protobuf.ByteString;
+import java.util.stream.Stream;
+import org.quorumsgd.model.OnnxProto.Type;
 
-/** An ONNX graph that is built node by node. The first axis of its inputs and of its only output is the batch. */
+/** An ONNX graph that is built node by node. The first axis of its inputs and outputs is the batch. */
 final class OnnxGraph {
-    private static final int IR_VERSION = 7; // the one that came with the opset
-    private static final String BATCH = "batch";
+    private static final String ML_DOMAIN = "ai.onnx.ml";
 
-    private final GraphProto.Builder graph = GraphProto.newBuilder().setName("quorum");
+    private final String prefix;
+    private final List<Node> nodes = new ArrayList<>();
+    private final List<OnnxMessage> constants = new ArrayList<>();
+    private final List<OnnxMessage> inputs = new ArrayList<>();
+    private final List<OnnxMessage> outputs = new ArrayList<>();
+    private final Map<String, Integer> opsets = new TreeMap<>(Map.of("", OnnxModel.OPSET));
 
-    /** Declares the input; returns its name. */
-    String input(long... extents) {
-        graph.addInput(value(OnnxModel.INPUT, extents));
-        return OnnxModel.INPUT;
+    private record Node(
+            String name,
+            String domain,
+            String operator,
+            List<String> inputs,
+            String output,
+            List<OnnxMessage> attributes) {
+        Node into(String other) {
+            return new Node(name, domain, operator, inputs, other, attributes);
+        }
+
+        OnnxMessage message() {
+            return OnnxProto.node(name, domain, operator, inputs, output, attributes);
+        }
     }
 
-    /** Declares an input of shape [batch, K], where K has this name and may differ from call to call. Returns the input's name. */
-    String raggedInput(String name, TensorProto.DataType type, String length) {
-        ValueInfoProto.Builder input = value(name).toBuilder();
-        input.getTypeBuilder()
-                .getTensorTypeBuilder()
-                .setElemType(type.getNumber())
-                .getShapeBuilder()
-                .addDimBuilder()
-                .setDimParam(length);
-        graph.addInput(input);
+    OnnxGraph() {
+        this("");
+    }
+
+    /** @param prefix begins the name of every inner tensor, which keeps these apart from inputs and outputs that users have named */
+    OnnxGraph(String prefix) {
+        this.prefix = prefix;
+    }
+
+    /** Declares an input and returns its name. An extent is a number, or a name if it may differ from call to call. */
+    String input(String name, Type type, Object... extents) {
+        inputs.add(value(name, type, extents));
         return name;
+    }
+
+    /** Declares what the last node gives as an output. No later node can use it. */
+    void output(String name, Type type, Object... extents) {
+        int last = nodes.size() - 1;
+        nodes.set(last, nodes.get(last).into(name));
+        outputs.add(value(name, type, extents));
+    }
+
+    private static OnnxMessage value(String name, Type type, Object... extents) {
+        return OnnxProto.value(
+                name,
+                type,
+                Stream.concat(Stream.of("batch"), Stream.of(extents)).toList());
+    }
+
+    /** Adds an array of floats and returns its name. */
+    String constant(String name, float[] values, long... shape) {
+        constants.add(OnnxProto.tensor(prefix + name, values, shape));
+        return prefix + name;
     }
 
     /** Adds a vector of floats, which operators broadcast over the batch. Returns its name. */
@@ -50,17 +82,63 @@ final class OnnxGraph {
         for (int j = 0; j < values.length; j++) {
             rounded[j] = (float) values[j];
         }
-        return constant("constant_" + graph.getInitializerCount(), rounded, values.length);
+        return constant("constant_" + constants.size(), rounded, values.length);
     }
 
-    /** Adds a vector of int64. Returns its name. */
+    /** Adds a vector of int64 and returns its name. */
     String whole(long... values) {
-        return places("constant_" + graph.getInitializerCount(), values);
+        return added(OnnxProto.tensor(nextConstant(), Type.INT64, values));
     }
 
-    /** Adds a node without attributes. Returns the name of its output. */
-    String apply(String operator, String... inputs) {
-        return node(operator, List.of(inputs));
+    /** Adds a vector of doubles and returns its name. */
+    String doubles(double... values) {
+        long[] bits =
+                DoubleStream.of(values).mapToLong(Double::doubleToLongBits).toArray();
+        return added(OnnxProto.tensor(nextConstant(), Type.DOUBLE, bits));
+    }
+
+    /** Adds a vector of strings and returns its name. */
+    String texts(List<String> values) {
+        return added(OnnxProto.tensor(nextConstant(), values));
+    }
+
+    private String nextConstant() {
+        return prefix + "constant_" + constants.size();
+    }
+
+    private String added(OnnxMessage constant) {
+        String name = nextConstant();
+        constants.add(constant);
+        return name;
+    }
+
+    /** Adds a node and returns the name of its output. */
+    String node(String operator, List<String> from, OnnxMessage... attributes) {
+        return node("", operator, from, List.of(attributes));
+    }
+
+    private String node(String domain, String operator, List<String> from, List<OnnxMessage> attributes) {
+        String name = prefix + operator.toLowerCase(Locale.ROOT) + "_" + nodes.size();
+        nodes.add(new Node(name, domain, operator, List.copyOf(from), name, attributes));
+        return name;
+    }
+
+    /** Adds a node without attributes and returns the name of its output. */
+    String apply(String operator, String... from) {
+        return node(operator, List.of(from));
+    }
+
+    /** Replaces each string by the number at its place among the keys, or by {@code otherwise}. */
+    String encode(String strings, List<String> keys, float[] numbers, float otherwise) {
+        opsets.put(ML_DOMAIN, 2);
+        return node(
+                ML_DOMAIN,
+                "LabelEncoder",
+                List.of(strings),
+                List.of(
+                        OnnxProto.texts("keys_strings", keys),
+                        OnnxProto.numbers("values_floats", numbers),
+                        OnnxProto.number("default_float", otherwise)));
     }
 
     /** Selects columns of a matrix. */
@@ -73,8 +151,8 @@ final class OnnxGraph {
         return node("Concat", matrices, integer("axis", 1));
     }
 
-    String cast(String tensor, TensorProto.DataType type) {
-        return node("Cast", List.of(tensor), integer("to", type.getNumber()));
+    String cast(String tensor, Type type) {
+        return node("Cast", List.of(tensor), integer("to", type.number));
     }
 
     /** Limits each value to an interval. */
@@ -87,89 +165,15 @@ final class OnnxGraph {
         return apply("Or", apply("IsNaN", tensor), apply("IsInf", tensor));
     }
 
-    /** Adds an array of constants; returns its name. */
-    String constant(String name, float[] values, long... shape) {
-        ByteBuffer raw = ByteBuffer.allocate(Float.BYTES * values.length).order(ByteOrder.LITTLE_ENDIAN);
-        raw.asFloatBuffer().put(values);
-        graph.addInitializer(tensor(name, TensorProto.DataType.FLOAT_VALUE, raw, shape));
-        return name;
-    }
-
-    /** The same of whole numbers, which count places. */
-    String places(String name, long... values) {
-        ByteBuffer raw = ByteBuffer.allocate(Long.BYTES * values.length).order(ByteOrder.LITTLE_ENDIAN);
-        raw.asLongBuffer().put(values);
-        graph.addInitializer(tensor(name, TensorProto.DataType.INT64_VALUE, raw, values.length));
-        return name;
-    }
-
-    /** Adds a node; returns the name of its output. */
-    String node(String operator, List<String> inputs, AttributeProto... attributes) {
-        String output = operator.toLowerCase(Locale.ROOT) + "_" + graph.getNodeCount();
-        graph.addNode(NodeProto.newBuilder()
-                .setOpType(operator)
-                .setName(output)
-                .addAllInput(inputs)
-                .addOutput(output)
-                .addAllAttribute(List.of(attributes)));
-        return output;
-    }
-
-    /** The model; what the last node gives is its output. */
-    ModelProto finish(long outputs) {
-        int last = graph.getNodeCount() - 1;
-        graph.setNode(last, graph.getNode(last).toBuilder().setOutput(0, OnnxModel.OUTPUT));
-        graph.addOutput(value(OnnxModel.OUTPUT, outputs));
-        return ModelProto.newBuilder()
-                .setIrVersion(IR_VERSION)
-                .setProducerName("quorum")
-                .addOpsetImport(OperatorSetIdProto.newBuilder().setDomain("").setVersion(OnnxModel.OPSET))
-                .setGraph(graph)
-                .build();
-    }
-
-    private static ValueInfoProto value(String name, long... extents) {
-        TensorShapeProto.Builder shape = TensorShapeProto.newBuilder()
-                .addDim(TensorShapeProto.Dimension.newBuilder().setDimParam(BATCH));
-        LongStream.of(extents)
-                .forEach(extent ->
-                        shape.addDim(TensorShapeProto.Dimension.newBuilder().setDimValue(extent)));
-        return ValueInfoProto.newBuilder()
-                .setName(name)
-                .setType(TypeProto.newBuilder()
-                        .setTensorType(TypeProto.Tensor.newBuilder()
-                                .setElemType(TensorProto.DataType.FLOAT_VALUE)
-                                .setShape(shape)))
-                .build();
-    }
-
-    private static TensorProto tensor(String name, int type, ByteBuffer raw, long... shape) {
-        TensorProto.Builder tensor =
-                TensorProto.newBuilder().setName(name).setDataType(type).setRawData(ByteString.copyFrom(raw));
-        LongStream.of(shape).forEach(tensor::addDims);
-        return tensor.build();
-    }
-
-    static AttributeProto integer(String name, long value) {
-        return AttributeProto.newBuilder()
-                .setName(name)
-                .setType(AttributeType.INT)
-                .setI(value)
-                .build();
-    }
-
-    static AttributeProto integers(String name, int... values) {
-        AttributeProto.Builder attribute =
-                AttributeProto.newBuilder().setName(name).setType(AttributeType.INTS);
-        Arrays.stream(values).forEach(attribute::addInts);
-        return attribute.build();
-    }
-
-    static AttributeProto number(String name, float value) {
-        return AttributeProto.newBuilder()
-                .setName(name)
-                .setType(AttributeType.FLOAT)
-                .setF(value)
-                .build();
+    /** Writes the graph as a model. It neither flushes nor closes the stream. */
+    void write(OutputStream out, Map<String, String> metadata) throws IOException {
+        OnnxMessage model = OnnxProto.model(
+                OnnxProto.graph(nodes.stream().map(Node::message).toList(), constants, inputs, outputs),
+                opsets,
+                metadata);
+        if (model.size() > Integer.MAX_VALUE) {
+            throw new IOException("An ONNX file holds at most 2 GB, and this one needs " + model.size() + " bytes");
+        }
+        model.writeTo(out);
     }
 }

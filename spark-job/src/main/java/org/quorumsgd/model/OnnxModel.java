@@ -4,6 +4,9 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
 import org.quorumsgd.data.image.Normalisation;
 import org.quorumsgd.features.Input;
 import org.quorumsgd.features.Preprocessing;
@@ -25,7 +28,19 @@ final class OnnxModel {
     /** The name of the output: probabilities [batch, classes], or numbers [batch, 1]. */
     static final String OUTPUT = "output";
 
+    /** A file holds 2^31 - 1 bytes. This leaves 147 MB of them for the graph and the preprocessing. */
+    private static final long MOST_WEIGHT_BYTES = 2_000_000_000;
+
     private OnnxModel() {}
+
+    /** Returns why a model with so many parameters and statistics cannot be exported, if it cannot. */
+    static Optional<String> obstacle(long values) {
+        long bytes = Float.BYTES * values;
+        return bytes <= MOST_WEIGHT_BYTES
+                ? Optional.empty()
+                : Optional.of(String.format(
+                        Locale.ROOT, "the weights take %.2f GB, and an ONNX file holds at most 2 GB", bytes / 1e9));
+    }
 
     static void write(OutputStream out, Members members, ModelInput input, NetworkLoss loss) throws IOException {
         OnnxGraph graph = new OnnxGraph();
@@ -38,14 +53,15 @@ final class OnnxModel {
             }
         } else {
             List<Integer> shape = Input.dense(members.architecture().inputs()).shape();
-            String pixels = graph.input(shape.get(0), shape.get(1), shape.get(2));
+            String pixels = graph.input(INPUT, OnnxProto.Type.FLOAT, shape.get(0), shape.get(1), shape.get(2));
             predict(
                     graph,
                     OnnxInputs.of(normalize(graph, pixels, ((ModelInput.Pixels) input).normalisation())),
                     members,
                     loss);
         }
-        graph.finish(loss.outputs()).writeTo(out);
+        graph.output(OUTPUT, OnnxProto.Type.FLOAT, loss.outputs());
+        graph.write(out, Map.of());
     }
 
     /** Adds the members and returns the name of their mean prediction: probabilities, or a number in the unit of the training targets. */
@@ -54,7 +70,7 @@ final class OnnxModel {
         for (int member = 0; member < members.count(); member++) {
             String output = OnnxOps.add(graph, inputs, members, member);
             if (loss instanceof CrossEntropy) {
-                output = graph.node("Softmax", List.of(output), OnnxGraph.integer("axis", 1));
+                output = graph.node("Softmax", List.of(output), OnnxProto.integer("axis", 1));
             } else if (loss instanceof Poisson) {
                 output = graph.node("Exp", List.of(output));
             }

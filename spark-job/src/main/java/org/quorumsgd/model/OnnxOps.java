@@ -1,7 +1,7 @@
 package org.quorumsgd.model;
 
-import static org.quorumsgd.model.OnnxGraph.integer;
-import static org.quorumsgd.model.OnnxGraph.integers;
+import static org.quorumsgd.model.OnnxProto.integer;
+import static org.quorumsgd.model.OnnxProto.integers;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -11,7 +11,6 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import onnx.Onnx.AttributeProto;
 import org.quorumsgd.features.Input;
 import org.quorumsgd.network.Layer;
 import org.quorumsgd.network.Op;
@@ -61,7 +60,7 @@ final class OnnxOps {
                     both("strides", conv.stride()),
                     pads(conv.padding()));
         } else if (op instanceof Op.BatchNorm) {
-            return graph.node("BatchNormalization", withArrays(from, layer), OnnxGraph.number("epsilon", (float)
+            return graph.node("BatchNormalization", withArrays(from, layer), OnnxProto.number("epsilon", (float)
                     Op.BatchNorm.EPSILON));
         } else if (op instanceof Op.Activation activation) {
             return switch (activation.function()) {
@@ -72,8 +71,8 @@ final class OnnxOps {
             String gates = withArrays(List.of(), layer).get(0);
             return graph.apply("Mul", from.get(0), graph.apply("Mul", gates, graph.floats(gate.gain())));
         } else if (op instanceof Op.MaxPool pool) {
-            AttributeProto kernel = both("kernel_shape", pool.kernel());
-            AttributeProto strides = both("strides", pool.stride());
+            OnnxMessage kernel = both("kernel_shape", pool.kernel());
+            OnnxMessage strides = both("strides", pool.stride());
             return pool.padding() == 0
                     ? graph.node("MaxPool", from, kernel, strides)
                     : graph.node("MaxPool", from, kernel, strides, pads(pool.padding()));
@@ -123,11 +122,11 @@ final class OnnxOps {
         return Stream.concat(from.stream(), ordered.values().stream()).toList();
     }
 
-    private static AttributeProto both(String name, int extent) {
+    private static OnnxMessage both(String name, int extent) {
         return integers(name, extent, extent);
     }
 
-    private static AttributeProto pads(int padding) {
+    private static OnnxMessage pads(int padding) {
         return integers("pads", padding, padding, padding, padding);
     }
 }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.Serializable;
 import java.io.UncheckedIOException;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.hadoop.fs.Path;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.Model;
@@ -16,10 +17,13 @@ import org.quorumsgd.run.QuorumHash;
 import org.quorumsgd.vector.HeapVector;
 import org.quorumsgd.vector.Vector;
 import org.quorumsgd.vector.VectorStore;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Writes the reported model in all its forms, here or in a task. A failure to write is an answer, as in {@link SaveAgent}. */
 final class SaveModel implements VectorStore.WholeWork<SaveModel.Saved> {
     private static final long serialVersionUID = 1L;
+    private static final Logger LOG = LoggerFactory.getLogger(SaveModel.class);
 
     /** @param failure why the files could not be written; empty where they were */
     record Saved(String sha256, String failure) implements Serializable {}
@@ -44,8 +48,14 @@ final class SaveModel implements VectorStore.WholeWork<SaveModel.Saved> {
             RunDirectory directory = opened != null ? opened : inTask(path);
             Vector parameters = HeapVector.owning(model.parameters().hostValues());
             directory.write(parameters.hostValues());
+            long values = (long) parameters.length() + model.statistics().length();
             for (Map.Entry<String, ModelWriter> file : files.entrySet()) {
-                directory.write(file.getKey(), out -> file.getValue().write(out, parameters, model.statistics()));
+                Optional<String> obstacle = file.getValue().obstacle(values);
+                if (obstacle.isPresent()) {
+                    LOG.warn("{} is not written: {}", file.getKey(), obstacle.get());
+                } else {
+                    directory.write(file.getKey(), out -> file.getValue().write(out, parameters, model.statistics()));
+                }
             }
             return new Saved(QuorumHash.sha256(parameters.hostValues()), "");
         } catch (UnwrittenException e) {

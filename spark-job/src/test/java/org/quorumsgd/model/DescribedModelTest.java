@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import onnx.Onnx.TensorProto;
 import org.apache.commons.rng.UniformRandomProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -153,7 +152,7 @@ final class DescribedModelTest {
     private static float[] onnxRuntime(Members members, NetworkLoss loss, InputBatch batch) throws OrtException {
         OrtEnvironment environment = OrtEnvironment.getEnvironment();
         OnnxGraph graph = new OnnxGraph();
-        String dense = graph.input(2, 9, 8);
+        String dense = graph.input(OnnxModel.INPUT, OnnxProto.Type.FLOAT, 2, 9, 8);
         Map<String, OnnxTensor> feeds = new HashMap<>();
         feeds.put(
                 dense,
@@ -172,14 +171,13 @@ final class DescribedModelTest {
             sparse.put(
                     name,
                     List.of(new OnnxInputs.Entries(
-                            graph.raggedInput(name + ".indices", TensorProto.DataType.INT64, "k"),
-                            graph.raggedInput(name + ".values", TensorProto.DataType.FLOAT, "k"))));
+                            graph.input(name + ".indices", OnnxProto.Type.INT64, "k"),
+                            graph.input(name + ".values", OnnxProto.Type.FLOAT, "k"))));
             feeds.put(name + ".indices", OnnxTensor.createTensor(environment, indices));
             feeds.put(name + ".values", OnnxTensor.createTensor(environment, values));
         }
         OnnxModel.predict(graph, new OnnxInputs(dense, sparse), members, loss);
-        try (OrtSession session =
-                        environment.createSession(graph.finish(loss.outputs()).toByteArray());
+        try (OrtSession session = environment.createSession(OnnxRuntime.bytes(graph, loss.outputs()));
                 OrtSession.Result result = session.run(feeds)) {
             return ((OnnxTensor) result.get(0)).getFloatBuffer().array();
         } finally {

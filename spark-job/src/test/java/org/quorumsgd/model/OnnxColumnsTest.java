@@ -212,7 +212,7 @@ final class OnnxColumnsTest {
         }
         OnnxGraph graph = new OnnxGraph();
         OnnxOps.add(graph, OnnxColumns.features(graph, table), new Members(network, 1, parameters, new float[0]), 0);
-        return graph.finish(table.features()).toByteArray();
+        return OnnxRuntime.bytes(graph, table.features());
     }
 
     private static float[] features(Preprocessing table, InputBatch batch, int row) {

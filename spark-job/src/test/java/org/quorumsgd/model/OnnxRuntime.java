@@ -1,16 +1,35 @@
 package org.quorumsgd.model;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import ai.onnxruntime.OnnxTensor;
 import ai.onnxruntime.OrtEnvironment;
 import ai.onnxruntime.OrtException;
 import ai.onnxruntime.OrtSession;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.FloatBuffer;
 import java.nio.file.Path;
 import java.util.Map;
+import onnx.Onnx.ModelProto;
 
 /** Computes ONNX files by a library that shares nothing with ours. */
 public final class OnnxRuntime {
     private OnnxRuntime() {}
+
+    /** Returns the file of a graph whose last node is its output, and checks that Protocol Buffers would write the same bytes. */
+    static byte[] bytes(OnnxGraph graph, int outputs) {
+        graph.output(OnnxModel.OUTPUT, OnnxProto.Type.FLOAT, outputs);
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        try {
+            graph.write(out, Map.of());
+            assertThat(ModelProto.parseFrom(out.toByteArray()).toByteArray()).isEqualTo(out.toByteArray());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return out.toByteArray();
+    }
 
     /** The outputs for a batch of inputs, row by row. */
     public static float[][] run(Path model, float[] inputs, long... shape) throws OrtException {

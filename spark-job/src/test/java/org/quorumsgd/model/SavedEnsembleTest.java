@@ -138,7 +138,7 @@ public final class SavedEnsembleTest {
         URLClassLoader without = new URLClassLoader(path.toArray(URL[]::new), ClassLoader.getPlatformClassLoader()) {
             @Override
             protected Class<?> findClass(String name) throws ClassNotFoundException {
-                if (name.matches("org\\.(deeplearning4j|bytedeco|nd4j(?!\\.shade\\.protobuf))\\..*")) {
+                if (name.matches("(onnx|org\\.(deeplearning4j|bytedeco|nd4j))\\..*")) {
                     throw new ClassNotFoundException(name);
                 }
                 return super.findClass(name);

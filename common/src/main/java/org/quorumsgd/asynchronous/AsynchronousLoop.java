@@ -163,7 +163,8 @@ public final class AsynchronousLoop implements TrainingLoop {
             end = arrival.time();
         }
         if (!Double.isFinite(now.centre().norm())) {
-            throw new DivergedException("Diverged in round " + (rounds + 1) + ": the server's centre is not finite");
+            throw new DivergedException(
+                    "Diverged in round " + (rounds + 1) + ": the parameter server's vector is not finite");
         }
         server = now;
         reports = newest;

@@ -93,7 +93,7 @@ public record Batch(List<Key<?>> varied, List<Run> runs, List<Contest> contests,
                 problems.invalid(
                         "run of " + file,
                         first.label.isEmpty() ? "cell " + first.cell() : first.label,
-                        "another than in " + seen.get(first.configuration)
+                        "a run that is not also in " + seen.get(first.configuration)
                                 + (repeated.size() > 1 ? "; " + repeated.size() + " runs are in both" : ""));
             }
             batch.runs.forEach(run -> seen.putIfAbsent(run.configuration, file));

@@ -152,7 +152,7 @@ public final class BatchLoader {
             if (same == null || same.configuration().equals(run.configuration())) {
                 distinct.add(run);
             } else {
-                notes.add(run.label() + " would do " + same.label() + " again, and is left out");
+                notes.add(run.label() + " would repeat " + same.label() + ", and is left out");
             }
         }
         return distinct;
@@ -171,7 +171,7 @@ public final class BatchLoader {
             problems.invalid(
                     Keys.MODEL_GPU_ALGORITHMS.name(),
                     String.join(" and ", chosen),
-                    "one of them in all runs of a batch, which share their processes");
+                    "the same value in all runs of a batch, because they share their processes");
         }
     }
 

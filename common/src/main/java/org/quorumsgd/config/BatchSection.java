@@ -210,7 +210,7 @@ final class BatchSection {
                     if (key.isEmpty()) {
                         problems.unknown(keyName, name + " of " + origin);
                     } else if (key.get() == Keys.OUTPUT_DIR) {
-                        problems.invalid(name, keyName, "keys other than output.dir, which all runs share");
+                        problems.invalid(name, keyName, "keys other than output.dir, because all runs share it");
                     } else if (values.put(key.get(), leaf.value) != null) {
                         problems.invalid(name, keyName + " twice", "each key once");
                     }

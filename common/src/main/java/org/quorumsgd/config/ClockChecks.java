@@ -56,24 +56,24 @@ final class ClockChecks {
         if (clock == ClockName.VIRTUAL) {
             look.refuseUnlessANumberAnAgent(Keys.SERVICE_TIME_MULTIPLIERS);
         }
-        String noCommonStep = "0 " + onClock + ", on which agents stand at no common step";
+        String noCommonStep = "0 " + onClock + ", because asynchronous agents have no common step";
         look.refuse(look.value(Keys.PROBE_EVERY_EPOCHS) != 0, Keys.PROBE_EVERY_EPOCHS, noCommonStep);
         look.refuse(look.value(Keys.THEORY_LANCZOS_STEPS) != 0, Keys.THEORY_LANCZOS_STEPS, noCommonStep);
         look.refuse(
                 look.is(Keys.LEARNING_RATE_SCHEDULE, ScheduleName.PLATEAU),
                 Keys.LEARNING_RATE_SCHEDULE,
-                "another one " + onClock + ", on which agents are not judged");
+                "another schedule " + onClock + ", because asynchronous agents are not evaluated individually");
         look.refuse(
                 look.is(Keys.DEADLINE_ACTION, DeadlineAction.QUORUM_FRACTION),
                 Keys.DEADLINE_ACTION,
-                "wait or speculate " + onClock + ", on which nobody waits for all agents");
+                "wait or speculate " + onClock + ", because asynchronous training never waits for all agents");
         look.refuse(
                 look.value(Keys.OPTIMISER_NAME).isAdam(),
                 Keys.OPTIMISER_NAME,
                 "sgd, heavy-ball or nesterov " + onClock);
         boolean sgd = look.is(Keys.OPTIMISER_NAME, OptimiserName.SGD);
         if (algorithm == Algorithm.MDOWNPOUR) {
-            String because = " with algorithm = mdownpour, whose momentum is the server's";
+            String because = " with algorithm = mdownpour, which keeps its momentum on the parameter server";
             look.refuse(look.value(Keys.COUPLING_PERIOD) != 1, Keys.COUPLING_PERIOD, "1" + because);
             look.refuse(!sgd, Keys.OPTIMISER_NAME, "sgd" + because);
         }

@@ -20,7 +20,7 @@ final class CrossChecks {
             look -> look.refuse(
                     !look.value(Keys.OPTIMISER_NAME).hasMomentum() && look.value(Keys.COUPLING_VELOCITY_GAIN) != 0,
                     Keys.COUPLING_VELOCITY_GAIN,
-                    "0 with optimiser.name = " + look.value(Keys.OPTIMISER_NAME).label() + ", which has no velocity"),
+                    "0 with optimiser.name = " + look.value(Keys.OPTIMISER_NAME).label() + ", which has no momentum"),
             CrossChecks::messagesAreOfAllPositionsAndNothingElse,
             CrossChecks::judgingNeedsValidationData,
             look -> look.refuse(
@@ -40,17 +40,17 @@ final class CrossChecks {
             look -> look.refuse(
                     !look.is(Keys.MODEL_PRECISION, Precision.FLOAT32) && !isPresetOfTorch(look),
                     Keys.MODEL_PRECISION,
-                    "float32 without model.backend = torch and a preset"),
+                    "float32, unless the model is a preset with model.backend = torch"),
             look -> look.refuse(
                     !look.is(Keys.MODEL_GPU_ALGORITHMS, GpuAlgorithms.DETERMINISTIC) && !isPresetOfTorch(look),
                     Keys.MODEL_GPU_ALGORITHMS,
-                    "deterministic without model.backend = torch and a preset"),
+                    "deterministic, unless the model is a preset with model.backend = torch"),
             CrossChecks::theTablePresetAndJavaGoTogether,
             CrossChecks::filesHaveAPath,
             look -> look.refuse(
                     !look.value(Keys.MODEL_LOSS).isOfClasses() && !look.is(Keys.DATA_FORMAT, DataFormat.TABLE),
                     Keys.MODEL_LOSS,
-                    "cross-entropy without data.format = table"),
+                    "cross-entropy, unless data.format = table"),
             look -> look.refuse(
                     look.is(Keys.SIMULATION_LOSS, LossName.WAVY_DOUBLE_WELL) && !look.is(Keys.SIMULATION_DIMENSION, 1),
                     Keys.SIMULATION_DIMENSION,
@@ -129,7 +129,7 @@ final class CrossChecks {
                     look.is(Keys.ALGORITHM, Algorithm.SD_QSGD)
                             && look.is(Keys.STATE_MEASURE, SuccessMeasure.VALIDATION_ERROR),
                     Keys.STATE_MEASURE,
-                    "another one with problem = quadratic, which has nothing to classify");
+                    "another metric with problem = quadratic, which has nothing to classify");
         }
     }
 
@@ -143,7 +143,7 @@ final class CrossChecks {
                         && look.value(Keys.DATA_VALIDATION_FRACTION) == 0
                         && look.value(Keys.DATA_SPLIT_COLUMN).isEmpty(),
                 Keys.DATA_VALIDATION_FRACTION,
-                "> 0 where agents are judged: sd-qsgd, plateau, evaluation.each-agent");
+                "> 0, because sd-qsgd, the plateau schedule and evaluation.each-agent evaluate agents on validation data");
     }
 
     private static void torchScriptsAreTakenAsTheyAre(Inspection look) {
@@ -152,7 +152,7 @@ final class CrossChecks {
             look.refuse(
                     !look.is(Keys.START, StartPoint.COMMON),
                     Keys.START,
-                    "common" + script + "holds the parameters that all agents start at");
+                    "common" + script + "holds the initial parameters of all agents");
             look.refuse(
                     look.value(Keys.MODEL_DROPOUT) != 0, Keys.MODEL_DROPOUT, "0" + script + "has dropout of its own");
             look.refuse(
@@ -209,7 +209,7 @@ final class CrossChecks {
             look.refuse(
                     look.value(Keys.COUPLING_VELOCITY_GAIN) != 0,
                     Keys.COUPLING_VELOCITY_GAIN,
-                    "0" + with + "which shorten positions only");
+                    "0" + with + "which compress only the parameters, not the momentum");
         }
     }
 }

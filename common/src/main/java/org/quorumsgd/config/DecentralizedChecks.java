@@ -14,7 +14,7 @@ final class DecentralizedChecks {
         look.refuse(
                 !look.is(Keys.START, StartPoint.COMMON),
                 Keys.START,
-                "common with algorithm = dasgd, whose agents exchange gradients alone and would stay apart");
+                "common with algorithm = dasgd, whose agents exchange only gradients and would never meet");
         int agents = look.value(Keys.AGENTS);
         look.refuse(
                 look.is(Keys.TOPOLOGY_GRAPH, TopologyName.TORUS) && !isProduct(agents),

@@ -39,7 +39,7 @@ final class Inspection {
     void refuseUnlessANumberAnAgent(Key<? extends List<?>> key) {
         int agents = value(Keys.AGENTS);
         int size = value(key).size();
-        refuse(size != 0 && size != agents, key, "[] or " + agents + " numbers, one an agent");
+        refuse(size != 0 && size != agents, key, "[] or " + agents + " numbers, one per agent");
     }
 
     List<String> refused() {

@@ -32,13 +32,14 @@ final class Warnings {
             return share + momentum >= 1 || configuration.value(Keys.OUTER_LEARNING_RATE) < 2 * (1 - momentum)
                     ? Optional.empty()
                     : Optional.of("exchange.top-k = " + share
-                            + " may make the outer step unstable over hundreds of rounds: it tells a parameter less often than outer.momentum = "
-                            + momentum + " forgets it");
+                            + " may make the outer step unstable over hundreds of rounds: it sends a parameter too rarely for outer.momentum = "
+                            + momentum);
         }
         double alpha = CouplingStrength.largest(configuration);
         return algorithm.hasGain() && alpha > share
                 ? Optional.of("exchange.top-k = " + share + " slows learning: a coupling of learning rate x gain = "
-                        + rounded(alpha) + " pulls moves back before they are told (little up to " + share + ")")
+                        + rounded(alpha) + " undoes updates before they are sent (the effect is small up to " + share
+                        + ")")
                 : Optional.empty();
     }
 

@@ -12,12 +12,12 @@ public final class AgentsTable {
     public static final Column VALIDATION_LOSS =
             COLUMNS.doubles("validation_loss", "loss of the agent's own model on the validation split");
     public static final Column DISTANCE_TO_CENTER =
-            COLUMNS.doubles("distance_to_center", "|x^i - xbar|, agent to centre of mass");
+            COLUMNS.doubles("distance_to_center", "|x^i - xbar|, distance of the agent from the centre of mass");
     public static final Column LEARNING_RATE = COLUMNS.doubles("learning_rate", "learning rate eta of the agent");
     public static final Column STALENESS = COLUMNS.longs(
             "staleness",
-            "rounds by which the quorum the agent saw is old; above 0: an earlier report stands in for a late one; in asynchronous"
-                    + " runs the commits of others between pull and commit of the agent's last commit");
+            "age in rounds of the quorum variable that the agent used, above 0 if an earlier report replaced a late one; in asynchronous"
+                    + " runs, the number of other commits between the agent's last pull and commit");
     public static final Column STEP_SECONDS =
             COLUMNS.doubles("step_seconds", "s", "the agent's compute time per local step");
     public static final Column GRADIENT_NORM =
@@ -26,10 +26,9 @@ public final class AgentsTable {
     public static final Column COUPLING_GAIN = COLUMNS.doubles(
             "coupling_gain", "gain k^j of the agent, its weight in the common signal, before coupling.beta-limit");
 
-    public static final Column EXECUTOR =
-            COLUMNS.strings("executor", "Spark's number of the executor that ran the agent");
+    public static final Column EXECUTOR = COLUMNS.strings("executor", "Spark's ID of the executor that ran the agent");
     public static final Column DEVICE =
-            COLUMNS.strings("device", "what the agent's arithmetic ran on: cpu, or a GPU and its memory");
+            COLUMNS.strings("device", "device that the agent computed on: cpu, or a GPU and its memory");
 
     public static final TableSchema SCHEMA = COLUMNS.build();
 

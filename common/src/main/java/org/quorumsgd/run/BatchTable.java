@@ -23,8 +23,8 @@ public final class BatchTable {
     public BatchTable(Iterable<String> variedKeys) {
         TableSchema.Builder columns = TableSchema.named("batch");
         columns.strings(RUN, "directory of the run, below that of the batch");
-        columns.strings(CELL, "the same for the same values of all keys, in whatever batch");
-        columns.strings(GROUP, "the same for runs that differ in their seed only");
+        columns.strings(CELL, "hash of the run's configuration; equal configurations have the same hash in any batch");
+        columns.strings(GROUP, "equal for runs that differ only in their seed");
         for (String key : variedKeys) {
             if (SUMMARY.position(key) == null) {
                 columns.strings(key, "value of the key in this run");
@@ -97,7 +97,7 @@ public final class BatchTable {
 
     private static TableSchema summaryColumns() {
         TableSchema.Builder columns = TableSchema.named("summary");
-        columns.strings(STATUS, "how the run ended; pending: not begun yet");
+        columns.strings(STATUS, "how the run ended; pending if it has not started");
         columns.strings("algorithm", "algorithm");
         columns.longs("agents", "number of agents p");
         columns.longs("rounds", "rounds completed");
@@ -106,25 +106,28 @@ public final class BatchTable {
         columns.doubles("train_loss", "mean of the agents' minibatch losses in the last logged round");
         columns.doubles("validation_loss", "loss of the quorum model on the validation split");
         columns.doubles(
-                "validation_error", "misclassified fraction of the validation split, quorum model; of numbers 1 - R2");
+                "validation_error",
+                "misclassified fraction of the validation split, quorum model; 1 - R2 for regression");
         columns.doubles("test_loss", "loss of the quorum model on the test split");
-        columns.doubles("test_error", "misclassified fraction of the test split, quorum model; of numbers 1 - R2");
+        columns.doubles("test_error", "misclassified fraction of the test split, quorum model; 1 - R2 for regression");
         columns.doubles("spread", "(1/p) sum_i |x^i - xbar|^2 at the end");
         columns.doubles("images_per_second", "1/s", "training examples of all agents per second of the rounds");
         columns.doubles("overhead_fraction", "share of the rounds' wall time outside the slowest agent's compute");
-        columns.doubles("evaluation_fraction", "share of the wall time spent on judging models and probing gradients");
+        columns.doubles("evaluation_fraction", "share of the wall time spent evaluating models and probing gradients");
         columns.doubles("seconds", "s", "wall time of the run");
         columns.strings("quorum_sha256", "SHA-256 of the final quorum vector");
-        columns.strings(REASON, "why the run ended before its time; empty for a run that is done");
+        columns.strings(REASON, "why the run ended early; empty for a run that is done");
         columns.doubles("mean_staleness", "mean staleness of all commits; asynchronous runs");
-        columns.doubles("rms_staleness", "root of the mean of the staleness squared");
+        columns.doubles("rms_staleness", "root mean square of the staleness");
         columns.longs("largest_staleness", "largest staleness");
-        columns.doubles("implicit_momentum", "momentum that asynchrony gives the centre's path, where it can be told");
+        columns.doubles(
+                "implicit_momentum",
+                "momentum that asynchrony adds to the parameter server's updates, where it can be estimated");
         columns.doubles("implicit_momentum_error", "standard error of the implicit momentum");
-        columns.doubles(TEST + "auc", "area under the ROC curve of two classes on the test split");
-        columns.doubles(TEST + "rmse", "root mean square error of numbers on the test split, in the label's unit");
-        columns.doubles(TEST + "mae", "mean absolute error of numbers on the test split, in the label's unit");
-        columns.doubles(TEST + "r2", "R2 of numbers on the test split");
+        columns.doubles(TEST + "auc", "area under the ROC curve on the test split, for binary classification");
+        columns.doubles(TEST + "rmse", "root mean square error of a regression on the test split, in the label's unit");
+        columns.doubles(TEST + "mae", "mean absolute error of a regression on the test split, in the label's unit");
+        columns.doubles(TEST + "r2", "R2 of a regression on the test split");
         columns.doubles(CHOSEN_EPOCH, "epoch of the delivered model, to which the validation and test metrics belong");
         return columns.build();
     }

@@ -5,11 +5,12 @@ public final class BenchTable {
     private static final TableSchema.Builder COLUMNS = TableSchema.named("bench");
 
     public static final Column COMPARISON = COLUMNS.strings("comparison", "name of the comparison");
-    public static final Column WHAT = COLUMNS.strings("what", "what is measured, or whose ratio");
+    public static final Column WHAT =
+            COLUMNS.strings("what", "the subject that is measured, or the two subjects of a ratio");
     public static final Column UNIT = COLUMNS.strings("unit", "unit of the numbers");
     public static final Column MEDIAN = COLUMNS.doubles("median", "median over the repetitions");
-    public static final Column MINIMUM = COLUMNS.doubles("minimum", "least of the repetitions");
-    public static final Column MAXIMUM = COLUMNS.doubles("maximum", "greatest of the repetitions");
+    public static final Column MINIMUM = COLUMNS.doubles("minimum", "minimum over the repetitions");
+    public static final Column MAXIMUM = COLUMNS.doubles("maximum", "maximum over the repetitions");
     public static final Column SAMPLES = COLUMNS.longs("samples", "number of repetitions");
     public static final Column SIDE = COLUMNS.strings("side", ">= or <=; empty without a target");
     public static final Column TARGET = COLUMNS.doubles("target", "what the median is to reach");

@@ -119,7 +119,7 @@ public record CheckpointState(
         CheckpointState state = Json.read(file, json, CheckpointState.class);
         if (state.version != null && state.version > VERSION) {
             throw InvalidInputException.of("Invalid version of " + file + ": " + state.version + " (expected at most "
-                    + VERSION + "; a later Quorum reads it)");
+                    + VERSION + "; this file needs a newer Quorum)");
         }
         return state;
     }

@@ -97,14 +97,14 @@ final class CsvRecords {
         try {
             int c = in.read();
             if (++length > MAX_RECORD_CHARACTERS) {
-                throw invalid("a record over " + MAX_RECORD_CHARACTERS + " characters", "a table of Quorum");
+                throw invalid("a record over " + MAX_RECORD_CHARACTERS + " characters", "a table that Quorum wrote");
             }
             if (c == '\n') {
                 nextLine++;
             }
             return c;
         } catch (CharacterCodingException e) {
-            throw invalid("bytes that are no UTF-8", "UTF-8");
+            throw invalid("bytes that are not UTF-8", "UTF-8");
         }
     }
 

@@ -6,7 +6,7 @@ public final class CurvesTable {
 
     public static final Column GAIN = COLUMNS.doubles("gain", "1 / learning rate", "coupling gain k");
     public static final Column STEP = COLUMNS.longs("step", "steps done");
-    public static final Column LEARNING_RATE = COLUMNS.doubles("learning_rate", "eta of the step to come");
+    public static final Column LEARNING_RATE = COLUMNS.doubles("learning_rate", "learning rate eta of the next step");
     public static final Column LOSS = COLUMNS.doubles("loss", "loss of the quorum variable, mean");
     public static final Column LOSS_DEVIATION =
             COLUMNS.doubles("loss_deviation", "standard deviation of that loss over the simulations");
@@ -14,7 +14,7 @@ public final class CurvesTable {
     public static final Column CENTRE_LOSS =
             COLUMNS.doubles("centre_loss", "loss of the centre of mass, mean; with QSGD the same as loss");
     public static final Column SPREAD_THEORY = COLUMNS.doubles(
-            "spread_theory", "the spread at rest on a flat loss, without momentum; empty where there is none");
+            "spread_theory", "the stationary spread on a flat loss, without momentum; empty where there is none");
 
     public static final TableSchema SCHEMA = COLUMNS.build();
 

@@ -132,7 +132,7 @@ public record EvaluationReport(
         EvaluationReport report = Json.read(file, json, EvaluationReport.class);
         if (report.version > VERSION) {
             throw InvalidInputException.of("Invalid version of " + file + ": " + report.version + " (expected at most "
-                    + VERSION + "; a later Quorum reads it)");
+                    + VERSION + "; this file needs a newer Quorum)");
         }
         return report;
     }

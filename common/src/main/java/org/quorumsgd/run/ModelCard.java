@@ -125,7 +125,7 @@ public record ModelCard(
     private void check(String source) {
         Problems problems = new Problems();
         if (version < 1 || version > VERSION) {
-            problems.invalid("version of " + source, version, "1 to " + VERSION + "; a later Quorum reads it");
+            problems.invalid("version of " + source, version, "1 to " + VERSION + "; this file needs a newer Quorum");
         }
         if (members != null && members < 1) {
             problems.invalid("members in " + source, members, "at least 1");

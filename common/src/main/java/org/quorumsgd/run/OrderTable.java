@@ -7,8 +7,8 @@ public final class OrderTable {
     public static final Column COMMIT = COLUMNS.longs("commit", "the commit's number, from 1");
     public static final Column AGENT = COLUMNS.longs("agent", "the agent that committed, from 0");
     public static final Column ROUND = COLUMNS.longs("round", "round that the commit is part of");
-    public static final Column STALENESS = COLUMNS.longs("staleness", "commits of others since the agent pulled");
-    public static final Column SECONDS = COLUMNS.doubles("seconds", "s", "when it came, since the agents began");
+    public static final Column STALENESS = COLUMNS.longs("staleness", "number of other commits since the agent's pull");
+    public static final Column SECONDS = COLUMNS.doubles("seconds", "s", "time of the commit since the agents started");
 
     public static final TableSchema SCHEMA = COLUMNS.build();
 

@@ -13,15 +13,16 @@ public final class RoundsTable {
     public static final Column VALIDATION_LOSS =
             COLUMNS.doubles("validation_loss", "loss of the reported model on the validation split");
     public static final Column VALIDATION_ERROR = COLUMNS.doubles(
-            "validation_error", "misclassified fraction of the validation split, reported model; of numbers 1 - R2");
+            "validation_error",
+            "misclassified fraction of the validation split, reported model; 1 - R2 for regression");
     public static final Column TEST_LOSS = COLUMNS.doubles("test_loss", "loss of the reported model on the test split");
     public static final Column TEST_ERROR = COLUMNS.doubles(
-            "test_error", "misclassified fraction of the test split, reported model; of numbers 1 - R2");
+            "test_error", "misclassified fraction of the test split, reported model; 1 - R2 for regression");
     public static final Column SPREAD =
             COLUMNS.doubles("spread", "(1/p) sum_i |x^i - xbar|^2, mean squared distance of the agents to the centre");
     public static final Column CENTER_NORM = COLUMNS.doubles("center_norm", "|xbar|, norm of the centre of mass");
-    public static final Column CENTER_QUORUM_DISTANCE =
-            COLUMNS.doubles("center_quorum_distance", "|xbar - q|, centre of mass to quorum variable");
+    public static final Column CENTER_QUORUM_DISTANCE = COLUMNS.doubles(
+            "center_quorum_distance", "|xbar - q|, distance between the centre of mass and the quorum variable");
     public static final Column GRADIENT_NORM = COLUMNS.doubles(
             "gradient_norm",
             "mean over agents (commits in asynchronous runs) and local steps of the norm of the minibatch gradient");
@@ -34,8 +35,8 @@ public final class RoundsTable {
             "overhead_seconds",
             "s",
             "the round's wall time minus the slowest agent's compute time, at least 0; not in asynchronous runs");
-    public static final Column IMAGES_PER_SECOND =
-            COLUMNS.doubles("images_per_second", "1/s", "training examples all agents used per second of wall time");
+    public static final Column IMAGES_PER_SECOND = COLUMNS.doubles(
+            "images_per_second", "1/s", "training examples processed by all agents per second of wall time");
     public static final Column SLOWEST_AGENT_SECONDS = COLUMNS.doubles(
             "slowest_agent_seconds", "s", "compute time of the slowest agent in this round; not in asynchronous runs");
 
@@ -60,19 +61,19 @@ public final class RoundsTable {
 
     public static final Column MEAN_STALENESS = COLUMNS.doubles(
             "mean_staleness",
-            "mean over the round's commits of the commits of others since the pull; asynchronous runs");
+            "mean staleness of the round's commits, counted in other commits since the pull; asynchronous runs");
     public static final Column LARGEST_STALENESS =
-            COLUMNS.longs("largest_staleness", "largest of the same in this round");
+            COLUMNS.longs("largest_staleness", "largest staleness in this round");
     public static final Column VIRTUAL_TIME = COLUMNS.doubles(
             "virtual_time",
             "service times",
             "time on the virtual clock at the round's end, in mean service times before multipliers");
 
     public static final Column RMS_STALENESS = COLUMNS.doubles(
-            "rms_staleness", "root of the mean over the round's commits of the staleness squared; asynchronous runs");
+            "rms_staleness", "root mean square of the staleness of the round's commits; asynchronous runs");
     public static final Column CENTRAL_ENERGY = COLUMNS.doubles(
             "central_energy",
-            "gem: 1/2 |W' - s|^2, how far the centre is from where the agent counts from; mean over the round's commits");
+            "gem: 1/2 |W' - s|^2, the parameter server's distance from the agent's reference point; mean over the round's commits");
     public static final Column PROXY_ENERGY = COLUMNS.doubles(
             "proxy_energy",
             "gem: 1/2 |kappa m|^2 of the committing agent's own momentum m; mean over the round's commits");
@@ -89,7 +90,7 @@ public final class RoundsTable {
     public static final Column DEVICE_BYTES = COLUMNS.longs(
             "device_bytes",
             "B",
-            "bytes that crossed between hosts and devices in this round, all agents; of agents on a device, not in asynchronous runs");
+            "bytes that all agents copied between hosts and GPUs in this round; only on GPUs, and not in asynchronous runs");
 
     public static final TableSchema SCHEMA = COLUMNS.build();
 

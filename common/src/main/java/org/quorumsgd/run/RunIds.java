@@ -37,7 +37,7 @@ public final class RunIds {
     /** Adds a problem unless {@code id} can name one directory inside the output directory. */
     public static void check(String id, Problems problems) {
         if (!VALID.matcher(id).matches()) {
-            problems.invalid("run id", id, "1 to 128 of the characters A-Z a-z 0-9 . _ = , -, the first not .");
+            problems.invalid("run id", id, "1 to 128 of the characters A-Z a-z 0-9 . _ = , -, not starting with a dot");
         }
     }
 }

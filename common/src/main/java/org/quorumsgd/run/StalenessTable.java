@@ -7,9 +7,9 @@ public final class StalenessTable {
     public static final Column AGENT = COLUMNS.longs("agent", "the agent that committed, from 0");
     public static final Column STALENESS = COLUMNS.longs(
             "staleness",
-            "commits of others since the agent pulled; dasgd: gradients that were there and not in the model that this one is of");
+            "number of other commits since the agent's pull; dasgd: existing gradients that the model lacked when this one was computed");
     public static final Column COMMITS =
-            COLUMNS.longs("commits", "how many commits of the agent were as stale; dasgd: how many gradients");
+            COLUMNS.longs("commits", "number of the agent's commits with this staleness; dasgd: number of gradients");
 
     public static final TableSchema SCHEMA = COLUMNS.build();
 

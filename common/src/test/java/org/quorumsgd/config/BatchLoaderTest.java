@@ -50,8 +50,7 @@ final class BatchLoaderTest {
         Batch batch =
                 load("batch { runs = [{ label = A }, { label = B, algorithm = none }], grid.coupling.gain = [0, 1] }");
         assertThat(labels(batch)).containsExactly("A,coupling.gain=0", "A,coupling.gain=1", "B,coupling.gain=0");
-        assertThat(batch.notes())
-                .containsExactly("B,coupling.gain=1 would do B,coupling.gain=0 again, and is left out");
+        assertThat(batch.notes()).containsExactly("B,coupling.gain=1 would repeat B,coupling.gain=0, and is left out");
         assertThat(load("batch.runs = [{ label = A }, { label = B }]").runs()).hasSize(2);
     }
 
@@ -248,7 +247,7 @@ final class BatchLoaderTest {
                 "Invalid batch.grid: coupling.gain twice (expected each key once)");
         assertProblems(
                 "batch.grid.output.dir = [a, b]",
-                "Invalid batch.grid: output.dir (expected keys other than output.dir, which all runs share)");
+                "Invalid batch.grid: output.dir (expected keys other than output.dir, because all runs share it)");
         assertProblems(
                 "batch.runs = []", "Invalid batch.runs: [] (expected a list of runs, each { label, keys and values })");
         assertProblems(
@@ -268,7 +267,7 @@ final class BatchLoaderTest {
         assertProblems(
                 grid.formatted("torch", "deterministic, fast"),
                 "Invalid model.gpu-algorithms: deterministic and fast"
-                        + " (expected one of them in all runs of a batch, which share their processes)");
+                        + " (expected the same value in all runs of a batch, because they share their processes)");
         assertThat(BatchLoader.fromText(grid.formatted("torch", "fast"), "test", List.of())
                         .runs())
                 .hasSize(1);

@@ -44,14 +44,14 @@ class ClockChecksTest {
                 "quorum.filter = second-order        | Invalid quorum.filter: second-order (expected low-pass, the default, with clock = virtual)",
                 "evaluation.each-agent = true        | Invalid evaluation.each-agent: true (expected false, the default, with clock = virtual)",
                 "batch-sizes = [1, 2, 3, 4]          | Invalid batch-sizes: [1, 2, 3, 4] (expected [], the default, with clock = virtual)",
-                "probe.every-epochs = 1              | Invalid probe.every-epochs: 1.0 (expected 0 with clock = virtual, on which agents stand at no common step)",
-                "theory.lanczos-steps = 5            | Invalid theory.lanczos-steps: 5 (expected 0 with clock = virtual, on which agents stand at no common step)",
-                "learning-rate.schedule = plateau    | Invalid learning-rate.schedule: plateau (expected another one with clock = virtual, on which agents are not judged)",
-                "deadline.action = quorum-fraction   | Invalid deadline.action: quorum-fraction (expected wait or speculate with clock = virtual, on which nobody waits for all agents)",
+                "probe.every-epochs = 1              | Invalid probe.every-epochs: 1.0 (expected 0 with clock = virtual, because asynchronous agents have no common step)",
+                "theory.lanczos-steps = 5            | Invalid theory.lanczos-steps: 5 (expected 0 with clock = virtual, because asynchronous agents have no common step)",
+                "learning-rate.schedule = plateau    | Invalid learning-rate.schedule: plateau (expected another schedule with clock = virtual, because asynchronous agents are not evaluated individually)",
+                "deadline.action = quorum-fraction   | Invalid deadline.action: quorum-fraction (expected wait or speculate with clock = virtual, because asynchronous training never waits for all agents)",
                 "gradient.prefetch = false           | Invalid gradient.prefetch: false (expected true, the default, with clock = virtual)",
                 "probe.batch-size = 7                | Invalid probe.batch-size: 7 (expected 256, the default, with clock = virtual)",
                 "lineage.cut-every-rounds = 3        | Invalid lineage.cut-every-rounds: 3 (expected 20, the default, with clock = virtual)",
-                "service-time.multipliers = [1, 2]   | Invalid service-time.multipliers: [1.0, 2.0] (expected [] or 4 numbers, one an agent)",
+                "service-time.multipliers = [1, 2]   | Invalid service-time.multipliers: [1.0, 2.0] (expected [] or 4 numbers, one per agent)",
             })
     void whatAgentsCanOnlyDoTogetherIsRefused(String setting, String problem) {
         assertThat(problems("algorithm = easgd, clock = virtual, " + setting)).containsExactly(problem);
@@ -79,9 +79,9 @@ class ClockChecksTest {
         assertThat(configuration.value(Keys.OPTIMISER_MOMENTUM)).isZero();
         assertThat(problems("algorithm = mdownpour, coupling.period = 2, optimiser.name = nesterov"))
                 .containsExactly(
-                        "Invalid coupling.period: 2 (expected 1 with algorithm = mdownpour, whose momentum is the server's)",
-                        "Invalid optimiser.name: nesterov (expected sgd with algorithm = mdownpour, whose momentum is the"
-                                + " server's)");
+                        "Invalid coupling.period: 2 (expected 1 with algorithm = mdownpour, which keeps its momentum on the parameter server)",
+                        "Invalid optimiser.name: nesterov (expected sgd with algorithm = mdownpour, which keeps its"
+                                + " momentum on the parameter server)");
     }
 
     @Test

@@ -192,8 +192,8 @@ class CrossChecksTest {
     void listsHaveOneNumberAnAgent() {
         assertThat(problems("agents = 3, batch-sizes = [1, 2], learning-rate.multipliers = [1, 1, 1, 1]"))
                 .containsExactly(
-                        "Invalid batch-sizes: [1, 2] (expected [] or 3 numbers, one an agent)",
-                        "Invalid learning-rate.multipliers: [1.0, 1.0, 1.0, 1.0] (expected [] or 3 numbers, one an agent)");
+                        "Invalid batch-sizes: [1, 2] (expected [] or 3 numbers, one per agent)",
+                        "Invalid learning-rate.multipliers: [1.0, 1.0, 1.0, 1.0] (expected [] or 3 numbers, one per agent)");
         assertThatCode(() -> load("agents = 2, batch-sizes = [1, 2], learning-rate.multipliers = []"))
                 .doesNotThrowAnyException();
     }
@@ -204,10 +204,11 @@ class CrossChecksTest {
                 .containsExactly("Invalid quorum.filter: second-order (expected none with algorithm = qsgd)");
         assertThat(problems("optimiser.name = sgd, coupling.velocity-gain = 1"))
                 .containsExactly(
-                        "Invalid coupling.velocity-gain: 1.0 (expected 0 with optimiser.name = sgd, which has no velocity)");
+                        "Invalid coupling.velocity-gain: 1.0 (expected 0 with optimiser.name = sgd, which has no momentum)");
         assertThat(problems("algorithm = sd-qsgd, data.validation-fraction = 0"))
-                .containsExactly("Invalid data.validation-fraction: 0.0 (expected > 0 where agents are judged:"
-                        + " sd-qsgd, plateau, evaluation.each-agent)");
+                .containsExactly(
+                        "Invalid data.validation-fraction: 0.0 (expected > 0, because sd-qsgd, the plateau schedule"
+                                + " and evaluation.each-agent evaluate agents on validation data)");
         assertThatCode(() -> load("problem = quadratic, algorithm = sd-qsgd, data.validation-fraction = 0"))
                 .doesNotThrowAnyException();
     }
@@ -267,7 +268,7 @@ class CrossChecksTest {
                         + " state-dependent.measure = validation-error"))
                 .containsExactly(
                         "Invalid batch-sizes: [1, 2] (expected [] with problem = quadratic)",
-                        "Invalid state-dependent.measure: validation-error (expected another one with problem ="
+                        "Invalid state-dependent.measure: validation-error (expected another metric with problem ="
                                 + " quadratic, which has nothing to classify)");
         assertThat(load("problem = quadratic, algorithm = sd-qsgd").warnings()).isEmpty();
     }

@@ -33,7 +33,7 @@ final class DecentralizedChecksTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "start = own                              | Invalid start: own (expected common with algorithm = dasgd, whose agents exchange gradients alone and would stay apart)",
+                "start = own                              | Invalid start: own (expected common with algorithm = dasgd, whose agents exchange only gradients and would never meet)",
                 "topology { graph = random-regular, degree = 4 } | Invalid topology.degree: 4 (expected a number from 2 to 3 with topology.graph = random-regular and 4 agents)",
                 "topology.graph = random-regular, agents = 5 | Invalid topology.degree: 3 (expected an even number from 2 to 4 with topology.graph = random-regular and 5 agents)",
                 "topology.graph = random-regular, agents = 2 | Invalid agents: 2 (expected at least 3 with topology.graph = random-regular)",
@@ -41,7 +41,7 @@ final class DecentralizedChecksTest {
                 "topology.graph = file                    | Invalid topology.file: null (expected a value with topology.graph = file)",
                 "topology.graph = star                    | Invalid topology.graph: star (expected one of all-to-all, ring, torus, random-regular, file)",
                 "link-delay.mean = -1                     | Invalid link-delay.mean: -1 (expected a finite number >= 0)",
-                "link-delay { mean = 1, multipliers = [1, 2] } | Invalid link-delay.multipliers: [1.0, 2.0] (expected [] or 4 numbers, one an agent)",
+                "link-delay { mean = 1, multipliers = [1, 2] } | Invalid link-delay.multipliers: [1.0, 2.0] (expected [] or 4 numbers, one per agent)",
                 "clock = none                             | Invalid clock: none (expected virtual with algorithm = dasgd)",
             })
     void whatDoesNotGoTogetherIsNamed(String settings, String problem) {

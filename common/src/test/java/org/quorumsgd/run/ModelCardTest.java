@@ -47,7 +47,8 @@ final class ModelCardTest {
                 .replace("2.0", "0.0")
                 .replace("\"0\", \"1\", \"2\"", "\"0\"");
         assertThatThrownBy(() -> ModelCard.fromJson("model.json", broken.getBytes(UTF_8)))
-                .hasMessageContaining("Invalid version of model.json: 3 (expected 1 to 2; a later Quorum reads it)")
+                .hasMessageContaining(
+                        "Invalid version of model.json: 3 (expected 1 to 2; this file needs a newer Quorum)")
                 .hasMessageContaining("Invalid file in model.json: ../model.pt (expected the name of a file beside it)")
                 .hasMessageContaining("Invalid input in model.json: [3, 32, 0] (expected three extents of at least 1)")
                 .hasMessageContaining("Invalid mean in model.json: [0.1, 0.33333334, NaN] (expected finite numbers)")

@@ -194,7 +194,7 @@ class TableTest {
         assertThatThrownBy(
                         () -> TableReader.readAll("rounds.csv", new ByteArrayInputStream(latin1), RoundsTable.SCHEMA))
                 .isInstanceOf(InvalidInputException.class)
-                .hasMessageContaining("bytes that are no UTF-8 (expected UTF-8)");
+                .hasMessageContaining("bytes that are not UTF-8 (expected UTF-8)");
     }
 
     private static Row agent(String host) {

@@ -42,7 +42,7 @@ final class EarlierExport {
         boolean own = directory.has(csv) && isTable(table, csv);
         for (String file : List.of(csv, parquet)) {
             if (directory.isTaken(file) && !own) {
-                problems.invalid("--to", directory + "/" + file, "no such file, or that of an earlier export");
+                problems.invalid("--to", directory + "/" + file, "a new file, or one that an earlier export wrote");
             }
         }
     }

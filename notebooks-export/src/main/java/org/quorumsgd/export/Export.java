@@ -85,7 +85,7 @@ public final class Export {
         }
         for (Directory inside : to.subdirectories()) {
             if (names().contains(inside.name()) && !OwnFiles.mayWriteFigure(inside, FIGURE)) {
-                problems.invalid("--to", inside + "/" + FIGURE, "no such pictures, or those of an earlier export");
+                problems.invalid("--to", inside + "/" + FIGURE, "new figure files, or those of an earlier export");
             }
         }
         EarlierExport earlier = new EarlierExport(to);

@@ -24,8 +24,8 @@ final class SummaryTable {
     static final Column PARAMETERS = new Column("parameters", "", Column.Type.LONG, "length n of the vectors");
     static final Column SPREAD_BOUND = new Column(
             "spread_bound", "", Column.Type.DOUBLE, "bound (22) on the spread by the curvature at the start");
-    static final Column CHECKPOINT_ROUND = new Column(
-            "checkpoint_round", "", Column.Type.LONG, "rounds completed when the agents of agents.npy stood there");
+    static final Column CHECKPOINT_ROUND =
+            new Column("checkpoint_round", "", Column.Type.LONG, "round of the checkpoint that agents.npy comes from");
     private static final List<Column> OWN =
             List.of(RUN, GROUP, DIRECTORY, SEED, PARAMETERS, SPREAD_BOUND, CHECKPOINT_ROUND);
 

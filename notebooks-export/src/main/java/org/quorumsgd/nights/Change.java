@@ -55,11 +55,11 @@ record Change(
 
     private String odds() {
         if (Double.isNaN(chance)) {
-            return "; " + (runs == 1 ? "one seed" : runs + " seeds") + " cannot say whether by chance";
+            return "; " + (runs == 1 ? "one seed" : runs + " seeds") + ", too few to test for significance";
         }
         String error = Digits.of(100 * difference.halfWidth(CONFIDENCE) / Math.abs(before), 2);
         String nights = chance < 1e-6 ? "a million" : String.format(Locale.ROOT, "%,.0f", Math.floor(1 / chance));
-        return " ± " + error + " %, by chance in 1 of " + nights + " nights; runs: " + runsBefore + " before, " + runs
-                + " tonight";
+        return " ± " + error + " %, expected by chance in 1 of " + nights + " nights; runs: " + runsBefore + " before, "
+                + runs + " tonight";
     }
 }

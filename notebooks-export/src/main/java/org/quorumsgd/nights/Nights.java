@@ -137,8 +137,8 @@ public final class Nights {
         comparison.ifPresent(found -> {
             found.broken().stream()
                     .collect(Collectors.groupingBy(BatchRun::status, LinkedHashMap::new, Collectors.toList()))
-                    .forEach((status, runs) -> findings.add(
-                            new Finding("worse", "regression: " + listed(runs) + " " + status + ", done last night")));
+                    .forEach((status, runs) -> findings.add(new Finding(
+                            "worse", "regression: " + listed(runs) + " " + status + ", but succeeded last night")));
             found.changes().forEach(change -> findings.add(new Finding(change.kind(), change.text())));
             if (!found.otherBits().isEmpty()) {
                 findings.add(new Finding("note", otherBits(found.otherBits())));
@@ -148,8 +148,8 @@ public final class Nights {
     }
 
     private String otherBits(List<BatchRun> runs) {
-        return "other bits than last night of the same configuration and seed: " + listed(runs)
-                + (changed.isEmpty() ? "; nothing that is recorded has changed" : "");
+        return "not bit-identical to last night, with the same configuration and seed: " + listed(runs)
+                + (changed.isEmpty() ? "; no recorded setting has changed" : "");
     }
 
     /** Some of tonight's runs; where they are all of a setting, by its name. */
@@ -177,7 +177,7 @@ public final class Nights {
         LocalDate first = nights.get(0).date();
         String against = nights.size() == 2 ? first.toString() : nights.size() - 1 + " nights since " + first;
         if (found.sameBits() && found.broken().isEmpty() && found.changes().isEmpty()) {
-            return "Nothing changed: every run that is done has the bits of last night";
+            return "Nothing changed: every finished run is bit-identical to last night's";
         }
         long broken = found.broken().stream().map(BatchRun::status).distinct().count(); // as they are listed
         long worse = found.changes().stream()
@@ -192,7 +192,7 @@ public final class Nights {
         return Digits.count(worse, "regression")
                 + (doubtful == 0
                         ? " and " + improvements
-                        : ", " + improvements + " and " + Digits.count(doubtful, "doubtful change"))
+                        : ", " + improvements + " and " + Digits.count(doubtful, "possible change"))
                 + " against " + against;
     }
 
@@ -205,10 +205,10 @@ public final class Nights {
         String smallest = percent(Collections.min(visible));
         String largest = percent(Collections.max(visible));
         return "Changes of " + comparison.orElseThrow().result().label + " below " + smallest
-                + (smallest.equals(largest) ? "" : " (of the noisiest setting below " + largest + ")")
-                + " would go unseen with these seeds; 1 night in "
-                + Math.round(1 / NightComparison.FALSE_ALARMS) + " raises a false alarm, 1 in "
-                + Math.round(1 / NightComparison.DOUBTS) + " a doubt";
+                + (smallest.equals(largest) ? "" : " (for the noisiest configuration, below " + largest + ")")
+                + " cannot be detected with these seeds; 1 night in "
+                + Math.round(1 / NightComparison.FALSE_ALARMS) + " raises a false alarm, and 1 in "
+                + Math.round(1 / NightComparison.DOUBTS) + " reports a possible change";
     }
 
     private static String percent(double share) {

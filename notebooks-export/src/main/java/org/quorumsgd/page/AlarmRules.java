@@ -132,7 +132,7 @@ public final class AlarmRules {
         double step = stepLength.recent();
         return pull >= STRONG_PULL && Math.sqrt(recent) < STEPS_APART * step
                 ? say(
-                        "the pull takes %.2g of the distance at every exchange, and agents stay within %.2g steps of their centre",
+                        "the coupling removes %.2g of the distance at every exchange, and agents stay within %.2g steps of their centre",
                         pull, Math.sqrt(recent) / step)
                 : "";
     }

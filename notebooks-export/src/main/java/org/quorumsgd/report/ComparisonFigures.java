@@ -31,8 +31,8 @@ final class ComparisonFigures {
     }
 
     private static final List<Measure> MEASURES = List.of(
-            new Measure(RoundsTable.TEST_ERROR, "Test error", "misclassified, of numbers 1 - R²"),
-            new Measure(RoundsTable.VALIDATION_ERROR, "Validation error", "misclassified, of numbers 1 - R²"),
+            new Measure(RoundsTable.TEST_ERROR, "Test error", "error rate, or 1 - R² for regression"),
+            new Measure(RoundsTable.VALIDATION_ERROR, "Validation error", "error rate, or 1 - R² for regression"),
             new Measure(RoundsTable.TRAIN_LOSS, "Train loss", "loss"),
             new Measure(RoundsTable.TEST_LOSS, "Test loss", "loss"),
             new Measure(RoundsTable.SPREAD, "Spread of the agents", "mean squared distance to centre"),

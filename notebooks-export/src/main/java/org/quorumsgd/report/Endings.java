@@ -86,8 +86,8 @@ record Endings(Map<String, Integer> counts, String times, List<Early> early) {
 
     private static String usual(String status) {
         return switch (status) {
-            case "pending" -> "Has not begun";
-            case "interrupted" -> "Was interrupted; it goes on from its checkpoint";
+            case "pending" -> "Has not started";
+            case "interrupted" -> "Was interrupted; it can resume from its checkpoint";
             case "running" -> "Was running when this was written";
             default -> "No reason was recorded";
         };

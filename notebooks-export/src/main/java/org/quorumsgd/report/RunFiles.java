@@ -200,7 +200,7 @@ public final class RunFiles {
         String file = RoundsTable.SCHEMA.name() + ".csv";
         orProblem(() -> {
             if (manifest.status() == RunStatus.DONE && !directory.has(file) && !SimulationReport.isOf(directory)) {
-                problems.invalid("run directory", directory, "it to have " + file);
+                problems.invalid("run directory", directory, "a directory that contains " + file);
             }
             return null;
         });

@@ -40,8 +40,8 @@ record Verdict(
                 .toList();
         if (judged.isEmpty()) {
             return new Verdict(
-                    List.of("No run has come to a result."),
-                    endings.isIncomplete() ? "Do what failed or is missing" : "Try a smaller learning rate",
+                    List.of("No run has produced a result."),
+                    endings.isIncomplete() ? "Run what failed or is missing" : "Try a smaller learning rate",
                     endings.isIncomplete() && commands != null ? commands.resume() : null);
         }
         SeedGroup best = judged.get(0);
@@ -76,20 +76,21 @@ record Verdict(
         }
         String interval = Digits.of(-difference.value() - difference.halfWidth(), 2) + " to "
                 + Digits.of(-difference.value() + difference.halfWidth(), 2);
-        return by + " (" + interval + ")" + (difference.isCertain() ? ", beyond chance." : ", which may be chance.");
+        return by + " (" + interval + ")"
+                + (difference.isCertain() ? ", a significant difference." : ", which is not significant.");
     }
 
     private static String others(
             List<SeedGroup> judged, List<SeedDifference> differences, SeedGroup best, Column measure) {
         if (differences.stream().allMatch(difference -> Double.isNaN(difference.halfWidth()))) {
-            return "With one seed a setting nobody can say what is chance.";
+            return "With one seed per configuration, significance cannot be tested.";
         }
         List<String> alike = names(
                 judged, at -> at > 0 && !differences.get(at).isCertain() && !best.isLevelWith(judged.get(at), measure));
-        String rate = " (wrong in 1 of " + Math.round(1 / SeedDifference.FALSE_ALARMS) + " such nights)";
+        String rate = " (false alarm rate 1 in " + Math.round(1 / SeedDifference.FALSE_ALARMS) + ")";
         return alike.isEmpty()
-                ? "All other settings are worse beyond chance" + rate + "."
-                : "These seeds cannot tell it from " + listed(null, alike) + rate + ".";
+                ? "All other configurations are significantly worse" + rate + "."
+                : "These seeds cannot distinguish it from " + listed(null, alike) + rate + ".";
     }
 
     private static Verdict withNext(
@@ -101,7 +102,7 @@ record Verdict(
             Endings endings,
             @Nullable BatchCommands commands) {
         if (endings.isIncomplete()) {
-            return new Verdict(sentences, "Do what failed or is missing", commands == null ? null : commands.resume());
+            return new Verdict(sentences, "Run what failed or is missing", commands == null ? null : commands.resume());
         }
         int seeds = best.bySeed(measure).size();
         int second = IntStream.range(1, judged.size())
@@ -109,7 +110,7 @@ record Verdict(
                 .findFirst()
                 .orElse(-1);
         if (second > 0 && seeds < 2) {
-            return moreSeeds(sentences, "2 more seeds say what is chance", 2, commands);
+            return moreSeeds(sentences, "2 more seeds would allow a significance test", 2, commands);
         }
         if (second > 0) {
             double more = differences.get(second).seedsNeeded() - seeds;

@@ -46,7 +46,7 @@ const Quorum = (() => {
       measure('driver_seconds', 'driver'), measure('evaluation_seconds', 'evaluation'),
       {...measure('overhead_seconds', 'overhead'), unless: 'broadcast_seconds'}]},
     {title: 'Throughput', unit: 'examples / s', alarms: ['Slower than before'], series: [measure('images_per_second', 'examples/s')]},
-    {title: 'Between hosts and devices', unit: 'bytes a round', series: [measure('device_bytes', 'all agents')]},
+    {title: 'Between hosts and devices', unit: 'bytes per round', series: [measure('device_bytes', 'all agents')]},
   ];
   const OF_EACH_AGENT = [
     {title: 'Train loss of each agent', unit: 'loss', key: 'loss'},
@@ -55,8 +55,8 @@ const Quorum = (() => {
   ];
   const HISTOGRAM = {title: 'Staleness of all commits', unit: 'commits', bars: true};
   const COMPARISONS = [
-    {title: 'Test error', unit: 'misclassified, of numbers 1 − R²', key: 'test_error'},
-    {title: 'Validation error', unit: 'misclassified, of numbers 1 − R²', key: 'validation_error'},
+    {title: 'Test error', unit: 'error rate, or 1 − R² for regression', key: 'test_error'},
+    {title: 'Validation error', unit: 'error rate, or 1 − R² for regression', key: 'validation_error'},
     {title: 'Train loss', unit: 'loss', key: 'train_loss'},
     {title: 'Test loss', unit: 'loss', key: 'test_loss'},
     {title: 'Spread of the agents', unit: '(1/p) Σ |xⁱ − x̄|²', key: 'spread', log: true},
@@ -150,7 +150,7 @@ const Quorum = (() => {
     'worst-case': 'commits divided by the largest staleness so far + 1',
     'worst-case-decay': 'commits divided by the largest staleness so far + 1 and by their number',
     'gem': 'commits scaled to the energy of one agent’s momentum',
-    'dasgd': 'gradients sent to each other without a server',
+    'dasgd': 'gradients sent to each other, without a parameter server',
   };
 
   const valuesOf = run => (run.configuration ? configurationOf(run.configuration) : new Map());
@@ -167,7 +167,7 @@ const Quorum = (() => {
     const clock = clockOf(run);
     return [
       `${run.algorithm.toUpperCase()}: ${run.agents} agents${values.get('groups') > 1 ? ` in ${values.get('groups')} groups` : ''}`,
-      ...(clock === 'none' ? [values.get('groups') > 1 ? PULLS[run.algorithm]?.replace('of all', 'of its group') : PULLS[run.algorithm]] : [`each in its own time${clock === 'virtual' ? ' on a virtual clock' : ''}`, COMMITS[run.algorithm]]),
+      ...(clock === 'none' ? [values.get('groups') > 1 ? PULLS[run.algorithm]?.replace('of all', 'of its group') : PULLS[run.algorithm]] : [`asynchronously${clock === 'virtual' ? ' on a virtual clock' : ''}`, COMMITS[run.algorithm]]),
       period && !['none', 'dasgd'].includes(run.algorithm) && howOften(period, clock),
       values.get('optimiser.name'), `${run.parameters.toLocaleString('en')} parameters`,
     ].filter(Boolean).join(', ');
@@ -357,7 +357,7 @@ const Quorum = (() => {
       this.told = el('span');
       host.append(el('figure', {class: 'wide', style: `order: ${CHARTS.length + OF_EACH_AGENT.length + 1}`},
         el('figcaption', null, el('span', null, 'Distance of each agent to the centre'),
-          el('small', null, 'one row an agent, rounds from left to right')),
+          el('small', null, 'one row per agent, rounds from left to right')),
         this.canvas,
         el('div', {class: 'strip-legend'}, 'half the others’', el('span', {class: 'ramp'}), 'twice the others’', this.told)));
       new ResizeObserver(() => this.draw()).observe(this.canvas);
@@ -489,7 +489,7 @@ const Quorum = (() => {
     ], 'Runs');
     await repeatedly(async () => {
       const {runs} = await source.runs();
-      note.textContent = runs.length ? `${runs.length} in this application` : 'None yet: a run appears here when it begins.';
+      note.textContent = runs.length ? `${runs.length} in this application` : 'None yet: a run appears here when it starts.';
       links.replaceChildren(...(runs.length > 1 ? [link(source.links.comparison(runs.slice(0, COMPARED)),
         runs.length > COMPARED ? `The first ${COMPARED} side by side` : 'Side by side')] : []));
       table.show(runs.map(run => ({
@@ -535,7 +535,7 @@ const Quorum = (() => {
       document.title = `${titleOf(run)} - Quorum`;
       parts.heading.replaceChildren(el('h2', null, titleOf(run), ' ', stateMark(run)));
       const round = clockOf(run) === 'none' ? '' : ` A round is ${run.agents} ${run.algorithm === 'dasgd' ? 'gradients' : 'commits'}.`;
-      parts.words.replaceChildren(el('p', null, `${inWords(run)}.${round} Run ${run.id}, begun ${time(run.startMillis)}.`));
+      parts.words.replaceChildren(el('p', null, `${inWords(run)}.${round} Run ${run.id}, started ${time(run.startMillis)}.`));
       parts.failure.replaceChildren(...(run.failure ? [el('p', {class: 'failure'}, run.failure)] : []));
       parts.alarms.replaceChildren(...(run.alarms.length ? [alarmList(run)] : []));
       parts.links.className = 'links';
@@ -555,10 +555,10 @@ const Quorum = (() => {
         ['rounds', `${roundOf(run).toLocaleString('en')} / ${run.rounds.toLocaleString('en')}`],
         ['epoch', format(latest.epoch, 4)],
         [run.endMillis ? 'took' : 'running for', duration(latest.wall_seconds)],
-        ['still needs', run.status === 'running' && source.live ? duration((run.rounds - roundOf(run)) / rate) : null],
+        ['time left', run.status === 'running' && source.live ? duration((run.rounds - roundOf(run)) / rate) : null],
         ['rounds/s', format(rate, 3)],
         ['examples/s', format(throughput >= 1000 ? Math.round(throughput) : throughput, 4)],
-        ['overhead of a round', overheadShare == null ? null : format(100 * overheadShare, 3) + ' %'],
+        ['overhead per round', overheadShare == null ? null : format(100 * overheadShare, 3) + ' %'],
         ['most often slowest', shares.length > 1 && latest.slowest_agent_seconds != null ? `agent ${slowest}${new Set(run.perAgent.host).size > 1 ? ' on ' + run.perAgent.host[slowest] : ''} (${format(100 * shares[slowest], 2)} %)` : null],
         ['train loss', format(latest.train_loss)],
         ['test loss', format(latest.test_loss)],

@@ -33,7 +33,7 @@ const Morning = (() => {
     return el('div', {class: 'answers'},
       section('verdict', 'Which is best', el('p', {class: 'first'}, first), ...others.map(text => el('p', null, text))),
       section('next', 'What next',
-        nights?.findings.some(({kind}) => kind === 'worse') ? el('p', {class: 'first'}, 'First see what made tonight worse than last night.') : null,
+        nights?.findings.some(({kind}) => kind === 'worse') ? el('p', {class: 'first'}, 'First find out what made tonight worse than last night.') : null,
         el('p', {class: 'first'}, data.next, data.command ? ':' : '.'), data.command ? command(data.command) : null),
       section('early', 'What went wrong', data.early.length ? list(data.early.map(ending))
         : el('p', null, 'Nothing: every run is done.')),
@@ -84,7 +84,7 @@ const Morning = (() => {
       {key: 'result', label: own.label, cell: row => el('span', null, result(row.group.results[data.rankedBy]))},
       ...(several ? [{key: 'difference', label: 'difference', cell: row => differenceText(row, baseline, digits)}] : []),
       {key: 'n', label: 'seeds', cell: row => el('span', null, String(row.n), row.lost ? el('span', {class: 'hint'}, ` of ${row.n + row.lost}`) : null)},
-      {key: 'duration', label: 'a run took', cell: row => (row.duration == null ? '–' : duration(row.duration))},
+      {key: 'duration', label: 'time per run', cell: row => (row.duration == null ? '–' : duration(row.duration))},
       ...(data.nights?.dates.length > 1 ? [{key: 'change', label: 'since last night', cell: row => curve(nights(row.group), data.nights.dates, row.change)}] : []),
     ], 'Settings');
     const filter = el('input', {type: 'search', placeholder: 'filter settings', 'aria-label': 'filter settings', oninput: () => show(filter.value)});

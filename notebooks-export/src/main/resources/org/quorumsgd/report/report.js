@@ -83,7 +83,7 @@ const Report = (() => {
     new SortedTable(host, [
       {key: 'block', label: 'array', text: true, cell: row => row.block}, {key: 'parameters', label: 'parameters'}, {key: 'spread', label: 'spread'},
       {key: 'share', label: 'share of the spread, %', cell: row => format(row.share, 3)},
-      {key: 'each', label: 'spread of a parameter', cell: row => format(row.each, 3)},
+      {key: 'each', label: 'spread per parameter', cell: row => format(row.each, 3)},
     ], 'Layers at the end').show(data.layers.map(layer => ({
       ...layer, share: all > 0 ? 100 * layer.spread / all : null, each: layer.spread == null ? null : layer.spread / layer.parameters,
     })));
@@ -101,7 +101,7 @@ const Report = (() => {
   }
 
   function facts() {
-    return el('div', {id: 'quorum-facts'}, el('h3', null, 'What it was made of'),
+    return el('div', {id: 'quorum-facts'}, el('h3', null, 'Provenance'),
       el('dl', {class: 'facts'}, ...data.facts.flatMap(([name, value]) => [el('dt', null, name), el('dd', {'data-fact': name}, value)])));
   }
 
@@ -153,7 +153,7 @@ const Report = (() => {
     drawBest(best);
     const more = el('details', {id: 'quorum-more', ontoggle: () => {
       if (more.childElementCount === 1) everything(more);
-    }}, el('summary', null, 'Every measure, chart and run'));
+    }}, el('summary', null, 'All metrics, charts and runs'));
     // What it shows is read last.
     document.addEventListener('DOMContentLoaded', () => main.append(more));
   }
@@ -178,7 +178,7 @@ const Report = (() => {
     const [ranking, tools, charts, differences] = ['measures', 'tools', 'charts', 'runs'].map(name => el('div', {id: 'quorum-' + name}));
     charts.className = 'charts';
     tools.className = 'links';
-    host.append(seeded ? el('p', null, 'Runs that differ in their seed only stand together, by mean ± sample standard deviation and range over the n that are done.') : '',
+    host.append(seeded ? el('p', null, 'Runs that differ only in their seed share a row, with the mean ± sample standard deviation and the range of the n finished runs.') : '',
       ranking, tools, charts, differences);
     const drawn = new Map();
 
@@ -288,7 +288,7 @@ const Report = (() => {
   /** The tab's own table, each run in the colour of its group. */
   function showRuns(host, runs) {
     const table = el('div');
-    host.replaceChildren(el('h3', null, 'Runs and what they differ in'), table);
+    host.replaceChildren(el('h3', null, 'Runs and their differences'), table);
     const colours = new Map(data.groups.flatMap(group => group.runs.map(id => [id, slots.has(group) ? colourOf(group) : 'transparent'])));
     Quorum.showDifferences(table, runs.map(each => ({...each, colour: colours.get(each.id)})));
   }

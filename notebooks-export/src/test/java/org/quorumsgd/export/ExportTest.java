@@ -246,7 +246,8 @@ class ExportTest {
         export.check(to, problems);
         assertThat(problems.lines())
                 .containsExactlyInAnyOrder(Stream.of(summary, agents, layers)
-                        .map(file -> "Invalid --to: " + file + " (expected no such file, or that of an earlier export)")
+                        .map(file ->
+                                "Invalid --to: " + file + " (expected a new file, or one that an earlier export wrote)")
                         .toArray(String[]::new));
     }
 

@@ -108,7 +108,7 @@ final class NightsTest {
         write(FIRST, results);
         write(FIRST.plusDays(1), results);
         assertThat(read(FIRST.plusDays(1)).text())
-                .containsExactly("Nothing changed: every run that is done has the bits of last night");
+                .containsExactly("Nothing changed: every finished run is bit-identical to last night's");
     }
 
     @Test
@@ -121,8 +121,8 @@ final class NightsTest {
                 .singleElement()
                 .asString()
                 .matches("0 regressions and 0 improvements against 2026-11-20\\. Changes of test error below"
-                        + " [\\d.]+ % \\(of the noisiest setting below [\\d.]+ %\\) would go unseen with these seeds;"
-                        + " 1 night in 100 raises a false alarm, 1 in 20 a doubt");
+                        + " [\\d.]+ % \\(for the noisiest configuration, below [\\d.]+ %\\) cannot be detected with these seeds;"
+                        + " 1 night in 100 raises a false alarm, and 1 in 20 reports a possible change");
         assertThat(nights.hasRegressions()).isFalse();
     }
 
@@ -136,7 +136,7 @@ final class NightsTest {
         assertThat(nights.text()).hasSize(3).last().asString().startsWith("  regression: gain=1: spread ");
         assertThat(nights.text().get(1))
                 .matches(
-                        "  regression: gain=1: test error 0\\.0\\d+ -> 0\\.[12]\\d+ \\(\\+.* %, by chance in 1 of .* nights; runs: 3 before, 3 tonight\\)");
+                        "  regression: gain=1: test error 0\\.0\\d+ -> 0\\.[12]\\d+ \\(\\+.* %, expected by chance in 1 of .* nights; runs: 3 before, 3 tonight\\)");
     }
 
     @Test
@@ -185,9 +185,9 @@ final class NightsTest {
         assertThat(nights.hasRegressions()).isTrue();
         assertThat(nights.text())
                 .contains(
-                        "  regression: gain=0,seed=0 diverged, done last night",
-                        "  other bits than last night of the same configuration and seed: gain=0.1,seed=2; nothing that is"
-                                + " recorded has changed");
+                        "  regression: gain=0,seed=0 diverged, but succeeded last night",
+                        "  not bit-identical to last night, with the same configuration and seed: gain=0.1,seed=2; no recorded"
+                                + " setting has changed");
     }
 
     @Test
@@ -199,7 +199,7 @@ final class NightsTest {
                         .map(result -> result.group.equals("gain=1") ? result.with(RunStatus.DIVERGED) : result)
                         .toList());
         assertThat(read(FIRST.plusDays(1)).text())
-                .contains("  regression: gain=1 (all 3 seeds) diverged, done last night");
+                .contains("  regression: gain=1 (all 3 seeds) diverged, but succeeded last night");
     }
 
     @Test

@@ -78,7 +78,7 @@ class ComparisonReportTest {
 
         assertThat(data.at("/verdict").toString())
                 .isEqualTo("[\"easgd is best: test error 0.200, the mean of 3 seeds.\","
-                        + "\"All other settings are worse beyond chance (wrong in 1 of 20 such nights).\"]");
+                        + "\"All other configurations are significantly worse (false alarm rate 1 in 20).\"]");
         assertThat(data.at("/differences/0/1/0").asDouble()).isCloseTo(0.3, within(1e-9));
         assertThat(data.at("/differences/0/1/1").asDouble()).isCloseTo(0.124, within(1e-9));
         assertThat(data.at("/ended").asText()).isEqualTo("6 done, 0 diverged, 0 failed");
@@ -94,8 +94,9 @@ class ComparisonReportTest {
         JsonNode data = data(html(batch));
         assertThat(data.at("/groups").findValuesAsText("rank")).containsExactly("1", "1", "3");
         assertThat(data.at("/verdict/0").asText()).isEqualTo("a and b are equally good: test error 0.100, one seed.");
-        assertThat(data.at("/verdict/1").asText()).isEqualTo("With one seed a setting nobody can say what is chance.");
-        assertThat(data.at("/next").asText()).isEqualTo("2 more seeds say what is chance");
+        assertThat(data.at("/verdict/1").asText())
+                .isEqualTo("With one seed per configuration, significance cannot be tested.");
+        assertThat(data.at("/next").asText()).isEqualTo("2 more seeds would allow a significance test");
     }
 
     /**
@@ -241,7 +242,8 @@ class ComparisonReportTest {
                                                 + " (expected a directory that a run or a batch has written)",
                                         "Invalid " + torn.resolve("rounds.csv")
                                                 + " line 2: spread x (expected a number)",
-                                        "Invalid run directory: " + without + " (expected it to have rounds.csv)")
+                                        "Invalid run directory: " + without
+                                                + " (expected a directory that contains rounds.csv)")
                                 .anyMatch(line -> line.startsWith("Invalid " + torn.resolve("summary.json")))
                                 .anyMatch(line -> line.startsWith("Invalid " + half.resolve("manifest.json"))));
     }

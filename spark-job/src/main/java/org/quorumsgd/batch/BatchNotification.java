@@ -66,7 +66,7 @@ public record BatchNotification(String target, Duration patience) {
     public static Optional<String> target(
             @Nullable String given, @Nullable String file, @Nullable String environment, Problems problems) {
         if (given != null && file != null) {
-            problems.invalid("--notify-file", file, "none beside --notify");
+            problems.invalid("--notify-file", file, "either it or --notify, not both");
         }
         if (given != null || file == null) {
             return Optional.ofNullable(given != null || "".equals(environment) ? given : environment);
@@ -117,7 +117,7 @@ public record BatchNotification(String target, Duration patience) {
             throw new IllegalStateException(e);
         } catch (IOException | IllegalArgumentException e) {
             String reason = Secrets.masked(e.toString().replace(target, addressee()));
-            LOG.warn("The end of {} was not told to {}: {}", batch, addressee(), reason);
+            LOG.warn("The notification about {} was not delivered to {}: {}", batch, addressee(), reason);
         }
     }
 

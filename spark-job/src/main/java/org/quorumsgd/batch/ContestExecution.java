@@ -69,7 +69,7 @@ public final class ContestExecution {
             problems.invalid(
                     "batch.early-stop.rungs",
                     contest.rule().rungs(),
-                    "the first where a run is evaluated before its end; evaluation.every-epochs says when that is");
+                    "a first rung at which runs are evaluated before their end; see evaluation.every-epochs");
         }
     }
 
@@ -142,7 +142,7 @@ public final class ContestExecution {
         Map<Integer, String> stops = rule.judge(standings);
         console.printf(
                 Locale.ROOT,
-                "After %s of the rounds: %d of %d go on%n",
+                "After %s of the rounds: %d of %d runs continue%n",
                 rung,
                 rule.going(),
                 rule.going() + stops.size());

@@ -96,7 +96,7 @@ final class BatchOptions {
             problems.invalid("--run-id", "none", "the batch to resume");
         }
         if (date != null && runId != null) {
-            problems.invalid("--run-id", runId, "none beside --date, which names the batch directory");
+            problems.invalid("--run-id", runId, "no such option with --date, which names the batch directory");
         }
         if (date != null && night().isEmpty()) {
             problems.invalid("--date", date, "a date such as 2026-01-31, or today");

@@ -131,7 +131,7 @@ final class CheckCommand implements Callable<Integer> {
         ChosenPlacement placement = ChosenPlacement.of(experiment, SparkSettings.current());
         String told = ByteSizes.text(experiment.bytesOfAnAgent() * agents);
         row(
-                "bytes a round",
+                "bytes per round",
                 placement.place() == ChosenPlacement.Place.SHARDS
                         ? ByteSizes.text(vector) + " to each agent, " + told + " from all of them to the slices"
                         : ByteSizes.text(vector) + " to each executor, " + told + " to the driver");

@@ -66,7 +66,7 @@ final class ExportCommand implements Callable<Integer> {
         kept.forEach(notebook -> console.println(
                 "Kept " + target.path() + "/" + notebook + ", which has been changed; move it away for a new one"));
         console.println((export.names().size() == 1 ? "1 run" : export.names().size() + " runs") + " in "
-                + target.path() + "; begin with " + Export.NOTEBOOK);
+                + target.path() + "; start with " + Export.NOTEBOOK);
         return ExitCode.DONE.code;
     }
 

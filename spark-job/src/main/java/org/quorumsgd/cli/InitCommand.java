@@ -64,7 +64,7 @@ final class InitCommand implements Callable<Integer> {
         }
         Path directory = to.toAbsolutePath().getParent();
         if (directory == null || !Files.isDirectory(directory)) {
-            throw InvalidInputException.of("Invalid --to: " + to + " (expected a file in a directory that is there)");
+            throw InvalidInputException.of("Invalid --to: " + to + " (expected a file in an existing directory)");
         }
         FirstConfiguration first = FirstConfiguration.of(
                 name(), isPath ? absolute() : data, isPath, Optional.ofNullable(label), options, RunLauncher.hadoop());

@@ -77,7 +77,7 @@ final class ReportCommand implements Callable<Integer> {
                     problems.invalid(
                             "--figures",
                             pictures.path() + "/" + figure.name(),
-                            "no such pictures, or those of an earlier report");
+                            "new figure files, or those of an earlier report");
                 }
             }
             problems.throwIfAny();

@@ -39,13 +39,13 @@ import picocli.CommandLine.Parameters;
 final class ScoreCommand implements Callable<Integer> {
     /** What happens to rows that are there; at most one of them. */
     static final class ExistingRows {
-        @Option(names = "--append", required = true, description = "Add to the rows that are there.")
+        @Option(names = "--append", required = true, description = "Appends to the existing rows.")
         private boolean append;
 
         @Option(
                 names = "--overwrite",
                 required = true,
-                description = "Replace the rows that are there; with --partition those of the partition.")
+                description = "Replaces the existing rows; with --partition, only those of that partition.")
         private boolean overwrite;
 
         ScoreDestination.Existing choice() {
@@ -59,13 +59,13 @@ final class ScoreCommand implements Callable<Integer> {
     @Option(
             names = "--data",
             paramLabel = "TABLE",
-            description = "Rows to score: a path, or a table of Spark's catalog. Without it the run's own test data.")
+            description = "Rows to score: a path, or a table of Spark's catalog. Default: the run's own test data.")
     private @Nullable String data;
 
     @Option(
             names = "--data-format",
             paramLabel = "FORMAT",
-            description = "Format of --data, any that Spark reads; by default what the name says, else parquet.")
+            description = "Format of --data, any that Spark reads; by default inferred from the name, else parquet.")
     private @Nullable String dataFormat;
 
     @Option(
@@ -85,25 +85,25 @@ final class ScoreCommand implements Callable<Integer> {
     @Option(
             names = "--to-format",
             paramLabel = "FORMAT",
-            description = "Format of --to, any that Spark writes; by default what the name says, else parquet.")
+            description = "Format of --to, any that Spark writes; by default inferred from the name, else parquet.")
     private @Nullable String toFormat;
 
     @Option(
             names = "--partition",
             paramLabel = "COLUMN=VALUE",
-            description = "Write these rows as one partition of --to, such as night=2026-12-18.")
+            description = "Writes these rows as one partition of --to, such as night=2026-12-18.")
     private @Nullable String partition;
 
     @ArgGroup
     private @Nullable ExistingRows existing;
 
-    @Option(names = "--report", paramLabel = "FILE", description = "Also write the data report to this JSON file.")
+    @Option(names = "--report", paramLabel = "FILE", description = "Also writes the data report to this JSON file.")
     private @Nullable String report;
 
     @Option(
             names = "--max-unseen",
             paramLabel = "SHARE",
-            description = "Write no rows and end with an error if more than this share (0 to 1) of a column's values"
+            description = "Writes no rows and fails if more than this share (0 to 1) of a column's values"
                     + " are categories that training has not seen.")
     private @Nullable Double maxUnseen;
 

@@ -34,7 +34,7 @@ import picocli.CommandLine.ParseResult;
 @Command(
         name = "ship",
         hidden = true,
-        description = "Packs the configuration files of a command for a driver elsewhere.",
+        description = "Packs the configuration files of a command for a driver on another machine.",
         mixinStandardHelpOptions = true)
 final class ShipCommand implements Callable<Integer> {
     /** What the unpacked archive is to be called in the driver's working directory. */
@@ -49,7 +49,7 @@ final class ShipCommand implements Callable<Integer> {
             description = "The archive; none if there is nothing to pack.")
     private Path archive = Path.of("");
 
-    @Parameters(arity = "1..*", paramLabel = "COMMAND", description = "The command and its arguments, behind --.")
+    @Parameters(arity = "1..*", paramLabel = "COMMAND", description = "The command and its arguments, after --.")
     private List<String> command = List.of();
 
     private final PrintStream console = System.out;

@@ -52,7 +52,7 @@ final class SimulateCommand implements Callable<Integer> {
                 console.println("Run " + id + " is done; nothing to resume");
                 return ExitCode.DONE.code;
             }
-            problems.invalid("--resume", id, "another --run-id: simulations keep no checkpoints, they begin anew");
+            problems.invalid("--resume", id, "another --run-id: simulations have no checkpoints and cannot be resumed");
         } else {
             RunDirectory.check(RunLauncher.hadoop(), output, id, problems);
         }

@@ -103,7 +103,7 @@ public final class Dl4jAcceleration {
         try {
             Function.getFunction("c", "setenv").invokeInt(new Object[] {OPENMP_THREADS, "1", 1});
         } catch (LinkageError e) {
-            LOG.debug("The number of OpenMP threads stays as it is", e);
+            LOG.debug("Could not set the number of OpenMP threads", e);
             return;
         }
         Nd4j.factory().blas().setMaxThreads(1);

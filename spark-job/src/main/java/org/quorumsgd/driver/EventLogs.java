@@ -85,10 +85,12 @@ public final class EventLogs implements Closeable {
             try {
                 Files.setAttribute(directory, MODE, Files.getAttribute(directory.resolve(".."), MODE));
             } catch (IOException | UnsupportedOperationException e) {
-                LOG.debug("{} keeps the rights that it was made with", directory, e);
+                LOG.debug("Could not change the permissions of {}", directory, e);
             }
         } else if (!Files.isWritable(directory)) {
-            LOG.warn("No event log, and nothing in quorum history: {} belongs to another user", directory);
+            LOG.warn(
+                    "No event log is written, so quorum history will not show this run: {} belongs to another user",
+                    directory);
             throw new AccessDeniedException(directory.toString());
         }
     }
@@ -114,7 +116,7 @@ public final class EventLogs implements Closeable {
                 files.rename(log, new Path(log.getParent(), name + "_" + log.getName()));
             }
         } catch (IOException e) {
-            LOG.debug("{} keeps its name", log, e);
+            LOG.debug("Could not rename {}", log, e);
         }
     }
 

@@ -88,7 +88,7 @@ public final class Platform {
         Path cache = Loader.getCacheDir().toPath();
         if (!executes(cache)) {
             problems.add("Invalid java.io.tmpdir: " + temporary
-                    + " (expected a directory whose files may be executed, as " + cache + " is none either)");
+                    + " (expected a directory that allows executable files; " + cache + " does not allow them either)");
             return;
         }
         System.setProperty(SNAPPY, System.getProperty(SNAPPY, cache.toString()));

@@ -59,7 +59,7 @@ public final class DriverHost {
                 throw new IOException("it is a file");
             }
         } catch (IOException | RuntimeException e) { // no client of that file system on the class path, for one
-            problems.invalid(EVENT_LOGS, given, "a directory that is there: " + firstLine(e));
+            problems.invalid(EVENT_LOGS, given, "an existing directory: " + firstLine(e));
         }
     }
 
@@ -103,7 +103,9 @@ public final class DriverHost {
             }
         } catch (Exception e) { // of an unknown host, which Scala does not declare
             problems.invalid(
-                    "SPARK_LOCAL_IP", "none", "an address of this machine, whose name has none: " + firstLine(e));
+                    "SPARK_LOCAL_IP",
+                    "none",
+                    "an address of this machine, because its host name does not resolve: " + firstLine(e));
         }
     }
 
@@ -125,7 +127,7 @@ public final class DriverHost {
                         .map(offset -> offset == 0 ? first : Utils.userPort(first, offset))
                         .noneMatch(port -> free(port).isPresent())) {
             free(0).ifPresent(port -> {
-                LOG.warn("Port {} and the {} behind it are taken: Spark's UI is at port {}", first, tries, port);
+                LOG.warn("Port {} and the {} after it are in use: Spark's UI is at port {}", first, tries, port);
                 conf.set(UI_PORT, String.valueOf(port));
             });
         }

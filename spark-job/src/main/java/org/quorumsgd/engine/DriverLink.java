@@ -68,7 +68,7 @@ public final class DriverLink implements SparkPlugin {
             try {
                 driver.send(message);
             } catch (IOException e) {
-                LOG.warn("The driver has not been told of {}", message, e);
+                LOG.warn("Could not send {} to the driver", message, e);
             }
         }
     }

@@ -25,7 +25,7 @@ public final class KryoRequirement {
         }
         if (kryo && context.getConf().getBoolean(REQUIRED, false)) {
             throw InvalidInputException.of(
-                    "Invalid " + REQUIRED + ": true (expected false: agents send classes of all kinds)");
+                    "Invalid " + REQUIRED + ": true (expected false: agents send classes that are not registered)");
         }
     }
 }

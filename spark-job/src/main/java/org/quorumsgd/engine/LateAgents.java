@@ -47,7 +47,7 @@ final class LateAgents {
     static final String LOADING = "loading data and model";
 
     private static final String COMPUTING = "computing its round";
-    private static final String ANSWERING = "answering a question";
+    private static final String ANSWERING = "running a query";
     private static final String WAITING = "waiting for a core";
     private static final String SENDING = "sending its report";
     private static final String RUNNING = "running its task";
@@ -61,7 +61,7 @@ final class LateAgents {
             Map.entry(PrefetchingObjective.class.getName() + ".prefetch(", COMPUTING),
             Map.entry(PrefetchingObjective.class.getName() + ".onOneThread(", COMPUTING),
             Map.entry(SentSignal.class.getName() + ".received(", "receiving the common signal"),
-            Map.entry(SentWork.class.getName() + ".received(", "receiving its work"),
+            Map.entry(SentWork.class.getName() + ".received(", "receiving its task"),
             Map.entry(PackedEnsemble.class.getName() + ".answer(", ANSWERING),
             Map.entry(QuestionTask.class.getName() + ".call(", ANSWERING),
             Map.entry(ModelQuestionTask.class.getName() + ".call(", ANSWERING),
@@ -135,7 +135,7 @@ final class LateAgents {
             try {
                 answered.put(executor, timeout.awaitResult(answer));
             } catch (Exception e) { // Spark's are checked but not declared
-                LOG.debug("No stacks of executor {}", executor, e);
+                LOG.debug("No stack traces from executor {}", executor, e);
             }
         });
         return answered;

@@ -133,7 +133,7 @@ final class Lineage {
         failedCuts = 0;
         int moved = placement.level();
         if (moved > 0) {
-            LOG.info("{} agents move to executors with fewer", moved);
+            LOG.info("{} agents move to less loaded executors", moved);
         }
         delete(checkpointFile);
         checkpointFile = written;

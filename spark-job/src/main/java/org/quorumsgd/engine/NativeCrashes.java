@@ -26,8 +26,8 @@ public final class NativeCrashes extends SparkListener {
         return code.find()
                 ? Optional.of(
                         "Executor " + executor + " crashed in native code (exit code " + code.group(1)
-                                + "); its agents begin their round again elsewhere. Its log names the library under"
-                                + " \"Problematic frame\". If it happens again, set ONEDNN_MAX_CPU_ISA=AVX2: slower, other kernels")
+                                + "); its agents repeat their round elsewhere. Its log names the library under"
+                                + " \"Problematic frame\". If it happens again, set ONEDNN_MAX_CPU_ISA=AVX2, which selects other, slower kernels")
                 : Optional.empty();
     }
 }

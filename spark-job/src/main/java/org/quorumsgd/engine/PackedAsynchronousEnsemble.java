@@ -108,7 +108,7 @@ public final class PackedAsynchronousEnsemble implements AsynchronousEnsemble {
     /** Works that nobody waits for any more end first. */
     @Override
     public void close() {
-        works.awaitEnds((agent, e) -> LOG.debug("The last work of agent {} failed", agent, e));
+        works.awaitEnds((agent, e) -> LOG.debug("The last task of agent {} failed", agent, e));
         agents.forEach(PackedAgent::close);
     }
 }

@@ -142,7 +142,7 @@ public final class SparkAsynchronousEnsemble implements AsynchronousEnsemble {
     /** Where the agents live: executors outlive a run that is one of a batch. Works that nobody waits for any more end first. */
     private void closeObjectives() {
         String runId = labels.runId();
-        works.awaitEnds((agent, e) -> LOG.debug("The last work of agent {} failed", agent, e));
+        works.awaitEnds((agent, e) -> LOG.debug("The last task of agent {} failed", agent, e));
         try {
             describe("end");
             watch.answers("end", AgentJob.submit(context, agents, all, agent -> ExecutorObjectives.close(runId)));

@@ -30,7 +30,7 @@ final class WorksUnderWay {
         }
 
         private String what(int agent) {
-            return "the work of agent " + agent + " from round " + round;
+            return "the task of agent " + agent + " from round " + round;
         }
     }
 

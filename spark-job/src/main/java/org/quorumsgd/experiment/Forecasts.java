@@ -157,9 +157,7 @@ public final class Forecasts {
         if (forecast.spreadBound() != null) {
             return String.format(Locale.ROOT, ", spread then below %.3g (22)", forecast.spreadBound());
         }
-        return forecast.gain() >= forecast.gainThreshold()
-                ? ""
-                : "; with less they may, but theory does not promise it";
+        return forecast.gain() >= forecast.gainThreshold() ? "" : "; below that, theory does not guarantee it";
     }
 
     /** @param limit NaN where none is known */

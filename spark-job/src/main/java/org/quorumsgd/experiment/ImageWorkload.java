@@ -47,7 +47,7 @@ public record ImageWorkload(Configuration configuration, AgentImages images, Dat
             problems.invalid(
                     Keys.DATA_VALIDATION_FRACTION.name(),
                     configuration.value(Keys.DATA_VALIDATION_FRACTION),
-                    "more, so that at least one of " + plan.trainingSize() + " images is left to judge agents by");
+                    "more, so that at least one of " + plan.trainingSize() + " images is left to evaluate agents on");
         }
         ImageShape shape = images.dataSet().shape();
         ChosenNetwork network =
@@ -98,7 +98,7 @@ public record ImageWorkload(Configuration configuration, AgentImages images, Dat
     public Map<String, String> preflight() {
         Map<String, String> rows = new LinkedHashMap<>();
         rows.put(
-                "images an agent",
+                "images per agent",
                 String.format(
                         Locale.ROOT,
                         "%,d training images, %s",

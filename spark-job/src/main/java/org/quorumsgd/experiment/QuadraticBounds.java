@@ -119,7 +119,7 @@ final class QuadraticBounds {
         }
         lines.add(String.format(
                 Locale.ROOT,
-                "  One step's noise smooths the loss by %.3g a coordinate for an agent, by %.3g for the centre (39)",
+                "  One step's noise smooths the loss by %.3g per coordinate for an agent, by %.3g for the centre (39)",
                 NoiseSmoothing.ofAgent(theory.learningRate(), theory.batchSize(), theory.noiseVariance()),
                 NoiseSmoothing.ofCentre(
                         theory.learningRate(), theory.batchSize(), theory.noiseVariance(), theory.agents())));

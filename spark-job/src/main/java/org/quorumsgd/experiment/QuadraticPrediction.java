@@ -160,7 +160,7 @@ public record QuadraticPrediction(Optional<String> obstacle, List<Value> values)
         }
         return configuration.value(Keys.QUADRATIC_CURVATURE) > 0
                 ? Optional.empty()
-                : Optional.of("without curvature there is no stationary law");
+                : Optional.of("without curvature there is no stationary distribution");
     }
 
     private static boolean stable(Configuration configuration, QuadraticTheory theory) {

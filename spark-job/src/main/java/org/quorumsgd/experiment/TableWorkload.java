@@ -59,7 +59,7 @@ record TableWorkload(
         if (table.validationRows() == 0 && Rules.judgesAgents(configuration)) {
             throw InvalidInputException.of("Invalid " + Keys.DATA_VALIDATION_FRACTION.name() + ": "
                     + configuration.value(Keys.DATA_VALIDATION_FRACTION)
-                    + " (expected more, so that at least one row is left to judge agents by)");
+                    + " (expected more, so that at least one row is left to evaluate agents on)");
         }
 
         SavedRun run = ChosenNetwork.earlierRun(configuration, hadoop).orElse(null);
@@ -171,7 +171,7 @@ record TableWorkload(
     /** Runs that have their scratch directory in common share the rows in it. */
     @Override
     public LoadedWorkload load(JavaSparkContext context, String scratch) {
-        context.setJobDescription("quorum · dealing the table's rows to agents");
+        context.setJobDescription("quorum · partitioning the table's rows among agents");
         SparkSession session = SparkSession.builder().sparkContext(context.sc()).getOrCreate();
         TableData.Dealt dealt = DEALT.get(
                 hadoop,

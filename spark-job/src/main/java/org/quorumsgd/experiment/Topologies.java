@@ -75,7 +75,7 @@ public final class Topologies {
         if (one.isEmpty() || other.isEmpty() || one.getAsInt() == other.getAsInt()) {
             problems.invalid(where, line, "two agents, different numbers from 0 to " + (agents - 1));
         } else if (!links.add(Link.between(one.getAsInt(), other.getAsInt()))) {
-            problems.invalid(where, line, "a link that no line before has; links carry both ways");
+            problems.invalid(where, line, "each link once; links work in both directions");
         }
     }
 

@@ -38,10 +38,11 @@ public final class BatchDirectory {
     public static void checkResumed(Configuration hadoop, String out, String id, Problems problems) {
         try {
             if (RunDirectory.exists(hadoop, out, id)) {
-                problems.invalid("batch directory", new Path(out, id), "not the directory of a single run");
+                problems.invalid("batch directory", new Path(out, id), "a batch's directory, not that of a single run");
             } else if (!isNewOrBatch(
                     hadoop, RunDirectory.locate(hadoop, out, id).path())) {
-                problems.invalid("batch directory", new Path(out, id), "none yet, or one that a batch has made");
+                problems.invalid(
+                        "batch directory", new Path(out, id), "a new directory, or one that a batch has created");
             }
         } catch (InvalidInputException e) {
             problems.addAll(e);

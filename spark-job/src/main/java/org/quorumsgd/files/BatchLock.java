@@ -84,7 +84,7 @@ public final class BatchLock implements Closeable {
             Attempts.pause(Math.floorMod(mine.hashCode(), FIRST_PAUSE_MILLIS << attempt));
         }
         throw InvalidInputException.of(
-                "Invalid batch: " + name + " is being begun by other processes just now (expected nobody)");
+                "Invalid batch: " + name + " is being started by other processes (expected one process at a time)");
     }
 
     /** Makes a file, and the output directory where it is not there. */
@@ -94,7 +94,7 @@ public final class BatchLock implements Closeable {
             write(fileSystem, file, "");
         } catch (IOException e) {
             throw InvalidInputException.of("Invalid output directory: " + file.getParent()
-                    + " (expected a place where a file can be made: " + UnwrittenException.reason(e) + ")");
+                    + " (expected a place where a file can be created: " + UnwrittenException.reason(e) + ")");
         }
     }
 
@@ -121,8 +121,8 @@ public final class BatchLock implements Closeable {
         }
         String other = read(fileSystem, file);
         if (lives(other, fileSystem.getFileStatus(file), now)) {
-            throw InvalidInputException.of("Invalid batch: " + name + " is being done by " + other
-                    + " (expected nobody; if that is wrong, delete " + file + ")");
+            throw InvalidInputException.of("Invalid batch: " + name + " is being run by " + other
+                    + " (expected one process at a time; if that process is gone, delete " + file + ")");
         }
         LOG.warn("{} was left behind by a process that is gone", file);
         fileSystem.delete(file, false); // another user's may be deleted where it may not be written
@@ -159,7 +159,7 @@ public final class BatchLock implements Closeable {
             if (isOurs()) {
                 write(fileSystem, file, holder);
             } else {
-                LOG.error("{} has been taken over by another process: this one stood still for too long", file);
+                LOG.error("{} has been taken over by another process, because this one paused for too long", file);
                 renewal.shutdown();
             }
         } catch (IOException | RuntimeException | FSError e) { // what escaped would be the last renewal

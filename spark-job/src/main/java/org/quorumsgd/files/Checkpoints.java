@@ -75,7 +75,7 @@ public final class Checkpoints {
         Attempts.at(path.toString(), () -> {
             fileSystem.delete(path, true);
             if (!fileSystem.mkdirs(path)) {
-                throw new IOException("not made");
+                throw new IOException("not created");
             }
         });
         return path.toString();

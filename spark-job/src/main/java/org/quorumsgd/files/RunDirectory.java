@@ -92,7 +92,8 @@ public final class RunDirectory {
         } catch (FileAlreadyExistsException e) {
             throw InvalidInputException.of(existing(out, runId));
         } catch (IOException e) {
-            throw invalidOut(new Path(out, runId).toString(), "a place where a directory can be made: " + firstLine(e));
+            throw invalidOut(
+                    new Path(out, runId).toString(), "a place where a directory can be created: " + firstLine(e));
         }
         return directory;
     }
@@ -350,7 +351,7 @@ public final class RunDirectory {
             local.mkdirs(path.getParent());
             Files.createDirectory(local.pathToFile(path).toPath());
         } else if (!fileSystem.mkdirs(path)) {
-            throw new IOException("not made");
+            throw new IOException("not created");
         }
     }
 

@@ -33,7 +33,7 @@ final class SharedDirectory {
                         fileSystem.getFileStatus(directory.getParent()).getPermission());
             }
         } catch (IOException | UnsupportedOperationException e) {
-            LOG.debug("{} keeps the rights that it was made with", directory, e);
+            LOG.debug("Could not change the permissions of {}", directory, e);
         }
     }
 }

@@ -186,7 +186,7 @@ public record FirstLook(
         }
         if (values.size() > RowSample.MOST_CLASSES) {
             throw InvalidInputException.of("Invalid label " + label.name() + ": more than " + RowSample.MOST_CLASSES
-                    + " different texts (expected classes or numbers; --label names another column)");
+                    + " distinct strings (expected classes or numbers; --label names another column)");
         }
         return values.stream().map(FirstLook::className).sorted().toList();
     }

@@ -81,14 +81,16 @@ record SampledColumn(StructField field, List<@Nullable Object> values, long pres
             boolean isIdentifier = isUnique
                     && filled().noneMatch(text -> text.toString().strip().contains(" "))
                     && !holdsNumbersAsText();
-            return isIdentifier ? Optional.of("it is an identifier, with another text in each row") : Optional.empty();
+            return isIdentifier
+                    ? Optional.of("it is an identifier, with a different value in each row")
+                    : Optional.empty();
         }
         if (type() != ColumnType.NUMBER || filled().anyMatch(value -> (Double) value != Math.rint((Double) value))) {
             return Optional.empty();
         }
         var range = filled().mapToDouble(value -> (Double) value).summaryStatistics();
         if (isUnique && range.getMax() - range.getMin() < 2.0 * present) {
-            return Optional.of("it counts the rows");
+            return Optional.of("it is a row number");
         }
         return IDENTIFIER.matcher(name()).matches() && 2 * distinct > sampled
                 ? Optional.of("it is an identifier, by its name and its many values")

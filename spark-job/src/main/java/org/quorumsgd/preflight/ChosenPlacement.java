@@ -23,9 +23,9 @@ import org.quorumsgd.experiment.Experiment;
 public record ChosenPlacement(Place place, String reason, boolean possible) implements Serializable {
     /** In words for {@code check}. */
     public enum Place {
-        DRIVER("in the driver, no Spark job a round"),
+        DRIVER("in the driver, without Spark jobs"),
         ONE_TASK("in one task, with the whole run"),
-        TASKS("in tasks, a Spark job a round"),
+        TASKS("in tasks, one Spark job per round"),
         SHARDS("in tasks, their vectors in slices on the executors");
 
         private final String text;
@@ -59,15 +59,15 @@ public record ChosenPlacement(Place place, String reason, boolean possible) impl
             return anySize;
         }
         if (MemoryPreflight.wholeVectorBytes(experiment) > Runtime.getRuntime().maxMemory()) {
-            return new ChosenPlacement(Place.SHARDS, "the driver has no room for them", true);
+            return new ChosenPlacement(Place.SHARDS, "the driver has too little memory for them", true);
         }
         long bytes = (long) Float.BYTES * experiment.workload().parameters() * experiment.agents();
         return bytes < LARGE_ROUND
                 ? anySize
                 : new ChosenPlacement(
                         Place.TASKS,
-                        "the driver has room for their " + ByteSizes.text(bytes)
-                                + " a round; placement = sharded would be faster",
+                        "the driver has enough memory for their " + ByteSizes.text(bytes)
+                                + " per round; placement = sharded would be faster",
                         true);
     }
 
@@ -93,7 +93,7 @@ public record ChosenPlacement(Place place, String reason, boolean possible) impl
         }
         return asked == AgentPlacement.PACKED
                 ? new ChosenPlacement(Place.ONE_TASK, wish, true)
-                : new ChosenPlacement(Place.TASKS, "master " + master + " has several, or tries tasks again", true);
+                : new ChosenPlacement(Place.TASKS, "master " + master + " has several JVMs, or retries tasks", true);
     }
 
     /**
@@ -123,7 +123,7 @@ public record ChosenPlacement(Place place, String reason, boolean possible) impl
             return Keys.DEADLINE_ACTION.name() + " = speculate gives up executors, and their slices with them";
         }
         return configuration.value(Keys.CLOCK) != ClockName.NONE
-                ? "agents on a clock commit to the driver"
+                ? "asynchronous agents commit to the driver"
                 : obstacle(configuration);
     }
 
@@ -133,7 +133,7 @@ public record ChosenPlacement(Place place, String reason, boolean possible) impl
         }
         String obstacle = obstacle(configuration);
         return obstacle.isEmpty() && configuration.value(Keys.DATA_FORMAT) == DataFormat.TABLE
-                ? "Spark deals the rows of a table to its tasks"
+                ? "Spark partitions the rows of a table among its tasks"
                 : obstacle;
     }
 

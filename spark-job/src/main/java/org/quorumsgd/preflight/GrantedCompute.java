@@ -89,7 +89,7 @@ public record GrantedCompute(String cores, int cpusAnAgent, int openMpThreads, i
         List<String> warnings = new ArrayList<>();
         if (cpusAnAgent > openMpThreads && gpus == 0) {
             warnings.add(TASK_CPUS + " = " + cpusAnAgent + ", but an agent computes with " + OPENMP_THREADS + " = "
-                    + openMpThreads + "; the other cores stand idle");
+                    + openMpThreads + "; the other cores are idle");
         }
         return warnings;
     }
@@ -101,7 +101,7 @@ public record GrantedCompute(String cores, int cpusAnAgent, int openMpThreads, i
                 "cores",
                 String.format(
                         Locale.ROOT,
-                        "%s, %d an agent at work (%s), OpenMP threads %d",
+                        "%s, %d per active agent (%s), OpenMP threads %d",
                         cores,
                         cpusAnAgent,
                         TASK_CPUS,
@@ -110,8 +110,8 @@ public record GrantedCompute(String cores, int cpusAnAgent, int openMpThreads, i
             rows.put(
                     "GPUs",
                     gpusAnAgent == 0
-                            ? gpus + " an executor, for all its agents"
-                            : String.format(Locale.ROOT, "%d an executor, %s an agent at work", gpus, gpusAnAgent));
+                            ? gpus + " per executor, shared by its agents"
+                            : String.format(Locale.ROOT, "%d per executor, %s per active agent", gpus, gpusAnAgent));
         }
         return rows;
     }

@@ -201,7 +201,7 @@ public record MemoryPreflight(
                     "about " + ByteSizes.text((long) agent.mappedBytes()) + " on the local disk, memory-mapped");
         }
         rows.put(
-                granted.local() ? "granted" : "granted an executor",
+                granted.local() ? "granted" : "per executor",
                 String.format(
                         Locale.ROOT,
                         "%s heap (%s), %s off-heap (%s), for %d %s",
@@ -253,7 +253,7 @@ public record MemoryPreflight(
     private String fit() {
         double driver = granted.local() ? driverBytes() : 0;
         long byHeap = count(granted.heapBytes() - SPARK_BYTES - driver, agent.heapBytes());
-        String where = granted.local() ? "" : " an executor";
+        String where = granted.local() ? "" : " per executor";
         double offHeap = agent.nativeBytes() + countedRowBytes() / granted.agents();
         if (offHeap == 0) {
             return String.format(Locale.ROOT, "about %,d%s", byHeap, where);
@@ -278,8 +278,8 @@ public record MemoryPreflight(
     }
 
     private String tight(String setting, double value, double needed, String what) {
-        return setting + " = " + ByteSizes.text((long) value) + " may be too small: " + reason(what) + " want about "
-                + ByteSizes.text((long) needed);
+        return setting + " = " + ByteSizes.text((long) value) + " may be too small: about "
+                + ByteSizes.text((long) needed) + " is needed for " + reason(what);
     }
 
     private String reason(String what) {

@@ -88,7 +88,7 @@ final class CsvTable {
                 .toList();
         if (found.isEmpty()) {
             throw InvalidInputException.of(
-                    "Invalid table " + request.path() + ": no line (expected names of columns, then rows)");
+                    "Invalid table " + request.path() + ": empty (expected a header, then rows)");
         }
         CsvFile first = found.get(0);
         if (request.basic() || !first.layout().header()) {

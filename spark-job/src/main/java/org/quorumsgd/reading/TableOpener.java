@@ -132,7 +132,7 @@ public final class TableOpener {
             return new SurveyedTable(raw, request, wanted);
         } catch (Exception e) { // Spark throws checked exceptions that its methods do not declare
             String expected = format.map(name -> "a table that Spark reads as " + name)
-                    .orElse(isQuery ? "a query that Spark SQL takes" : "a table of Spark's catalog");
+                    .orElse(isQuery ? "a valid Spark SQL query" : "a table of Spark's catalog");
             throw TaskErrors.unreadable(key, place, expected, e);
         }
     }

@@ -62,7 +62,7 @@ final class WorkbookTable {
         }
         if (first == null) {
             throw InvalidInputException.of(
-                    "Invalid table " + request.path() + ": no cell (expected names of columns, then rows)");
+                    "Invalid table " + request.path() + ": empty (expected a header, then rows)");
         }
         List<String> names = first.names();
         Function<SparkSession, Dataset<Row>> rows = session -> distributed(session, names, all);

@@ -78,7 +78,7 @@ final class CatalogOutput implements Output {
             StagedDirectory.recover(files(real), real);
             Optional<String> occupant = new Occupants(files(real)).of(real);
             if (occupant.isPresent()) {
-                throw to.invalid("a place of its own; it " + occupant.get());
+                throw to.invalid("a separate location; it " + occupant.get());
             }
         }
     }

@@ -55,7 +55,7 @@ record ConnectorOutput(
                     new Occupants(path.getFileSystem(session.sparkContext().hadoopConfiguration()));
             Optional<String> occupant = occupants.lakeFormat(path).isPresent() ? Optional.empty() : occupants.of(path);
             if (occupant.isPresent()) {
-                throw to.invalid("a place of its own; it " + occupant.get());
+                throw to.invalid("a separate location; it " + occupant.get());
             }
         }
         if (table.isPresent()) {

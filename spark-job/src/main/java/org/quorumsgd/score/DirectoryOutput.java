@@ -66,7 +66,7 @@ final class DirectoryOutput implements Output {
             occupant = occupants.of(root);
         }
         if (occupant.isPresent()) {
-            throw to.invalid("a place of its own; it " + occupant.get());
+            throw to.invalid("a separate location; it " + occupant.get());
         }
         if (to.partition().isPresent() || to.existing() == Existing.APPEND) {
             checkLayout(occupants);

@@ -119,7 +119,7 @@ public record ModelColumns(List<Column> columns, Reader reader) {
     private static float[] floats(ArrayData array, String name, int width) {
         for (int i = 0; i < array.numElements(); i++) {
             if (array.isNullAt(i)) {
-                throw invalid("null at place " + i, name, width);
+                throw invalid("null at index " + i, name, width);
             }
         }
         return array.toFloatArray();

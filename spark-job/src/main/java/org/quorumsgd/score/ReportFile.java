@@ -35,7 +35,7 @@ public record ReportFile(Path path, Configuration hadoop) {
         }
         if (problem.isPresent()) {
             throw InvalidInputException.of(
-                    "Invalid --report: " + name + " (expected a file of its own; it " + problem.get() + ")");
+                    "Invalid --report: " + name + " (expected a separate file; it " + problem.get() + ")");
         }
         return new ReportFile(path, hadoop);
     }

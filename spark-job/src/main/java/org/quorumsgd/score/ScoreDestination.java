@@ -83,7 +83,7 @@ public record ScoreDestination(Table table, String format, Existing existing, Op
         Output output = new Outputs(this, session).resolve();
         Optional<String> overlap = input.overlap(output.footprint());
         if (overlap.isPresent()) {
-            throw invalid("a place of its own; it " + overlap.get());
+            throw invalid("a separate location; it " + overlap.get());
         }
         output.prepare();
         checkVacant(output);
@@ -92,7 +92,7 @@ public record ScoreDestination(Table table, String format, Existing existing, Op
 
     void checkVacant(Output output) throws IOException {
         if (existing == Existing.REFUSE && output.exists()) {
-            throw invalid("none that is there already; --append adds to it, --overwrite replaces it");
+            throw invalid("one that does not exist yet; --append adds to it, --overwrite replaces it");
         }
     }
 

@@ -92,7 +92,9 @@ public final class ScoredTable {
                         "one of " + String.join(", ", given.asWritten().keySet()));
             } else if (name.equalsIgnoreCase(PREDICTION) || name.equalsIgnoreCase(PROBABILITY)) {
                 problems.invalid(
-                        "column to keep", name, "another name: score writes this one itself; --keep can leave it out");
+                        "column to keep",
+                        name,
+                        "another name, because score writes a column of this name; --keep can leave it out");
             } else if (!seen.add(name)) {
                 problems.invalid("column to keep", name, "each column once");
             }

@@ -132,7 +132,7 @@ record TableColumns(ScoreDestination to, SparkSession session, StructType schema
         }
         if (!isLossless(given, own)) {
             throw InvalidInputException.of("Invalid type of column " + field.name() + ": " + given.simpleString()
-                    + " (expected " + own.simpleString() + ", as in the files that are already there)");
+                    + " (expected " + own.simpleString() + ", as in the existing files)");
         }
         return stored(field, own);
     }

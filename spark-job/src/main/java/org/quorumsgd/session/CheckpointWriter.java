@@ -30,7 +30,7 @@ final class CheckpointWriter {
             save(tables, selection);
         } catch (IOException e) {
             LOG.warn(
-                    "No checkpoint after round {}, the run goes on; --resume would begin after round {}. {}",
+                    "No checkpoint after round {}, but the run continues; --resume would start after round {}. {}",
                     loop.rounds(),
                     lastSaved,
                     e.getMessage());

@@ -118,7 +118,8 @@ public record RunLauncher(JavaSparkContext context, Interruption interruption, R
         warnings.addAll(memory.warnings());
         warnings.addAll(GrantedCompute.of(SparkSettings.current()).warnings());
         if (memory.granted().local() && experiment.deadline().action() == DeadlineAction.SPECULATE) {
-            warnings.add(Keys.DEADLINE_ACTION.name() + " = speculate only waits where all agents live in one JVM");
+            warnings.add(
+                    Keys.DEADLINE_ACTION.name() + " = speculate acts like wait, because all agents are in one JVM");
         }
         return warnings;
     }
@@ -225,7 +226,7 @@ public record RunLauncher(JavaSparkContext context, Interruption interruption, R
             if (!from.mayBeReturnedTo()) {
                 throw lost;
             }
-            LOG.warn("{} goes back to its newest checkpoint. {}", run.id(), lost.getMessage());
+            LOG.warn("{} restarts from its newest checkpoint. {}", run.id(), lost.getMessage());
             return launch(home, run.begun(), loaded, Instant.now(), interruption, console);
         }
     }

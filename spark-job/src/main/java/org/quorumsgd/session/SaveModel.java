@@ -72,7 +72,7 @@ final class SaveModel implements VectorStore.WholeWork<SaveModel.Saved> {
      */
     static void requireShared(RunDirectory directory, VectorStore store) {
         String path = directory.path().toString();
-        String failure = store.whole("a look at the run's directory", () -> {
+        String failure = store.whole("check of the run directory", () -> {
             try {
                 RunDirectory there = inTask(path);
                 there.write(there.manifest());

@@ -26,6 +26,6 @@ record ShardedEnsembles(JavaSparkContext context, JobLabels labels, Experiment e
 
     @Override
     public AsynchronousEnsemble apart(Problem problem, AgentRules rules) {
-        throw new IllegalStateException("ChosenPlacement shards no agents that go in their own time");
+        throw new IllegalStateException("ChosenPlacement never shards asynchronous agents");
     }
 }

@@ -158,7 +158,8 @@ final class TrainingSession {
             return;
         }
         if (exchange.store() != VectorStore.HEAP && !MemoryPreflight.driverHoldsAllAgents(experiment)) {
-            console.println("No forecast: it needs whole vectors of all agents, for which the driver has no room");
+            console.println(
+                    "No forecast: it needs whole vectors of all agents, for which the driver has too little memory");
             return;
         }
         RandomStreams streams = new RandomStreams(configuration.value(Keys.SEED));

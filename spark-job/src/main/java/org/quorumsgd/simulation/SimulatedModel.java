@@ -69,9 +69,10 @@ public record SimulatedModel(
         }
         Algorithm algorithm = configuration.value(Keys.ALGORITHM);
         if (algorithm == Algorithm.SD_QSGD || !algorithm.hasGain()) {
-            problems.invalid(configuration, Keys.ALGORITHM, "qsgd or easgd in a simulation; gain 0 couples nothing");
+            problems.invalid(
+                    configuration, Keys.ALGORITHM, "qsgd or easgd in a simulation; use gain 0 for no coupling");
         } else if (configuration.value(Keys.CLOCK) != ClockName.NONE) {
-            problems.invalid(configuration, Keys.CLOCK, "none in a simulation, whose agents step together");
+            problems.invalid(configuration, Keys.CLOCK, "none in a simulation, whose agents are synchronous");
         }
         for (Key<?> key : List.of(Keys.EXCHANGE_PRECISION, Keys.EXCHANGE_TOP_K)) {
             if (!configuration.value(key).equals(key.defaultValue())) {

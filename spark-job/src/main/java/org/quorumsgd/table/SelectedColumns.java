@@ -160,7 +160,7 @@ record SelectedColumns(
             }
         }
         if (features.isEmpty() && problems.isEmpty()) {
-            problems.invalid(Keys.DATA_FEATURES.name(), "no column", "at least one beside the label");
+            problems.invalid(Keys.DATA_FEATURES.name(), "no column", "at least one besides the label");
         }
         problems.throwIfAny();
         return new SelectedColumns(

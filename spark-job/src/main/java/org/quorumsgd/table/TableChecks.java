@@ -64,7 +64,7 @@ record TableChecks(SelectedColumns columns, TableScan scan, TrainingLoss loss) {
             problems.invalid(
                     label,
                     "more than " + TableScan.MOST_CATEGORIES + " different values",
-                    "at most so many classes; numbers are learnt with model.loss = squared");
+                    "at most that many classes; for regression, set model.loss = squared");
         }
     }
 

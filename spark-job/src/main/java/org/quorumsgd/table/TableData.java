@@ -121,8 +121,9 @@ public final class TableData {
                 loss, source.columns.label(), loss.isOfClasses() ? source.scan.labels() : List.of(), 0, 1, columns);
         int dense = Input.dense(preprocessing.inputs()).size();
         if (!source.columns.binned() && dense > SelectedColumns.MOST_DENSE) {
-            throw InvalidInputException.of("Invalid number of features: " + dense + " (expected at most "
-                    + SelectedColumns.MOST_DENSE + "; each text of a column is one, and each number of an array)");
+            throw InvalidInputException.of(
+                    "Invalid number of features: " + dense + " (expected at most " + SelectedColumns.MOST_DENSE
+                            + "; each category counts as one, and so does each element of an array)");
         }
         return preprocessing;
     }

@@ -182,10 +182,10 @@ final class TableScan implements Serializable {
         }
         int values = column.counts().size();
         if (column.present() >= FEWEST_NAMES && values == column.present()) {
-            return "another text in each row";
+            return "a different value in each row";
         }
         if (values > MOST_CATEGORIES) {
-            return "more than " + MOST_CATEGORIES + " different texts";
+            return "more than " + MOST_CATEGORIES + " distinct strings";
         }
         return values == 0 ? "no text in any training row" : "";
     }

@@ -60,7 +60,7 @@ public final class QuorumPlugin implements SparkPlugin {
                     QuorumTab.install(context.ui().get(), QuorumTab.Source.LIVE);
                 }
             } catch (RuntimeException | LinkageError e) { // another Spark: train without the tab
-                LOG.warn("The Quorum tab does not fit this Spark and is left out", e);
+                LOG.warn("The Quorum tab is not compatible with this Spark and is disabled", e);
             }
             return Map.of();
         }

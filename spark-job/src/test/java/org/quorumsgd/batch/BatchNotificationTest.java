@@ -46,7 +46,7 @@ final class BatchNotificationTest {
         BatchNotification.target(null, directory.resolve("none").toString(), null, problems);
         assertThat(problems.lines())
                 .hasSize(2)
-                .contains("Invalid --notify-file: " + file + " (expected none beside --notify)");
+                .contains("Invalid --notify-file: " + file + " (expected either it or --notify, not both)");
     }
 
     /** With a byte-order mark before it, an address would be taken for a command. */

@@ -224,7 +224,7 @@ final class BadInputTest {
     @Test
     void bfloat16WithoutTorchOrWithAScript() throws IOException {
         String refusal =
-                "Invalid model.precision: bfloat16 (expected float32 without model.backend = torch and a preset)";
+                "Invalid model.precision: bfloat16 (expected float32, unless the model is a preset with model.backend = torch)";
         refuses(configuration("model.precision = bfloat16"), refusal);
         refuses(
                 configuration("model { file = \"" + Scripts.mlp() + "\", backend = torch, precision = bfloat16 }"),
@@ -234,7 +234,7 @@ final class BadInputTest {
     @Test
     void fastAlgorithmsWithoutTorchOrWithAScript() throws IOException {
         String refusal =
-                "Invalid model.gpu-algorithms: fast (expected deterministic without model.backend = torch and a preset)";
+                "Invalid model.gpu-algorithms: fast (expected deterministic, unless the model is a preset with model.backend = torch)";
         refuses(configuration("model.gpu-algorithms = fast"), refusal);
         refuses(
                 configuration("model { file = \"" + Scripts.mlp() + "\", backend = torch, gpu-algorithms = fast }"),
@@ -246,8 +246,8 @@ final class BadInputTest {
         refuses(
                 configuration("start = own, model { file = \"" + Scripts.mlp()
                         + "\", backend = torch, dropout = 0.5, batch-norm-evaluation = batch }"),
-                "Invalid start: own (expected common with a TorchScript in model.file, which holds the parameters that"
-                        + " all agents start at)",
+                "Invalid start: own (expected common with a TorchScript in model.file, which holds the initial"
+                        + " parameters of all agents)",
                 "Invalid model.dropout: 0.5 (expected 0 with a TorchScript in model.file, which has dropout of its own)",
                 "Invalid model.batch-norm-evaluation: batch (expected running with a TorchScript in model.file, which"
                         + " is evaluated in eval() mode)");

@@ -212,8 +212,8 @@ final class BatchCommandTest {
         InProcess refused = batch("photos", "--resume");
         assertThat(refused.exitCode()).isEqualTo(ExitCode.INVALID_INPUT.code);
         assertThat(refused.err())
-                .containsExactly(
-                        "Invalid batch directory: " + photos + " (expected none yet, or one that a batch has made)");
+                .containsExactly("Invalid batch directory: " + photos
+                        + " (expected a new directory, or one that a batch has created)");
         Files.move(photo, photos.resolve("a.txt"));
         assertThat(batch("photos", "--resume").exitCode()).isEqualTo(ExitCode.INVALID_INPUT.code);
         assertThat(photos.toFile().list()).containsExactly("a.txt");
@@ -255,7 +255,7 @@ final class BatchCommandTest {
         assertThat(options.exitCode()).isEqualTo(ExitCode.INVALID_INPUT.code);
         assertThat(options.err())
                 .containsExactlyInAnyOrder(
-                        "Invalid --run-id: x (expected none beside --date, which names the batch directory)",
+                        "Invalid --run-id: x (expected no such option with --date, which names the batch directory)",
                         "Invalid --date: yesterday (expected a date such as 2026-01-31, or today)",
                         "Invalid --parallel: 0 (expected a whole number >= 1)");
         InProcess deaf = InProcess.run("batch", configuration.toString(), "--notify", "https://", "--parallel", "0");
@@ -275,8 +275,9 @@ final class BatchCommandTest {
         assertThat(refused.exitCode()).isEqualTo(ExitCode.INVALID_INPUT.code);
         assertThat(refused.err())
                 .hasSize(2)
-                .contains("Invalid run of b: seed=2 (expected another than in a)")
-                .anyMatch(line -> line.matches("Invalid run of c: cell [0-9a-f]{12} \\(expected another than in b\\)"));
+                .contains("Invalid run of b: seed=2 (expected a run that is not also in a)")
+                .anyMatch(line ->
+                        line.matches("Invalid run of c: cell [0-9a-f]{12} \\(expected a run that is not also in b\\)"));
     }
 
     @Test

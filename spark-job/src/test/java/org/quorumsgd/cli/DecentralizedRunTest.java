@@ -117,8 +117,7 @@ final class DecentralizedRunTest {
         String expected = " (expected two agents, different numbers from 0 to 3)";
         assertThat(train.err())
                 .containsExactly(
-                        "Invalid " + links
-                                + ", line 2: 1 0 (expected a link that no line before has; links carry both ways)",
+                        "Invalid " + links + ", line 2: 1 0 (expected each link once; links work in both directions)",
                         "Invalid " + links + ", line 3: 2 2" + expected,
                         "Invalid " + links + ", line 4: 0 4" + expected,
                         "Invalid " + links + ", line 5: -1 2" + expected,

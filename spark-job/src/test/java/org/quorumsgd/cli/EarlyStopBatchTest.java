@@ -43,7 +43,9 @@ final class EarlyStopBatchTest {
         InProcess first = batch("halved", RUNS + HALVING);
         assertThat(first.exitCode()).as("%s", first).isZero();
         assertThat(first.out())
-                .contains("After 0.15 of the rounds: 3 of 6 go on", "After 0.4 of the rounds: 1 of 3 go on")
+                .contains(
+                        "After 0.15 of the rounds: 3 of 6 runs continue",
+                        "After 0.4 of the rounds: 1 of 3 runs continue")
                 .filteredOn(line -> line.matches("[1-6]/6 · .* · stopped · .*"))
                 .hasSize(5);
         assertThat(first.out())
@@ -152,7 +154,7 @@ final class EarlyStopBatchTest {
         assertThat(late.err())
                 .singleElement()
                 .asString()
-                .startsWith("Invalid batch.early-stop.rungs: [0.15, 0.4] (expected the first where a run is evaluated");
+                .startsWith("Invalid batch.early-stop.rungs: [0.15, 0.4] (expected a first rung at which runs are");
         assertThat(directory.resolve("refused")).doesNotExist();
     }
 

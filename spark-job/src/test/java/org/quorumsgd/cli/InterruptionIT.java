@@ -112,9 +112,8 @@ final class InterruptionIT {
                 "simulate", configuration.toString(), "--out", directory.toString(), "--run-id", "run", "--resume");
         assertThat(again.exitCode()).isEqualTo(ExitCode.INVALID_INPUT.code);
         assertThat(again.err())
-                .containsExactly(
-                        "Invalid --resume: run (expected another --run-id: simulations keep no checkpoints, they"
-                                + " begin anew)");
+                .containsExactly("Invalid --resume: run (expected another --run-id: simulations have no checkpoints and"
+                        + " cannot be resumed)");
     }
 
     /** Goes on with the run in this JVM, to its end; gives the hash of the quorum. */

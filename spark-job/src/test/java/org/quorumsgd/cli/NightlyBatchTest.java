@@ -157,7 +157,7 @@ final class NightlyBatchTest {
             assertThat(refused.err())
                     .singleElement()
                     .asString()
-                    .startsWith("Invalid batch: grid is being done by process "
+                    .startsWith("Invalid batch: grid is being run by process "
                             + ProcessHandle.current().pid() + " on ");
             assertThat(directory.resolve("grid-2026-11-21")).doesNotExist();
         }

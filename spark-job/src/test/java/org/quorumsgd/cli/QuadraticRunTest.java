@@ -96,7 +96,8 @@ final class QuadraticRunTest {
     void localModeHasNoExecutorToGiveUpAndSaysSo() throws IOException {
         InProcess train = train(CONFIGURATION, "--set=rounds=3", "--set=deadline.action=speculate");
         assertThat(train.exitCode()).as("%s", train).isZero();
-        assertThat(train.out()).anyMatch(line -> line.startsWith("Warning: deadline.action = speculate only waits"));
+        assertThat(train.out())
+                .anyMatch(line -> line.startsWith("Warning: deadline.action = speculate acts like wait"));
         assertThat(new RunFiles(directory.resolve("run")).manifest().bitExact()).isTrue();
     }
 
@@ -136,7 +137,7 @@ final class QuadraticRunTest {
                 "optimiser { name = nesterov, momentum = 0.5 }           | EASGD has momentum",
                 "coupling.gain = 0                                       | without a gain EASGD's quorum variable stays where it started",
                 "coupling.gain = 9                                       | the run is unstable",
-                "quadratic.curvature = 0                                 | without curvature there is no stationary law",
+                "quadratic.curvature = 0                                 | without curvature there is no stationary distribution",
                 "learning-rate { schedule = cosine, over-epochs = 3 }    | the learning rate is not constant",
             })
     void closedFormsThatDoNotApplyAreNotClaimed(String setting, String obstacle) {

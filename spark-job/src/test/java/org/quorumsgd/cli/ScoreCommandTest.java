@@ -195,7 +195,7 @@ final class ScoreCommandTest {
                     assertThat(again.err())
                             .containsExactly(
                                     "Invalid destination: " + to
-                                            + ", night=2 (expected none that is there already; --append adds to it, --overwrite replaces it)");
+                                            + ", night=2 (expected one that does not exist yet; --append adds to it, --overwrite replaces it)");
                 });
         score("--to", to, "--partition", "night=2", "--append");
         score("--to", to, "--partition", "night=1", "--overwrite");

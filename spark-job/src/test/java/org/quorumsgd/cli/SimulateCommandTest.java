@@ -73,7 +73,8 @@ final class SimulateCommandTest {
         InProcess command = simulate("clock = virtual");
         assertThat(command.exitCode()).isEqualTo(ExitCode.INVALID_INPUT.code);
         assertThat(command.err())
-                .containsExactly("Invalid clock: virtual (expected none in a simulation, whose agents step together)");
+                .containsExactly(
+                        "Invalid clock: virtual (expected none in a simulation, whose agents are synchronous)");
     }
 
     @Test

@@ -24,7 +24,7 @@ final class UpgradedNightTest {
                 "a".repeat(12)); // cells and hashes
 
         assertThat(night("2026-11-21"))
-                .contains("same configuration and seed: seed=1; nothing that is recorded has changed");
+                .contains("same configuration and seed: seed=1; no recorded setting has changed");
     }
 
     private String night(String date) throws IOException {

@@ -31,7 +31,7 @@ class DriverHostTest {
                                 .satisfiesExactly(
                                         log -> assertThat(log)
                                                 .startsWith("Invalid spark.eventLog.dir: file:" + directory
-                                                        + "/none (expected a directory that is there: "),
+                                                        + "/none (expected an existing directory: "),
                                         local -> assertThat(local)
                                                 .isEqualTo("Invalid spark.local.dir: " + file + "/a," + file
                                                         + "/b (expected a directory that can be written)")));

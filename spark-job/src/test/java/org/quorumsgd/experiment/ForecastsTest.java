@@ -96,8 +96,7 @@ final class ForecastsTest {
     @Test
     void aGainBelowTheThresholdIsNotCalledTooSmall() {
         assertThat(text("algorithm = qsgd, coupling.gain = 1"))
-                .contains(
-                        "1.00, gradient agents synchronize above 2.00; with less they may, but theory does not promise it");
+                .contains("1.00, gradient agents synchronize above 2.00; below that, theory does not guarantee it");
         assertThat(text("algorithm = qsgd, coupling.gain = 6")).contains("above 2.00, spread then below 0.0750 (22)");
     }
 

@@ -55,7 +55,7 @@ final class ImageWorkloadTest {
         assertThatThrownBy(() -> problem(setting + ", data { train-limit = 40, validation-fraction = 0.01 }"))
                 .hasMessageContaining(
                         "Invalid data.validation-fraction: 0.01 (expected more, so that at least one of 40"
-                                + " images is left to judge agents by)");
+                                + " images is left to evaluate agents on)");
         assertThat(problem("data { train-limit = 40, validation-fraction = 0.01 }")
                         .examples())
                 .isNotNull();

@@ -152,7 +152,7 @@ final class FaultMatrixIT {
         run.awaitCheckpoint();
         long done = run.roundsSoFar();
         new KilledExecutors(1).strike(run, random);
-        run.job().await("the loss is noticed", () -> run.logged("goes back to its newest checkpoint") > 0);
+        run.job().await("the loss is noticed", () -> run.logged("restarts from its newest checkpoint") > 0);
         run.awaitCheckpoint();
         Path configuration = write(wide, WITHOUT_END, "placement = packed");
 

@@ -63,7 +63,7 @@ class BatchLockTest {
             assertThat(lock).isNotNull();
             assertThatThrownBy(this::take)
                     .isInstanceOf(InvalidInputException.class)
-                    .hasMessageStartingWith("Invalid batch: grid is being done by process ");
+                    .hasMessageStartingWith("Invalid batch: grid is being run by process ");
         }
         assertThat(directory.resolve(".grid.lock")).doesNotExist();
     }

@@ -56,14 +56,14 @@ final class ChosenPlacementTest {
     void soIsWhatCannotBeSharded() {
         assertThat(problems(chosen("yarn", "placement=sharded", "clock=virtual")))
                 .containsExactly(
-                        "Invalid placement: sharded (expected auto or spread, because agents on a clock commit to the driver)");
+                        "Invalid placement: sharded (expected auto or spread, because asynchronous agents commit to the driver)");
     }
 
     /** 40 MB an agent. */
     @ParameterizedTest
     @CsvSource({
         "yarn, 4, TASKS, sharded would be faster",
-        "yarn, 1000, SHARDS, no room",
+        "yarn, 1000, SHARDS, too little memory",
         "local[2], 1000, DRIVER, one JVM"
     })
     void onAClusterWhatTheDriverCannotHoldIsSharded(

@@ -37,7 +37,7 @@ class GrantedComputeTest {
         assertThat(GrantedCompute.of(conf).warnings())
                 .singleElement()
                 .asString()
-                .endsWith("stand idle");
+                .endsWith("are idle");
         assertThat(GrantedCompute.of(conf.set("spark.executorEnv.OMP_NUM_THREADS", "4,2"))
                         .warnings())
                 .isEmpty();
@@ -50,8 +50,8 @@ class GrantedComputeTest {
                 .set("spark.task.resource.gpu.amount", "0.5");
         assertThat(GrantedCompute.of(conf).rows())
                 .containsExactly(
-                        entry("cores", "2, 1 an agent at work (spark.task.cpus), OpenMP threads 1"),
-                        entry("GPUs", "1 an executor, 0.5 an agent at work"));
+                        entry("cores", "2, 1 per active agent (spark.task.cpus), OpenMP threads 1"),
+                        entry("GPUs", "1 per executor, 0.5 per active agent"));
         assertThat(GrantedCompute.of(new SparkConf(false).set("spark.master", "local[3]"))
                         .rows())
                 .containsKey("cores")

@@ -101,9 +101,9 @@ class MemoryPreflightTest {
                 .set("spark.executor.memory", "8g")
                 .set("spark.executor.memoryOverhead", "3g");
         assertThat(preflight(yarn, GIB, new MemoryEstimate(GIB, 0, GIB / 2)).rows())
-                .containsEntry("agents that fit", "about 5 an executor (heap 7, off-heap 5)");
+                .containsEntry("agents that fit", "about 5 per executor (heap 7, off-heap 5)");
         assertThat(preflight(yarn, GIB, new MemoryEstimate(GIB, 0, 0)).rows())
-                .containsEntry("agents that fit", "about 7 an executor");
+                .containsEntry("agents that fit", "about 7 per executor");
         // in local mode the driver's 4,000 MiB of vectors come first
         SparkConf local = new SparkConf(false).set("spark.master", "local[4]");
         assertThat(preflight(local, 8 * GIB, new MemoryEstimate(GIB, 0, GIB)).rows())
@@ -146,9 +146,9 @@ class MemoryPreflightTest {
         assertThat(problems(tight)).isEmpty();
         assertThat(tight.warnings())
                 .containsExactly(
-                        "spark.executor.memory = 1200.0 MiB may be too small: the heap of 1 agent want about 1324.0 MiB",
+                        "spark.executor.memory = 1200.0 MiB may be too small: about 1324.0 MiB is needed for the heap of 1 agent",
                         "spark.executor.memory = 1200.0 MiB may be too small:"
-                                + " the off-heap memory of 1 agent want about 1274.0 MiB");
+                                + " about 1274.0 MiB is needed for the off-heap memory of 1 agent");
         assertThat(preflight(standalone.set("spark.executor.memory", "2g"), 16 * GIB, new MemoryEstimate(GIB, 0, GIB))
                         .warnings())
                 .isEmpty();

@@ -81,7 +81,7 @@ final class ScoreDestinationTest {
                 .containsExactly("1 2026-12-16", "3 2026-12-18", "4 2026-12-17", "5 2026-12-18");
         assertThat(spark.catalog().listTables().collectAsList())
                 .noneMatch(table -> table.name().contains("__"));
-        assertRejected(to("default.nights", REFUSE, "night=2026-12-18"), input(), "there already");
+        assertRejected(to("default.nights", REFUSE, "night=2026-12-18"), input(), "does not exist yet");
         assertRejected(to("default.nights", OVERWRITE, "id=1"), input(), "a partition column of default.nights: night");
         assertRejected(to("default.nights", OVERWRITE, "night=today"), input(), "a value of type date");
     }

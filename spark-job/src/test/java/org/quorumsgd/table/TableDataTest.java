@@ -71,7 +71,7 @@ final class TableDataTest {
             value = {
                 "data.label-column = Churned | Invalid data.label-column: Churned (expected a column of the table; did you mean churn?)",
                 "data.features = [contract, tenur] | Invalid data.features: tenur (expected a column of the table; did you mean tenure?)",
-                "data.features = [\"*\"] | Invalid column customer_id: another text in each row (expected at most 1000 categories; \"!customer_id\" in data.features leaves it out)",
+                "data.features = [\"*\"] | Invalid column customer_id: a different value in each row (expected at most 1000 categories; \"!customer_id\" in data.features leaves it out)",
                 "model.loss = squared | Invalid label churn: text (expected numbers with model.loss = squared)",
                 "data.table = \"SELECT * FROM customers WHERE churn = 'no'\" | Invalid label churn: only no (expected at least 2 different values)",
                 "data.split-column = contract | Invalid split contract: ",

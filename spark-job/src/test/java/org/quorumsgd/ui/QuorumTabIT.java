@@ -107,7 +107,7 @@ final class QuorumTabIT {
                         "Staleness of each agent’s last commit")
                 .doesNotContain("Time of a round", "Coupling gain", "Gradients in flight", "Staleness of all commits");
         assertThat(browser.text("#quorum-words"))
-                .contains("each in its own time on a virtual clock", "after every 3 steps", "A round is 64 commits.");
+                .contains("asynchronously on a virtual clock", "after every 3 steps", "A round is 64 commits.");
         assertThat(browser.evaluate(
                                 "[...document.querySelectorAll('[data-tile]')].map(each => each.dataset.tile).join('; ')")
                         .textValue())

@@ -179,7 +179,7 @@ public record Comparisons(
         if (!quick && Files.isDirectory(FASHION_MNIST)) {
             lineup.enter(evaluation("Fashion-MNIST", "fashion-mnist.conf", 2), atMost(0.1));
         }
-        String title = "share of a run's wall time in which models are judged and gradients probed";
+        String title = "share of a run's wall time spent evaluating models and probing gradients";
         return lineup.as("evaluation", title, repetitions(1, 3));
     }
 

@@ -69,7 +69,7 @@ final class Fit {
         int atMost = settings.agents != null ? settings.agents : context.defaultParallelism();
         DealtMinibatches dealt = supply.deal(atMost);
         if (dealt.count() == 0) {
-            LOG.warn("No examples to fit; the network stays as it is");
+            LOG.warn("There are no examples to fit, so the network is unchanged");
             return before;
         }
         if (dealt.agents() < atMost) {

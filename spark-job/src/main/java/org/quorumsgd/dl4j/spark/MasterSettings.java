@@ -66,14 +66,13 @@ final class MasterSettings implements Cloneable {
             problems.invalid(
                     "algorithm",
                     algorithm,
-                    "QSGD, EASGD or NONE: a training master has no validation data to judge agents on");
+                    "QSGD, EASGD or NONE: a training master has no validation data to evaluate agents on");
         }
         if (algorithm.beginsAtQuorum()) {
             problems.invalid("algorithm", algorithm, "QSGD, EASGD or NONE: a training master has no outer step");
         }
         if (!algorithm.runsWithoutClock()) {
-            problems.invalid(
-                    "algorithm", algorithm, "QSGD, EASGD or NONE: agents of a training master exchange together");
+            problems.invalid("algorithm", algorithm, "QSGD, EASGD or NONE: a training master trains synchronously");
         }
         atLeastOne(problems, "agents", agents == null ? 1 : agents);
         atLeastOne(problems, "tau", tau);

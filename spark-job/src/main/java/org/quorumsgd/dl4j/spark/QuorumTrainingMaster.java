@@ -124,7 +124,7 @@ public final class QuorumTrainingMaster implements TrainingMaster<TrainingResult
     @Override
     public void addHook(TrainingHook trainingHook) {
         throw new UnsupportedOperationException(
-                "QuorumTrainingMaster has no training hooks: agents exchange parameters through the driver, once a round");
+                "QuorumTrainingMaster has no training hooks: agents exchange parameters through the driver, once per round");
     }
 
     /** Does nothing, as there are no hooks. */

@@ -38,7 +38,7 @@ final class ScratchDirectory {
         if (!isSeenByExecutors(context)) {
             throw InvalidInputException.of(
                     "Invalid exportDirectory: none (expected a folder that all executors see, as the"
-                            + " default file system is this machine's own; or rddTrainingApproach Direct)");
+                            + " default file system is local to this machine; or rddTrainingApproach Direct)");
         }
         String folder = parent != null ? parent : context.hadoopConfiguration().get("hadoop.tmp.dir") + "/quorum";
         try {

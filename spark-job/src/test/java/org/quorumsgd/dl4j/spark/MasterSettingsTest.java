@@ -74,7 +74,7 @@ final class MasterSettingsTest {
                         e -> assertThat(e.problems())
                                 .containsExactlyInAnyOrder(
                                         "Invalid algorithm: SD_QSGD (expected QSGD, EASGD or NONE: a training master has no validation"
-                                                + " data to judge agents on)",
+                                                + " data to evaluate agents on)",
                                         "Invalid agents: 0 (expected at least 1)",
                                         "Invalid tau: 0 (expected at least 1)",
                                         "Invalid batchSizePerWorker: 0 (expected at least 1)",

@@ -90,7 +90,7 @@ class CrossChecksTest {
         assertThat(problems("optimiser.name = adam, coupling.velocity-gain = 1"))
                 .containsExactly(
                         "Invalid coupling.velocity-gain: 1.0 (expected 0 with optimiser.name = adam, which has no"
-                                + " velocity)");
+                                + " momentum)");
         assertThat(problems("optimiser.name = adamw, algorithm = downpour"))
                 .containsExactly(
                         "Invalid optimiser.name: adamw (expected sgd, heavy-ball or nesterov with clock = virtual)");

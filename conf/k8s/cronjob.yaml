@@ -13,7 +13,7 @@ spec:
   failedJobsHistoryLimit: 7
   jobTemplate:
     spec:
-      # A further try does only what failed or is missing. The lock of a pod that was killed is taken over 5 minutes later: the fifth try comes after that.
+      # A retry does only what failed or is missing. The lock of a pod that was killed is taken over 5 minutes later: the fifth retry comes after that.
       backoffLimit: 6
       template:
         metadata:

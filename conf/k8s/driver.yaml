@@ -5,7 +5,7 @@ metadata:
   labels:
     app.kubernetes.io/name: quorum
   annotations:
-    # A driver that is moved begins its run again from the last checkpoint.
+    # A driver that is moved resumes its run from the last checkpoint.
     cluster-autoscaler.kubernetes.io/safe-to-evict: "false"
 spec:
   # SIGTERM: time for a checkpoint.

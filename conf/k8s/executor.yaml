@@ -14,7 +14,7 @@ spec:
     runAsGroup: 185
     fsGroup: 185
     seccompProfile: {type: RuntimeDefault}
-  # The executors of one application spread over hosts, as evenly as there is room.
+  # The executors of one application spread over hosts, as evenly as capacity allows.
   topologySpreadConstraints:
     - maxSkew: 1
       topologyKey: kubernetes.io/hostname
@@ -22,7 +22,7 @@ spec:
       labelSelector:
         matchLabels: {spark-role: executor}
       matchLabelKeys: [spark-app-selector]
-  # Where hosts with GPUs keep others away.
+  # Tolerates the taint of hosts with GPUs.
   tolerations:
     - {key: nvidia.com/gpu, operator: Exists, effect: NoSchedule}
   containers:

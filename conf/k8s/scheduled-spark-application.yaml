@@ -17,7 +17,7 @@ spec:
     mainClass: org.quorumsgd.cli.Quorum
     mainApplicationFile: local:///opt/quorum/lib/quorum.jar
     arguments: [batch, /opt/quorum/conf/nightly/digits.conf, --name, nightly, --date, today, --out, /data/quorum/runs]
-    # A further try does only what failed or is missing; a lock that a killed driver has left is taken over after 5 minutes.
+    # A retry does only what failed or is missing; a lock that a killed driver has left is taken over after 5 minutes.
     restartPolicy: {type: OnFailure, onFailureRetries: 3, onFailureRetryInterval: 360, onSubmissionFailureRetries: 3, onSubmissionFailureRetryInterval: 60}
     sparkConf:
       spark.scheduler.minRegisteredResourcesRatio: "1.0"
@@ -57,7 +57,7 @@ spec:
       memoryOverhead: 2g
       labels: {app.kubernetes.io/name: quorum}
       annotations: {cluster-autoscaler.kubernetes.io/safe-to-evict: "false"}
-      # The executors spread over hosts where there is room.
+      # The executors spread over hosts where capacity allows.
       affinity:
         podAntiAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:
@@ -66,7 +66,7 @@ spec:
                 topologyKey: kubernetes.io/hostname
                 labelSelector:
                   matchLabels: {spark-role: executor}
-      # One GPU an executor:
+      # One GPU per executor:
       #gpu: {name: nvidia.com/gpu, quantity: 1}
       podSecurityContext: *pod
       securityContext: *container

@@ -12,7 +12,7 @@ spec:
   mainClass: org.quorumsgd.cli.Quorum
   mainApplicationFile: local:///opt/quorum/lib/quorum.jar
   arguments: [train, /opt/quorum/conf/digits.conf, --out, /data/quorum/runs]
-  # A run that failed is not begun again by itself: train --resume goes on from its checkpoint.
+  # A run that failed is not restarted automatically: train --resume continues from its checkpoint.
   restartPolicy: {type: Never}
   timeToLiveSeconds: 604800
   sparkConf:
@@ -53,7 +53,7 @@ spec:
     memoryOverhead: 2g
     labels: {app.kubernetes.io/name: quorum}
     annotations: {cluster-autoscaler.kubernetes.io/safe-to-evict: "false"}
-    # The executors spread over hosts where there is room.
+    # The executors spread over hosts where capacity allows.
     affinity:
       podAntiAffinity:
         preferredDuringSchedulingIgnoredDuringExecution:
@@ -62,7 +62,7 @@ spec:
               topologyKey: kubernetes.io/hostname
               labelSelector:
                 matchLabels: {spark-role: executor}
-    # One GPU an executor:
+    # One GPU per executor:
     #gpu: {name: nvidia.com/gpu, quantity: 1}
     podSecurityContext: *pod
     securityContext: *container

@@ -19,7 +19,7 @@ data {
   train-limit = 5000
   assignment = replicate
 }
-# 125 rounds of one agent are one pass over the data; only the end is judged.
+# 125 rounds of one agent are one pass over the data; only the final model is evaluated.
 evaluation.every-epochs = 1000
 probe.every-epochs = 0
 theory.lanczos-steps = 0

@@ -15,6 +15,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The manual's links that stay within the repository: the file is there, and so is the heading that an anchor names. */
 class DocumentLinksTest {
@@ -40,6 +42,29 @@ class DocumentLinksTest {
 
         assertThat(dead).isEmpty();
         assertThat(links).isGreaterThan(50);
+    }
+
+    /** The glossary's index names each term, and the page to which it links uses that term too. */
+    @ParameterizedTest
+    @CsvSource({
+        "inference, scoring.md",
+        "reproducible, reliability.md",
+        "preprocessing, tables.md",
+        "categorical, tables.md",
+        "one-hot, tables.md",
+        "hyperparameter, batches.md",
+        "parameter server, algorithms.md",
+        "warm start, trained-model.md"
+    })
+    void aStandardTermLeadsToItsPage(String term, String page) throws IOException {
+        String glossary = text(ROOT.resolve("docs/glossary.md"));
+        Stream<String> index = glossary.substring(glossary.indexOf("## If you are looking for"))
+                .lines();
+
+        assertThat(index).anyMatch(row -> row.contains(term) && row.contains("](" + page));
+        assertThat(text(ROOT.resolve("docs").resolve(page)).toLowerCase(Locale.ROOT))
+                .as(page)
+                .containsIgnoringWhitespaces(term);
     }
 
     @Test

@@ -64,6 +64,7 @@
     <typesafe.config.version>1.4.3</typesafe.config.version>
     <picocli.version>4.7.7</picocli.version>
     <progressbar.version>0.10.1</progressbar.version>
+    <twelvemonkeys.version>3.12.0</twelvemonkeys.version>
     <xchart.version>3.8.8</xchart.version>
     <vectorgraphics2d.version>0.13</vectorgraphics2d.version>
     <jmh.version>1.37</jmh.version>
@@ -90,6 +91,8 @@
     <tests.forks>2</tests.forks>
     <!-- bin/test has a second Maven run the tests of the modules without Spark. -->
     <tests.beside>false</tests.beside>
+    <!-- The Python wheel needs only the core jars: -Dcore-only skips the full jars and the embedded Sparks. -->
+    <core-only>false</core-only>
   </properties>
 
   <dependencyManagement>

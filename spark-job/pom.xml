@@ -14,6 +14,7 @@
 
   <properties>
     <quorum.jar>${project.build.directory}/quorum.jar</quorum.jar>
+    <quorum.core.jar>${project.build.directory}/quorum-core-spark3.5_2.12.jar</quorum.core.jar>
     <quorum.spark.home>${project.basedir}/embedded-spark/target/spark-home</quorum.spark.home>
     <delta.version>3.3.2</delta.version>
     <quorum.minicluster>${project.build.directory}/minicluster</quorum.minicluster>
@@ -211,6 +212,26 @@
     </dependency>
 
     <dependency>
+      <groupId>com.twelvemonkeys.imageio</groupId>
+      <artifactId>imageio-jpeg</artifactId>
+      <version>${twelvemonkeys.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>com.twelvemonkeys.imageio</groupId>
+      <artifactId>imageio-tiff</artifactId>
+      <version>${twelvemonkeys.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>com.twelvemonkeys.imageio</groupId>
+      <artifactId>imageio-webp</artifactId>
+      <version>${twelvemonkeys.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>com.twelvemonkeys.imageio</groupId>
+      <artifactId>imageio-metadata</artifactId>
+      <version>${twelvemonkeys.version}</version>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
       <version>${picocli.version}</version>
@@ -311,24 +332,93 @@
           </execution>
         </executions>
       </plugin>
-      <!-- quorum.jar: our classes and what Spark does not ship. The plain module jar stays the module's artifact: not
+      <!-- The core jar and quorum.jar: our classes and what Spark does not ship. The plain module jar stays the module's artifact: not
            attaching the shaded one keeps it out of other modules' class paths. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-shade-plugin</artifactId>
+        <configuration>
+          <shadedArtifactAttached>false</shadedArtifactAttached>
+          <createDependencyReducedPom>false</createDependencyReducedPom>
+          <artifactSet>
+            <includes>
+              <include>org.quorumsgd:*</include>
+              <include>com.typesafe:config</include>
+              <include>info.picocli:picocli</include>
+              <include>me.tongfei:progressbar</include>
+              <include>org.jline:*</include>
+              <include>org.apache.commons:commons-rng-*</include>
+              <include>org.knowm.xchart:xchart</include>
+              <include>de.erichseifert.vectorgraphics2d:VectorGraphics2D</include>
+              <include>com.twelvemonkeys.*:*</include>
+            </includes>
+          </artifactSet>
+          <filters>
+            <filter>
+              <artifact>*:*</artifact>
+              <excludes>
+                <exclude>META-INF/*.SF</exclude>
+                <exclude>META-INF/*.DSA</exclude>
+                <exclude>META-INF/*.RSA</exclude>
+                <exclude>META-INF/INDEX.LIST</exclude>
+                <exclude>META-INF/MANIFEST.MF</exclude>
+                <exclude>META-INF/maven/**/pom.xml</exclude>
+                <exclude>META-INF/maven/com.google*/**</exclude>
+                <exclude>META-INF/native-image/**</exclude>
+                <exclude>**/module-info.class</exclude>
+                <!-- We create the image readers ourselves; as services they would replace those of the user's program. -->
+                <exclude>META-INF/services/javax.imageio.*</exclude>
+                <!-- Stray copies inside ND4J's shaded libraries of what Spark ships. -->
+                <exclude>javax/annotation/**</exclude>
+                <exclude>com/google/thirdparty/**</exclude>
+                <!-- Added as they are by the next step: deflating them again would take most of a minute. -->
+                <exclude>org/**/${native.platform}*/**</exclude>
+              </excludes>
+            </filter>
+          </filters>
+          <transformers>
+            <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
+            <transformer implementation="org.apache.maven.plugins.shade.resource.ApacheLicenseResourceTransformer"/>
+            <transformer implementation="org.apache.maven.plugins.shade.resource.ApacheNoticeResourceTransformer">
+              <addHeader>false</addHeader>
+            </transformer>
+            <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
+              <mainClass>org.quorumsgd.cli.Quorum</mainClass>
+            </transformer>
+          </transformers>
+        </configuration>
         <executions>
           <execution>
+            <id>core</id>
             <phase>package</phase>
             <goals>
               <goal>shade</goal>
             </goals>
             <configuration>
+              <outputFile>${quorum.core.jar}</outputFile>
+              <filters combine.children="append">
+                <filter>
+                  <artifact>*:*</artifact>
+                  <excludes>
+                    <exclude>org/nd4j/**</exclude>
+                    <!-- JLine's native libraries; it asks the terminal for its width without them. -->
+                    <exclude>org/jline/nativ/*/**/*jlinenative.*</exclude>
+                  </excludes>
+                </filter>
+              </filters>
+            </configuration>
+          </execution>
+          <execution>
+            <id>full</id>
+            <phase>package</phase>
+            <goals>
+              <goal>shade</goal>
+            </goals>
+            <configuration>
+              <skip>${core-only}</skip>
               <outputFile>${project.build.directory}/shaded/classes.jar</outputFile>
-              <shadedArtifactAttached>false</shadedArtifactAttached>
-              <createDependencyReducedPom>false</createDependencyReducedPom>
               <artifactSet>
-                <includes>
-                  <include>org.quorumsgd:*</include>
+                <includes combine.children="append">
                   <include>org.deeplearning4j:*</include>
                   <include>org.datavec:*</include>
                   <include>org.nd4j:*</include>
@@ -340,50 +430,12 @@
                   <include>net.ericaro:neoitertools</include>
                   <include>net.java.dev.jna:*</include>
                   <include>org.threeten:threetenbp</include>
-                  <include>com.typesafe:config</include>
-                  <include>info.picocli:picocli</include>
-                  <include>me.tongfei:progressbar</include>
-                  <include>org.jline:*</include>
-                  <include>org.apache.commons:commons-rng-*</include>
-                  <include>org.knowm.xchart:xchart</include>
-                  <include>de.erichseifert.vectorgraphics2d:VectorGraphics2D</include>
                 </includes>
                 <!-- Added as they are by the next step: deflating them again would take most of a minute. -->
                 <excludes>
                   <exclude>*:*:*:${native.platform}*</exclude>
                 </excludes>
               </artifactSet>
-              <filters>
-                <filter>
-                  <artifact>*:*</artifact>
-                  <excludes>
-                    <exclude>META-INF/*.SF</exclude>
-                    <exclude>META-INF/*.DSA</exclude>
-                    <exclude>META-INF/*.RSA</exclude>
-                    <exclude>META-INF/INDEX.LIST</exclude>
-                    <exclude>META-INF/MANIFEST.MF</exclude>
-                    <exclude>META-INF/maven/**/pom.xml</exclude>
-                    <exclude>META-INF/maven/com.google*/**</exclude>
-                    <exclude>META-INF/native-image/**</exclude>
-                    <exclude>**/module-info.class</exclude>
-                    <!-- Stray copies inside ND4J's shaded libraries of what Spark ships. -->
-                    <exclude>javax/annotation/**</exclude>
-                    <exclude>com/google/thirdparty/**</exclude>
-                    <!-- Added as they are by the next step: deflating them again would take most of a minute. -->
-                    <exclude>org/**/${native.platform}*/**</exclude>
-                  </excludes>
-                </filter>
-              </filters>
-              <transformers>
-                <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
-                <transformer implementation="org.apache.maven.plugins.shade.resource.ApacheLicenseResourceTransformer"/>
-                <transformer implementation="org.apache.maven.plugins.shade.resource.ApacheNoticeResourceTransformer">
-                  <addHeader>false</addHeader>
-                </transformer>
-                <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
-                  <mainClass>org.quorumsgd.cli.Quorum</mainClass>
-                </transformer>
-              </transformers>
             </configuration>
           </execution>
         </executions>
@@ -391,6 +443,9 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
+        <configuration>
+          <skip>${core-only}</skip>
+        </configuration>
         <executions>
           <execution>
             <id>natives</id>
@@ -523,12 +578,14 @@
             <configuration>
               <excludes>
                 <exclude>**/OtherSparkIT.java</exclude>
+                <exclude>**/OneHashIT.java</exclude>
                 <!-- The module tarball runs these, once quorum-bench.jar exists. -->
                 <exclude>**/TarballIT.java</exclude>
                 <exclude>**/BenchIT.java</exclude>
               </excludes>
               <systemPropertyVariables>
                 <quorum.jar>${quorum.jar}</quorum.jar>
+                <quorum.core.jar>${quorum.core.jar}</quorum.core.jar>
                 <quorum.spark.home>${quorum.spark.home}</quorum.spark.home>
                 <quorum.minicluster>${quorum.minicluster}</quorum.minicluster>
               </systemPropertyVariables>

@@ -73,6 +73,7 @@
               <goal>copy-dependencies</goal>
             </goals>
             <configuration>
+              <skip>${core-only}</skip>
               <includeScope>runtime</includeScope>
               <outputDirectory>${spark.home}/jars</outputDirectory>
             </configuration>

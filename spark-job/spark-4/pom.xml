@@ -35,12 +35,13 @@
     <!-- Its rules are about the class path of Spark 3.5; JobJarIT holds this jar against that of Spark 4. -->
     <enforcer.skip>true</enforcer.skip>
     <quorum.jar>${project.build.directory}/quorum-spark4_2.13.jar</quorum.jar>
+    <quorum.core.jar>${project.build.directory}/quorum-core-spark4_2.13.jar</quorum.core.jar>
     <spark.home>${project.build.directory}/spark-home</spark.home>
     <!-- Which tests run here too; bin/test chooses fewer unit tests. -->
     <spark4.tests>*Test</spark4.tests>
     <!-- Neither the tarball nor the archive of classes, which takes longer to make than it saves a few processes. -->
-    <spark4.jar-only>false</spark4.jar-only>
-    <spark4.its>JobJarIT,OtherSparkIT,QuorumTabOfARunIT#pageShows*,YarnIT#clusterMode*</spark4.its>
+    <spark4.jar-only>${core-only}</spark4.jar-only>
+    <spark4.its>JobJarIT,OtherSparkIT,OneHashIT,QuorumTabOfARunIT#pageShows*,YarnIT#clusterMode*</spark4.its>
     <jvm.tests>${jvm.light-tests}</jvm.tests>
   </properties>
 
@@ -154,6 +155,7 @@
               <goal>copy-dependencies</goal>
             </goals>
             <configuration>
+              <skip>${core-only}</skip>
               <includeScope>runtime</includeScope>
               <outputDirectory>${spark.home}/jars</outputDirectory>
             </configuration>
@@ -209,12 +211,32 @@
             </configuration>
           </execution>
           <execution>
+            <id>core</id>
+            <phase>package</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>java</executable>
+              <arguments>
+                <argument>-classpath</argument>
+                <classpath/>
+                <argument>../src/build/java/ReplaceClasses.java</argument>
+                <argument>../target/quorum-core-spark3.5_2.12.jar</argument>
+                <argument>../target/classes</argument>
+                <argument>${project.build.directory}/${project.build.finalName}.jar</argument>
+                <argument>${quorum.core.jar}</argument>
+              </arguments>
+            </configuration>
+          </execution>
+          <execution>
             <id>libraries</id>
             <phase>package</phase>
             <goals>
               <goal>exec</goal>
             </goals>
             <configuration>
+              <skip>${core-only}</skip>
               <executable>java</executable>
               <arguments>
                 <argument>-classpath</argument>
@@ -288,6 +310,7 @@
               <test>${spark4.its}</test>
               <systemPropertyVariables>
                 <quorum.jar>${quorum.jar}</quorum.jar>
+                <quorum.core.jar>${quorum.core.jar}</quorum.core.jar>
                 <quorum.spark.home>${spark.home}</quorum.spark.home>
                 <quorum.tarball>${project.build.directory}/quorum-${project.version}-spark4.tar.gz</quorum.tarball>
                 <quorum.minicluster>${project.basedir}/../target/minicluster</quorum.minicluster>

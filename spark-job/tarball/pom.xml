@@ -17,6 +17,7 @@
   <properties>
     <spark-job.target>${project.basedir}/../target</spark-job.target>
     <quorum.jar>${spark-job.target}/quorum.jar</quorum.jar>
+    <quorum.core.jar>${spark-job.target}/quorum-core-spark3.5_2.12.jar</quorum.core.jar>
   </properties>
 
   <dependencies>

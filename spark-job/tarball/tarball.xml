@@ -41,6 +41,12 @@
       <fileMode>0644</fileMode>
     </file>
     <file>
+      <source>${quorum.core.jar}</source>
+      <outputDirectory>lib</outputDirectory>
+      <destName>quorum-core.jar</destName>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
       <source>${maven.multiModuleProjectDirectory}/benchmarks/suite/target/quorum-bench.jar</source>
       <outputDirectory>lib</outputDirectory>
       <fileMode>0644</fileMode>

@@ -46,6 +46,7 @@ final class JobJarIT {
             "org/apache/commons/net/",
             "org/apache/commons/rng/",
             "com/typesafe/config/",
+            "com/twelvemonkeys/",
             "picocli/",
             "me/tongfei/progressbar/",
             "org/jline/",
@@ -85,6 +86,22 @@ final class JobJarIT {
                     .filteredOn(name -> name.matches("META-INF/[^/]*\\.(SF|DSA|RSA)"))
                     .isEmpty();
         }
+    }
+
+    @Test
+    void theCoreJarIsSmallAndHasNoNativeCode() throws IOException {
+        Path core = Path.of(System.getProperty("quorum.core.jar"));
+        assertThat(Files.size(core)).isLessThan(25_000_000);
+        try (ZipFile jar = new ZipFile(core.toFile())) {
+            assertThat(jar.stream().map(ZipEntry::getName))
+                    .contains(
+                            "quorumsgd/__init__.py", "META-INF/services/org.apache.spark.status.AppHistoryServerPlugin")
+                    .noneMatch(name -> name.matches(".*\\.(so[.0-9]*|dll|dylib|jnilib)"));
+        }
+        Set<String> missing = classesIn(JAR);
+        assertThat(missing).containsAll(classesIn(core));
+        missing.removeAll(classesIn(core));
+        assertThat(missing).noneMatch(name -> name.startsWith("org/quorumsgd/"));
     }
 
     /** RHEL 8 has glibc 2.28. libtorch needs 2.35, which it says where it is chosen. */

@@ -12,7 +12,6 @@ import java.util.Objects;
 import org.apache.hadoop.security.UserGroupInformation;
 import org.apache.hadoop.util.VersionInfo;
 import org.apache.hadoop.util.VersionUtil;
-import org.bytedeco.javacpp.Loader;
 import org.quorumsgd.compat.SparkLine;
 
 /** What this process stands on: its Java, its Spark, its account and its temporary directory. */
@@ -22,7 +21,7 @@ public final class Platform {
 
     private static final String HADOOP_FOR_NEW_JAVA = "3.4.3";
     private static final String UNKNOWN = "?";
-    private static final String LOGGER = "org.bytedeco.javacpp.logger";
+    private static final String CACHE = "org.bytedeco.javacpp.cachedir";
     private static final String SNAPPY = "org.xerial.snappy.tempdir";
 
     private Platform() {}
@@ -84,9 +83,9 @@ public final class Platform {
         if (executes(temporary)) {
             return;
         }
-        System.setProperty(LOGGER, System.getProperty(LOGGER, "slf4j")); // it warns of versions that go together
-        Path cache = Loader.getCacheDir().toPath();
-        if (!executes(cache)) {
+        Path cache = Path.of(System.getProperty(CACHE, System.getProperty("user.home") + "/.javacpp/cache"));
+        cache.toFile().mkdirs();
+        if (!Files.isWritable(cache) || !executes(cache)) {
             problems.add("Invalid java.io.tmpdir: " + temporary
                     + " (expected a directory that allows executable files; " + cache + " does not allow them either)");
             return;

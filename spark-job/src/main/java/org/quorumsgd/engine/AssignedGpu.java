@@ -76,6 +76,10 @@ public final class AssignedGpu {
 
     /** Java's own copy of the environment stays as it was; native libraries read this one. */
     private static void set(String name, String value) {
-        Function.getFunction("c", "setenv").invokeInt(new Object[] {name, value, 1});
+        try {
+            Function.getFunction("c", "setenv").invokeInt(new Object[] {name, value, 1});
+        } catch (NoClassDefFoundError e) {
+            LOG.debug("{} is not set, because the core jar has no native library that would read it", name, e);
+        }
     }
 }

@@ -7,6 +7,7 @@ import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.DataFormat;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
+import org.quorumsgd.model.ModelFamily;
 import org.quorumsgd.run.Manifest;
 
 /** What the agents of a run train on, as far as it is known and checked without reading the data. */
@@ -18,10 +19,12 @@ public interface Workload {
      */
     static Workload prepare(Configuration configuration, org.apache.hadoop.conf.Configuration hadoop) {
         return switch (configuration.value(Keys.PROBLEM)) {
-            case IMAGES ->
-                configuration.value(Keys.DATA_FORMAT) == DataFormat.TABLE
+            case IMAGES -> {
+                ModelFamily.of(configuration).requireBackend(configuration);
+                yield configuration.value(Keys.DATA_FORMAT) == DataFormat.TABLE
                         ? TableWorkload.prepare(configuration, hadoop)
                         : ImageWorkload.prepare(configuration, hadoop);
+            }
             case QUADRATIC -> new QuadraticWorkload(configuration);
         };
     }

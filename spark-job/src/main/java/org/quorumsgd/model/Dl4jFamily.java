@@ -23,6 +23,11 @@ final class Dl4jFamily implements ModelFamily {
     }
 
     @Override
+    public void requireBackend(Configuration configuration) {
+        NativeBackends.require(configuration);
+    }
+
+    @Override
     public PlannedModel plan(
             Configuration configuration,
             List<Input> inputs,

@@ -21,6 +21,9 @@ public interface ModelFamily {
     /** Returns the family's name in {@code model.json}. */
     String name();
 
+    /** @throws InvalidInputException if this jar or this machine lacks the backend that computes the configuration's model */
+    default void requireBackend(Configuration configuration) {}
+
     /**
      * Returns the model that a configuration names, without training anything.
      *

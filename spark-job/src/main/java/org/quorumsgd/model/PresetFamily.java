@@ -47,6 +47,13 @@ final class PresetFamily implements ModelFamily {
         return "preset";
     }
 
+    @Override
+    public void requireBackend(Configuration configuration) {
+        if (!configuration.computesInJava()) {
+            NativeBackends.require(configuration);
+        }
+    }
+
     /** Returns the backend that computes descriptions. Deeplearning4j is none, because it computes only its own translations. */
     private static Optional<NetworkBackend> backend(Configuration configuration) {
         if (configuration.computesInJava()) {

@@ -111,7 +111,9 @@ public record SavedRun(
     /** The model, ready to travel. */
     public TrainedModel model() throws IOException {
         NetworkLoss loss = loss();
-        ModelFamily.Loaded loaded = ModelFamily.of(this).load(this, loss);
+        ModelFamily family = ModelFamily.of(this);
+        family.requireBackend(configuration());
+        ModelFamily.Loaded loaded = family.load(this, loss);
         ModelInput rows = preparation == null
                 ? new ModelInput.Pixels(
                         new Normalisation(floats(card.mean()), floats(card.standardDeviation())),

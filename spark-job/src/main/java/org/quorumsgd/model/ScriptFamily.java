@@ -27,6 +27,11 @@ final class ScriptFamily implements ModelFamily {
     }
 
     @Override
+    public void requireBackend(Configuration configuration) {
+        NativeBackends.require(configuration);
+    }
+
+    @Override
     public PlannedModel plan(
             Configuration configuration,
             List<Input> inputs,

@@ -18,6 +18,14 @@ import org.quorumsgd.run.Summary;
 
 /** Whole runs of the table preset, on tables whose only signal is in one kind of column. */
 final class TablePresetTest {
+    static final String PINNED_TABLE =
+            "SELECT id * 37 % 101 x, concat('c', id % 5) city, if(id * 37 % 101 > 50 + id % 7 * 3, 'high', 'low') y FROM range(600)";
+    static final String PINNED_SETTINGS =
+            "agents = 6, groups = 2, batch-size = 8, model.hidden = [16], epochs = 24, coupling.period = 1";
+
+    /** The hash of the run with that table and those settings, which {@link CoreJarIT} and {@link OneHashIT} expect of other JVMs. */
+    static final String PINNED_SHA256 = "f821ec6b7008ac07332536fdf9b14fa3f38e8b60f7507c53ee963191ae84ffee";
+
     private static final String SMALL =
             "agents = 2, groups = 1, batch-size = 32, model.hidden = [16], coupling.period = 20\n";
 
@@ -60,13 +68,10 @@ final class TablePresetTest {
     @Test
     void aRunHasOneHashAndOneBestEpochWhereverItRunsAndHoweverItIsInterrupted()
             throws IOException, InterruptedException {
-        String query =
-                "SELECT id * 37 % 101 x, concat('c', id % 5) city, if(id * 37 % 101 > 50 + id % 7 * 3, 'high', 'low') y FROM range(600)";
-        String settings =
-                "agents = 6, groups = 2, batch-size = 8, model.hidden = [16], epochs = 24, coupling.period = 1";
+        String query = PINNED_TABLE;
+        String settings = PINNED_SETTINGS;
         assertThat(train("packed", query, settings).exitCode()).isZero();
-        assertThat(summary("packed").quorumSha256())
-                .isEqualTo("f821ec6b7008ac07332536fdf9b14fa3f38e8b60f7507c53ee963191ae84ffee");
+        assertThat(summary("packed").quorumSha256()).isEqualTo(PINNED_SHA256);
 
         RunFiles files = new RunFiles(directory.resolve("resumed"));
         InProcess interrupted = InProcess.interruptedAfter(3, files, () -> {

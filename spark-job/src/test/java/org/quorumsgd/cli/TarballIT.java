@@ -106,7 +106,10 @@ final class TarballIT {
                         "lib/quorum.jar");
         assertThat(files)
                 .filteredOn(file -> file.toString().endsWith(".jar"))
-                .containsExactlyInAnyOrder(home.resolve("lib/quorum.jar"), home.resolve("lib/quorum-bench.jar"));
+                .containsExactlyInAnyOrder(
+                        home.resolve("lib/quorum.jar"),
+                        home.resolve("lib/quorum-core.jar"),
+                        home.resolve("lib/quorum-bench.jar"));
         assertThat(files)
                 .filteredOn(file -> file.startsWith(home.resolve("bin")))
                 .allMatch(Files::isExecutable);

@@ -1,0 +1,57 @@
+package org.quorumsgd.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.quorumsgd.driver.ExitCode;
+import org.quorumsgd.engine.SparkDefaults;
+
+/**
+ * The pinned table run on other JVMs and processors. It runs in spark-job/spark-4, because Spark 3.5 does not start on Java 25.
+ * {@code bin/install-tools jvms} installs the JVMs.
+ */
+@Tag("long")
+final class OneHashIT {
+    private static final String CACHE =
+            System.getenv().getOrDefault("XDG_CACHE_HOME", System.getProperty("user.home") + "/.cache") + "/quorum";
+
+    private static final Map<String, String> JAVA = Map.of(
+            "17", System.getProperty("java.home") + "/bin/java",
+            "25", CACHE + "/java25/bin/java",
+            "arm", CACHE + "/arm/java");
+
+    /** Vectors become the processor's instructions only in optimised code, so the run waits for the compiler to optimise the kernels. */
+    private static final String OPTIMISED = SparkDefaults.OPTIMIZES_LATE
+            + " -XX:CompileCommand=BackgroundCompilation,org.quorumsgd.cpu.*::*,false -XX:+UseSerialGC";
+
+    @ParameterizedTest
+    @CsvSource({
+        "17,  --add-modules=jdk.incubator.vector",
+        "17,  --add-modules=jdk.incubator.vector -XX:UseAVX=2",
+        "17,  --add-modules=jdk.incubator.vector -XX:UseAVX=0",
+        "17,  ''",
+        "25,  --add-modules=jdk.incubator.vector",
+        "25,  --add-modules=jdk.incubator.vector -XX:UseAVX=2",
+        "25,  ''",
+        "arm, --add-modules=jdk.incubator.vector"
+    })
+    void aTableRunHasOneHashOnEveryJvm(String jvm, String options, @TempDir Path directory) throws IOException {
+        List<String> java = new ArrayList<>(List.of(Objects.requireNonNull(JAVA.get(jvm))));
+        java.addAll(List.of((OPTIMISED + " " + options).strip().split(" ", -1)));
+        try (JobProcess job = PlainJava.start(directory, java, PlainJava.coreJar(), PlainJava.pinnedRun(directory))) {
+            job.endsWith(ExitCode.DONE);
+            assertThat(job.out()).as(job.logs()).contains("train ends with 0");
+        }
+        assertThat(new RunFiles(directory.resolve("pinned")).summary().quorumSha256())
+                .isEqualTo(TablePresetTest.PINNED_SHA256);
+    }
+}

@@ -586,6 +586,11 @@ public final class Keys {
             .text("Directory in which the run's directory is created, on any Hadoop file system.")
             .free();
 
+    public static final Key<Boolean> OUTPUT_MLFLOW = key("output.mlflow", flag(), true)
+            .text(
+                    "Whether the run is logged to MLflow, if the environment names a server or Python has an active run or experiment.")
+            .free();
+
     public static final Key<LossName> SIMULATION_LOSS = choice("simulation.loss", LossName.WAVY_DOUBLE_WELL)
             .text("Loss that bin/quorum simulate minimises; the formulas are in docs/mathematics.md.");
     public static final Key<Optional<String>> SIMULATION_EXPRESSION = optionalKey(

@@ -31,6 +31,7 @@ import org.quorumsgd.model.PlannedModel;
 import org.quorumsgd.model.SavedRun;
 import org.quorumsgd.model.TableStart;
 import org.quorumsgd.model.WarmStart;
+import org.quorumsgd.reading.TableReading;
 
 /**
  * The model that a configuration names, for the inputs and the loss of one data set.
@@ -171,6 +172,12 @@ public record ChosenNetwork(
 
     /** Returns what writes each of the model's files, given how the data were preprocessed. */
     Map<String, ModelWriter> files(ModelInput input, List<String> classes) {
-        return ModelFiles.of(configuration, model, Input.dense(inputs), input, loss, classes);
+        return ModelFiles.of(configuration, model, Input.dense(inputs), input, loss, classes, null);
+    }
+
+    /** Returns what writes each of the files of a table's model. */
+    Map<String, ModelWriter> files(Preprocessing preprocessing, TableReading reading) {
+        ModelInput input = new ModelInput.Columns(preprocessing);
+        return ModelFiles.of(configuration, model, Input.dense(inputs), input, loss, preprocessing.classes(), reading);
     }
 }

@@ -18,7 +18,6 @@ import org.quorumsgd.data.PerCommand;
 import org.quorumsgd.data.io.HadoopFiles;
 import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.learning.LearningProblem;
-import org.quorumsgd.model.ModelInput;
 import org.quorumsgd.model.ModelWriter;
 import org.quorumsgd.model.SavedRun;
 import org.quorumsgd.reading.TableReading;
@@ -192,7 +191,7 @@ record TableWorkload(
         byte[] reading = table.reading().toJson().getBytes(StandardCharsets.UTF_8);
         files.put(TableReading.NAME, (out, parameters, statistics) -> out.write(reading));
         files.put(Preprocessing.FILE, (out, parameters, statistics) -> out.write(preparation));
-        files.putAll(network.files(new ModelInput.Columns(dealt.table().preprocessing()), table.classes()));
+        files.putAll(network.files(dealt.table().preprocessing(), table.reading()));
         double unit = dealt.table().preprocessing().targetDeviation();
         return new LoadedWorkload(problem, sha256, files, Optional.empty(), sums -> measures(sums, unit));
     }

@@ -2,11 +2,11 @@ package org.quorumsgd.model;
 
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.features.Input;
@@ -14,21 +14,12 @@ import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.learning.NetworkLoss;
 import org.quorumsgd.network.Architecture;
 import org.quorumsgd.network.ArchitectureJson;
+import org.quorumsgd.reading.TableReading;
 import org.quorumsgd.run.ModelCard;
 import org.quorumsgd.vector.Vector;
 
 /** The files that a run writes of its model: the family's own, safetensors and ONNX of a described network, and {@code model.json}. */
 public final class ModelFiles {
-    /** What MLflow's loaders and servers look for in a directory. */
-    private static final String MLFLOW = """
-            flavors:
-              onnx:
-                data: model.onnx
-              python_function:
-                data: model.onnx
-                loader_module: mlflow.onnx
-            """;
-
     /** An ONNX file, or a file that is of no use without one. */
     private record OnnxFile(ModelWriter writer) implements ModelWriter {
         @Override
@@ -49,6 +40,7 @@ public final class ModelFiles {
      *
      * @param dense the network's dense input
      * @param classes the names of the outputs; none if the model predicts a number
+     * @param reading how the table was read; null for images
      */
     public static Map<String, ModelWriter> of(
             Configuration configuration,
@@ -56,7 +48,8 @@ public final class ModelFiles {
             Input.Floats dense,
             ModelInput input,
             NetworkLoss loss,
-            List<String> classes) {
+            List<String> classes,
+            @Nullable TableReading reading) {
         Map<String, ModelWriter> files = new LinkedHashMap<>();
         model.file().ifPresent(file -> files.put(file.name(), file.writer()));
         String file = model.file().map(PlannedModel.OwnFile::name).orElse(RunDirectory.STATE_DICT);
@@ -71,9 +64,10 @@ public final class ModelFiles {
                     "model.onnx",
                     new OnnxFile((out, parameters, statistics) ->
                             OnnxModel.write(out, Members.of(architecture, parameters, statistics), input, loss)));
-            files.put(
-                    "MLmodel",
-                    new OnnxFile((out, parameters, statistics) -> out.write(MLFLOW.getBytes(StandardCharsets.UTF_8))));
+            Map<String, ModelWriter> mlflow = input instanceof ModelInput.Columns columns && reading != null
+                    ? MlflowModel.ofTable(architecture, loss, columns.preparation(), reading)
+                    : MlflowModel.ofImages();
+            mlflow.forEach((name, writer) -> files.put(name, new OnnxFile(writer)));
         }
         String family = ModelFamily.of(configuration).name();
         int dimension = model.network().dimension();

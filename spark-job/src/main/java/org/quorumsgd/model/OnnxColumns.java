@@ -7,6 +7,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.quorumsgd.features.Column;
@@ -30,17 +32,34 @@ final class OnnxColumns {
     /** The shared lookups of categories, each of shape [batch, 1]. */
     private final List<OnnxInputs.Entries> categories = new ArrayList<>();
 
-    private OnnxColumns(OnnxGraph graph) {
+    private final String record;
+    private final Function<Column, String> inputName;
+
+    private OnnxColumns(OnnxGraph graph, String record, Function<Column, String> inputName) {
         this.graph = graph;
+        this.record = record;
+        this.inputName = inputName;
         this.bins = new OnnxBins(graph);
     }
 
     /** Declares the graph's inputs and adds the nodes that make the network's inputs of them. */
     static OnnxInputs features(OnnxGraph graph, Preprocessing preprocessing) {
-        OnnxColumns features = new OnnxColumns(graph);
+        return features(
+                graph, preprocessing, () -> graph.input(OnnxModel.INPUT, FLOAT, preprocessing.numbers()), Column::name);
+    }
+
+    /**
+     * Adds the nodes that make the network's inputs.
+     *
+     * @param record adds the first part of the records, [batch, numbers]; it is not called if that part is empty
+     * @param inputName gives the NAME in the inputs of a column of text or sparse vectors
+     */
+    static OnnxInputs features(
+            OnnxGraph graph, Preprocessing preprocessing, Supplier<String> record, Function<Column, String> inputName) {
         String any = preprocessing.numbers() > 0
-                ? graph.input(OnnxModel.INPUT, FLOAT, preprocessing.numbers())
-                : preprocessing.columns().get(0).name() + ".values";
+                ? record.get()
+                : inputName.apply(preprocessing.columns().get(0)) + ".values";
+        OnnxColumns features = new OnnxColumns(graph, any, inputName);
         int first = 0;
         int firstLookup = 0;
         for (int i = 0; i < preprocessing.columns().size(); i++) {
@@ -55,13 +74,13 @@ final class OnnxColumns {
     private void add(Column column, String ownInput, int first, int firstLookup) {
         Transform transform = column.transform();
         if (transform instanceof Transform.Entries entries) {
-            sparse.put(ownInput, List.of(entries(column.name(), entries)));
+            sparse.put(ownInput, List.of(entries(inputName.apply(column), entries)));
             return;
         }
         if (transform.denseFeatures() == 0 && !(transform instanceof Transform.Lookup)) {
             return;
         }
-        String values = graph.columns(OnnxModel.INPUT, LongStream.range(first, (long) first + column.numbers()));
+        String values = graph.columns(record, LongStream.range(first, (long) first + column.numbers()));
         if (transform instanceof Transform.Standardize scaling) {
             dense.add(standardized(values, scaling));
         } else if (transform instanceof Transform.OneHot oneHot) {
@@ -145,9 +164,9 @@ final class OnnxColumns {
     }
 
     /** Converts a predicted number from the unit of the training targets to that of the label. */
-    static void label(OnnxGraph graph, String number, Preprocessing preprocessing) {
+    static String label(OnnxGraph graph, String number, Preprocessing preprocessing) {
         String deviation = graph.constant("label.deviation", new float[] {preprocessing.targetDeviation()}, 1, 1);
         String mean = graph.constant("label.mean", new float[] {preprocessing.targetMean()}, 1, 1);
-        graph.apply("Add", graph.apply("Mul", number, deviation), mean);
+        return graph.apply("Add", graph.apply("Mul", number, deviation), mean);
     }
 }

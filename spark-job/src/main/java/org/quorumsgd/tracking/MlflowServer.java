@@ -77,6 +77,12 @@ final class MlflowServer {
                 .map(answer -> answer.path("experiment").path("experiment_id").asText());
     }
 
+    /** Returns the {@code info} and {@code data} of a run that exists. */
+    JsonNode findRun(String id) throws IOException {
+        String query = "runs/get?run_id=" + URLEncoder.encode(id, StandardCharsets.UTF_8);
+        return send(request("mlflow/" + query).GET(), false).orElseThrow().path("run");
+    }
+
     /** Makes a run; what the server says of it. */
     JsonNode run(Map<String, Object> body) throws IOException {
         return post("runs/create", body).path("run").path("info");

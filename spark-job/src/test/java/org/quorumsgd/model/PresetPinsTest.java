@@ -96,7 +96,7 @@ final class PresetPinsTest {
         List<String> hashes = new ArrayList<>();
         hashes.add(QuorumHash.sha256(start.position().hostValues()));
         hashes.add(QuorumHash.sha256(model.network().blocks().toString().getBytes(StandardCharsets.UTF_8)));
-        Map<String, ModelWriter> writers = ModelFiles.of(configuration, model, input, data, loss, List.of());
+        Map<String, ModelWriter> writers = ModelFiles.of(configuration, model, input, data, loss, List.of(), null);
         for (String file : files) {
             ByteArrayOutputStream out = new ByteArrayOutputStream();
             Objects.requireNonNull(writers.get(file)).write(out, start.position(), start.statistics());

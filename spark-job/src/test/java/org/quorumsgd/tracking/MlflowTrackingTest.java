@@ -23,6 +23,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.apache.hadoop.conf.Configuration;
 import org.junit.jupiter.api.AfterEach;
@@ -46,6 +47,7 @@ final class MlflowTrackingTest {
 
     private final List<JsonNode> metrics = new ArrayList<>();
     private final List<JsonNode> params = new ArrayList<>();
+    private final List<JsonNode> tags = new ArrayList<>();
     private final List<JsonNode> updates = new ArrayList<>();
     private final List<JsonNode> versions = new ArrayList<>();
     private final List<String> authorizations = new ArrayList<>();
@@ -211,6 +213,87 @@ final class MlflowTrackingTest {
     }
 
     @Test
+    void theModelLoadsFromTheFolderModelAndFromTheRoot() throws IOException {
+        run(3, RunStatus.DONE);
+        List<String> model =
+                List.of("MLmodel", "serving.onnx", "quorum_serving.py", "conda.yaml", "model.json", "preparation.json");
+        for (String file : model) {
+            Files.writeString(directory.resolve(file), file);
+        }
+        log(Map.of());
+        String put = "PUT /api/2.0/mlflow-artifacts/artifacts/7/run-1/artifacts/";
+        assertThat(calls)
+                .filteredOn(call -> call.startsWith(put))
+                .containsExactlyInAnyOrderElementsOf(model.stream()
+                        .flatMap(file -> Stream.of(put + file, put + "model/" + file))
+                        .toList());
+    }
+
+    @Test
+    void nothingIsLoggedTwice() throws IOException {
+        run(3, RunStatus.INTERRUPTED);
+        log(Map.of());
+        run(5, RunStatus.DONE);
+        Files.writeString(directory.resolve("MLmodel"), "flavors: {}");
+        log(Map.of("MLFLOW_REGISTERED_MODEL", "churn"));
+        calls.clear();
+        log(Map.of("MLFLOW_REGISTERED_MODEL", "churn"));
+        assertThat(calls).isEmpty();
+        assertThat(metrics)
+                .filteredOn(metric -> metric.get("key").asText().equals("train_loss"))
+                .extracting(metric -> metric.get("step").asInt())
+                .containsExactly(1, 2, 3, 4, 5);
+    }
+
+    @Test
+    void theDeliveredModelsMetricsFollowTheLastRound() throws IOException {
+        run(3, RunStatus.DONE);
+        Files.writeString(directory.resolve("summary.json"), """
+                {"status": "done", "algorithm": "qsgd", "agents": 4, "rounds": 3, "steps": 3, "seconds": 1,
+                 "test_measures": {"rmse": 2.5}}""");
+        Files.writeString(directory.resolve("evaluation.json"), """
+                {"version": 1, "split": "test", "examples": 9, "classes": [], "confusion": [], "roc": [], "calibration": [],
+                 "residuals": [], "metrics": [{"name": "R\u00b2", "model": 0.75, "baseline": 0, "higher_is_better": true}]}""");
+        log(Map.of());
+        assertThat(metrics)
+                .filteredOn(metric -> metric.get("step").asInt() == 4)
+                .extracting(metric -> metric.get("key").asText() + " " + metric.get("value"))
+                .containsExactly("test_r2 0.75", "test_rmse 2.5");
+    }
+
+    @Test
+    void anExperimentCanBeNamedByItsId() throws IOException {
+        run(3, RunStatus.DONE);
+        log(Map.of("MLFLOW_EXPERIMENT_ID", "7"));
+        assertThat(calls).startsWith("POST runs/create").endsWith("POST runs/update");
+    }
+
+    @Test
+    void aGivenRunKeepsItsParametersAndStaysOpenAndASecondTrainingBecomesItsChild() throws IOException {
+        run(3, RunStatus.DONE);
+        log(Map.of("MLFLOW_RUN_ID", "run-1"));
+        assertThat(calls).doesNotContain("POST runs/create", "POST runs/update");
+        assertThat(params).extracting(param -> param.get("key").asText()).containsExactly("coupling.gain");
+        assertThat(metrics).isNotEmpty();
+
+        Files.delete(directory.resolve("mlflow.json"));
+        log(Map.of("MLFLOW_RUN_ID", "run-1"));
+        assertThat(sent.get(calls.indexOf("POST runs/create")).findValuesAsText("key"))
+                .contains("mlflow.parentRunId");
+    }
+
+    @Test
+    void aRunThatOptsOutIsNotLogged() throws IOException {
+        run(3, RunStatus.DONE);
+        Path manifest = directory.resolve("manifest.json");
+        Files.writeString(
+                manifest,
+                Files.readString(manifest).replace("\"coupling\"", "\"output\": {\"mlflow\": false}, \"coupling\""));
+        log(Map.of());
+        assertThat(calls).isEmpty();
+    }
+
+    @Test
     void aServerThatIsNotThereIsNoError() throws IOException {
         run(3, RunStatus.DONE);
         server.stop(0);
@@ -294,6 +377,9 @@ final class MlflowTrackingTest {
                                 && body.path("start_time").isIntegralNumber()
                         ? "{\"run\": {\"info\": {\"run_id\": \"run-1\", \"artifact_uri\": \"mlflow-artifacts:/7/run-1/artifacts\"}}}"
                         : "";
+            case "runs/get" -> """
+                    {"run": {"info": {"run_id": "run-1", "experiment_id": "7", "artifact_uri": "s3://elsewhere"},
+                             "data": {"params": [{"key": "agents", "value": "many"}], "tags": %s}}}""".formatted(tags);
             case "runs/log-batch" -> !refusesBatches && logged(body) ? "{}" : "";
             case "runs/update" -> {
                 updates.add(body);
@@ -316,6 +402,7 @@ final class MlflowTrackingTest {
     private boolean logged(JsonNode body) {
         body.path("metrics").forEach(metrics::add);
         body.path("params").forEach(params::add);
+        body.path("tags").forEach(tags::add);
         return body.path("run_id").asText().equals("run-1")
                 && body.path("metrics").size() <= 1_000
                 && body.path("params").size() <= 100

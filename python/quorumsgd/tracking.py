@@ -1,0 +1,150 @@
+"""Logs a fit to MLflow with MLflow's own client, so that every tracking URI and every kind of credentials works.
+
+It logs what `org.quorumsgd.tracking.MlflowRecord` logs for the command line. A failure is a warning and never an error.
+"""
+
+import csv
+import importlib.util
+import io
+import json
+import logging
+import math
+import os
+import re
+import sys
+import tempfile
+import threading
+from collections.abc import Iterator, Mapping
+from contextlib import contextmanager
+from datetime import datetime
+from pathlib import Path
+from typing import Any
+
+_LOG = logging.getLogger(__name__)
+_VARIABLES = ("MLFLOW_TRACKING_URI", "MLFLOW_EXPERIMENT_NAME", "MLFLOW_EXPERIMENT_ID", "MLFLOW_RUN_ID")
+
+# An MLflow run that has this tag holds a training run already.
+_DIRECTORY_TAG = "quorum.directory"
+_WITHOUT_EFFECT = re.compile(
+    r"name|placement|shuffle|gradient\.prefetch|evaluation\.(every-epochs|each-agent)"
+    r"|data\.(detection|table)|(probe|theory|log|checkpoint|lineage|deadline|output)\..*"
+)
+_LONGEST_VALUE = 500
+_MOST_ROUNDS = 1000
+_FINAL_METRICS = ("train_loss", "validation_loss", "validation_error", "test_loss", "test_error")
+_ROUND_METRICS = (*_FINAL_METRICS, "spread", "gradient_norm", "learning_rate", "images_per_second")
+
+# Parallel fits, as in a CrossValidator, must not take the same run or create the same store.
+_ONE_AT_A_TIME = threading.Lock()
+
+
+def is_wanted() -> bool:
+    """Returns whether this thread has an active run, or the user has chosen an experiment or a tracking URI."""
+    if any(os.environ.get(name) for name in _VARIABLES):  # set_experiment and set_tracking_uri set these too
+        return "mlflow" in sys.modules or importlib.util.find_spec("mlflow") is not None
+    mlflow = sys.modules.get("mlflow")
+    return mlflow is not None and mlflow.active_run() is not None
+
+
+def log_fit(files: Mapping[str, bytes]) -> str | None:
+    """Logs a finished run, given its files by name. Returns the id of the MLflow run, or None after a failure."""
+    try:
+        with _ONE_AT_A_TIME:
+            return _log(files)
+    except Exception as error:
+        _LOG.warning("The fit is not logged to MLflow: %s", " ".join(str(error).split()))
+        return None
+
+
+def _log(files: Mapping[str, bytes]) -> str:
+    import mlflow
+    from mlflow.entities import Metric, Param, RunTag
+
+    manifest = json.loads(files["manifest.json"])
+    client = mlflow.MlflowClient()
+    with _run(client, manifest["run_id"]) as run:
+        run_id: str = run.info.run_id
+        tags = {_DIRECTORY_TAG: manifest["run_id"], "quorum.configuration_sha256": manifest["configuration_sha256"]}
+        start = datetime.fromisoformat(manifest["start"][:19] + "+00:00").timestamp()
+        client.log_batch(
+            run_id,
+            tags=[RunTag(*tag) for tag in tags.items()],
+            # MLflow refuses to change a parameter that the user has logged.
+            params=[Param(*each) for each in _params(manifest["configuration"]) if each[0] not in run.data.params],
+            metrics=[
+                Metric(key, value, int(1000 * (start + seconds)), step)
+                for key, value, seconds, step in _metrics(files)
+                if math.isfinite(value)
+            ],
+        )
+        with tempfile.TemporaryDirectory() as folder:
+            _write_artifacts(files, Path(folder))
+            client.log_artifacts(run_id, folder)
+    if "MLmodel" in files and (name := os.environ.get("MLFLOW_REGISTERED_MODEL")):
+        mlflow.register_model(f"runs:/{run_id}/model", name)
+    return run_id
+
+
+@contextmanager
+def _run(client: Any, name: str) -> Iterator[Any]:
+    """Gives the active run, or a child of it if it holds a fit already, or else a new run of the active experiment."""
+    import mlflow
+
+    active = mlflow.active_run()
+    given = active.info.run_id if active else os.environ.get("MLFLOW_RUN_ID")
+    if not given:
+        with mlflow.start_run(run_name=name) as run:
+            yield run
+    elif _DIRECTORY_TAG not in (run := client.get_run(given)).data.tags:
+        yield run
+    else:
+        child = client.create_run(run.info.experiment_id, tags={"mlflow.parentRunId": given}, run_name=name)
+        _LOG.warning("MLflow run %s holds a fit already, so this one is logged to %s", given, child.info.run_id)
+        status = "FAILED"
+        try:
+            yield child
+            status = "FINISHED"
+        finally:
+            client.set_terminated(child.info.run_id, status)
+
+
+def _params(section: Mapping[str, Any], prefix: str = "") -> Iterator[tuple[str, str]]:
+    for name, value in section.items():
+        if isinstance(value, dict):
+            yield from _params(value, f"{prefix}{name}.")
+        elif value is not None and not _WITHOUT_EFFECT.fullmatch(prefix + name):
+            yield prefix + name, (value if isinstance(value, str) else json.dumps(value))[:_LONGEST_VALUE]
+
+
+def _metrics(files: Mapping[str, bytes]) -> Iterator[tuple[str, float, float, int]]:
+    """Gives the name, value, seconds and step of each metric: those of the rounds, then those of the delivered model."""
+    rows = list(csv.DictReader(io.StringIO(files.get("rounds.csv", b"").decode())))
+    every = 1 + (len(rows) - 1) // _MOST_ROUNDS
+    for place, row in enumerate(rows):
+        if place % every == 0 or place == len(rows) - 1 or row["validation_loss"]:
+            for key in filter(row.get, _ROUND_METRICS):
+                yield key, float(row[key]), float(row["wall_seconds"]), int(row["round"])
+    summary = json.loads(files["summary.json"])
+    delivered = {key: summary[key] for key in _FINAL_METRICS if summary.get(key) is not None}
+    if "evaluation.json" in files:
+        report = json.loads(files["evaluation.json"])
+        for metric in report["metrics"]:
+            key = metric["name"].lower().replace("roc ", "").replace("\u00b2", "2").replace(" ", "_")
+            delivered[f"{report['split']}_{key}"] = metric["model"]
+    delivered.update({f"test_{key}": value for key, value in summary.get("test_measures", {}).items()})
+    # MLflow shows a metric's last step, so those of the delivered model follow the last round.
+    for key, value in delivered.items():
+        yield key, float(value), summary["seconds"], summary["rounds"] + 1
+
+
+def _write_artifacts(files: Mapping[str, bytes], folder: Path) -> None:
+    """Puts the model into `model`, where MLflow's users look for it, and at the root, where scripts for 0.1 do."""
+    onnx = ["serving.onnx", "quorum_serving.py", "conda.yaml"] if "serving.onnx" in files else ["model.onnx"]
+    model = ["model.json", "preparation.json", *onnx, "MLmodel"]
+    paths = {"report.html", "model.zip", "model.onnx", *model}
+    if "MLmodel" in files:
+        (folder / "model").mkdir()
+        paths.update(f"model/{name}" for name in model)
+    for path in map(folder.joinpath, paths):
+        if path.name in files:
+            path.write_bytes(files[path.name])

@@ -1,0 +1,192 @@
+package org.quorumsgd.tracking;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.quorumsgd.config.Key;
+import org.quorumsgd.config.Keys;
+import org.quorumsgd.files.HadoopDirectory;
+import org.quorumsgd.report.ConfigurationText;
+import org.quorumsgd.run.Column;
+import org.quorumsgd.run.DeliveredModel;
+import org.quorumsgd.run.EvaluationReport;
+import org.quorumsgd.run.Manifest;
+import org.quorumsgd.run.RoundsTable;
+import org.quorumsgd.run.Row;
+import org.quorumsgd.run.RunStatus;
+import org.quorumsgd.run.Summary;
+import org.quorumsgd.run.TableReader;
+
+/** What MLflow is told about a run that has ended. The Python package's module {@code tracking} tells it the same. */
+record MlflowRecord(HadoopDirectory directory, Manifest manifest) {
+    private static final String MANIFEST = "manifest.json";
+    private static final String SUMMARY = "summary.json";
+    private static final int LONGEST_VALUE = 500;
+    /** Rounds whose numbers are logged; of more every n-th, and all that were judged. */
+    private static final int MOST_ROUNDS = 1_000;
+
+    private static final List<Column> METRICS = List.of(
+            RoundsTable.TRAIN_LOSS,
+            RoundsTable.VALIDATION_LOSS,
+            RoundsTable.VALIDATION_ERROR,
+            RoundsTable.TEST_LOSS,
+            RoundsTable.TEST_ERROR,
+            RoundsTable.SPREAD,
+            RoundsTable.GRADIENT_NORM,
+            RoundsTable.LEARNING_RATE,
+            RoundsTable.IMAGES_PER_SECOND);
+
+    private static final Set<String> WITHOUT_EFFECT = Keys.all().stream()
+            .filter(key -> key.isFree() && !key.equals(Keys.EPOCHS) && !key.equals(Keys.ROUNDS))
+            .map(Key::name)
+            .collect(Collectors.toUnmodifiableSet());
+
+    private static final Pattern SEED = Pattern.compile("(^|,)seed=[^,]*");
+    private static final Pattern NIGHT = Pattern.compile(".*-(\\d{4}-\\d\\d-\\d\\d)");
+
+    /** The tag that names the run's directory. An MLflow run that has it holds a training run already. */
+    static final String DIRECTORY_TAG = "quorum.directory";
+
+    /** One value of a metric. The timestamp is in milliseconds since 1970, and the step is the round. */
+    record Metric(String key, double value, long timestamp, long step) {}
+
+    static MlflowRecord of(HadoopDirectory directory) throws IOException {
+        return new MlflowRecord(directory, Manifest.fromJson(MANIFEST, bytes(directory, MANIFEST)));
+    }
+
+    boolean isWanted() {
+        return !"false".equals(ConfigurationText.flat(manifest.configuration()).get(Keys.OUTPUT_MLFLOW.name()));
+    }
+
+    /** Returns the keys that the result depends on. */
+    Map<String, String> params() {
+        Map<String, String> params = new LinkedHashMap<>();
+        ConfigurationText.flat(manifest.configuration()).forEach((key, value) -> {
+            if (!WITHOUT_EFFECT.contains(key) && !value.equals("null")) {
+                params.put(key, value.substring(0, Math.min(LONGEST_VALUE, value.length())));
+            }
+        });
+        return params;
+    }
+
+    /** Returns Quorum's own tags, with which the run can be found and repeated. */
+    Map<String, String> tags() throws IOException {
+        Map<String, String> tags = new LinkedHashMap<>();
+        tags.put(DIRECTORY_TAG, directory.path());
+        tags.put("quorum.configuration_sha256", manifest.configurationSha256());
+        if (directory.isInBatch()) {
+            String batch = directory.parent().name();
+            tags.put("quorum.batch", batch);
+            Matcher night = NIGHT.matcher(batch);
+            if (night.matches()) {
+                tags.put("quorum.night", night.group(1));
+            }
+            tags.put(
+                    "quorum.group",
+                    SEED.matcher(manifest.runId()).replaceFirst("").replaceFirst("^,", ""));
+        }
+        return tags;
+    }
+
+    /** Returns the numbers of {@code rounds.csv} by round, followed by the metrics of the delivered model. */
+    List<Metric> metrics() throws IOException {
+        String file = RoundsTable.SCHEMA.name() + ".csv";
+        List<Row> rows =
+                directory.has(file) ? TableReader.readAll(file, directory.open(file), RoundsTable.SCHEMA) : List.of();
+        int every = 1 + (rows.size() - 1) / MOST_ROUNDS;
+        List<Metric> metrics = new ArrayList<>();
+        for (int i = 0; i < rows.size(); i++) {
+            Row row = rows.get(i);
+            if (i % every == 0 || i == rows.size() - 1 || row.isMeasured(RoundsTable.VALIDATION_LOSS)) {
+                long time = time(row.number(RoundsTable.WALL_SECONDS));
+                METRICS.stream()
+                        .filter(row::isMeasured)
+                        .forEach(column -> metrics.add(
+                                new Metric(column.name(), row.number(column), time, row.whole(RoundsTable.ROUND))));
+            }
+        }
+        if (!rows.isEmpty() && manifest.status() == RunStatus.DONE && directory.has(SUMMARY)) {
+            Summary summary = Summary.fromJson(SUMMARY, bytes(directory, SUMMARY));
+            // MLflow shows a metric's last step, so those of the delivered model follow the last round.
+            long step = rows.get(rows.size() - 1).whole(RoundsTable.ROUND) + 1;
+            delivered(summary)
+                    .forEach((key, value) -> metrics.add(new Metric(key, value, time(summary.seconds()), step)));
+        }
+        metrics.removeIf(metric -> !Double.isFinite(metric.value())); // JSON has no such numbers
+        return metrics;
+    }
+
+    private Map<String, Double> delivered(Summary summary) throws IOException {
+        Map<String, Double> values = new LinkedHashMap<>();
+        DeliveredModel delivered = summary.delivered();
+        if (delivered != null && delivered.best()) {
+            summary.finalValues().forEach((column, value) -> {
+                if (METRICS.contains(column)) {
+                    values.put(column.name(), value);
+                }
+            });
+        }
+        if (directory.has(EvaluationReport.FILE)) {
+            EvaluationReport report =
+                    EvaluationReport.fromJson(EvaluationReport.FILE, bytes(directory, EvaluationReport.FILE));
+            report.metrics().forEach(metric -> values.put(report.split() + "_" + key(metric.name()), metric.model()));
+        }
+        summary.testMeasures().forEach((name, value) -> values.put("test_" + name, value));
+        return values;
+    }
+
+    /** Names a metric as {@code summary.json} does, such as {@code auc}, {@code r2} and {@code log_loss}. */
+    private static String key(String name) {
+        return name.toLowerCase(Locale.ROOT)
+                .replace("roc ", "")
+                .replace('\u00b2', '2')
+                .replace(' ', '_');
+    }
+
+    private long time(double seconds) {
+        return manifest.start().toEpochMilli() + (long) (1000 * seconds);
+    }
+
+    /**
+     * Returns the run's files by their paths among the artifacts. The model is in {@code model}, where MLflow's users look for it, and at
+     * the root, where scripts for version 0.1 do.
+     */
+    Map<String, String> artifacts() throws IOException {
+        List<String> model = new ArrayList<>(List.of("model.json", "preparation.json"));
+        model.addAll(
+                directory.has("serving.onnx")
+                        ? List.of("serving.onnx", "quorum_serving.py", "conda.yaml")
+                        : List.of("model.onnx"));
+        model.add("MLmodel");
+        Map<String, String> artifacts = new LinkedHashMap<>();
+        for (String file : List.of("report.html", "model.zip", "model.onnx")) {
+            artifacts.put(file, file);
+        }
+        for (String file : model) {
+            artifacts.put(file, file);
+            if (directory.has("MLmodel")) {
+                artifacts.put("model/" + file, file);
+            }
+        }
+        for (String file : Set.copyOf(artifacts.values())) {
+            if (!directory.has(file)) {
+                artifacts.values().removeAll(Set.of(file));
+            }
+        }
+        return artifacts;
+    }
+
+    static byte[] bytes(HadoopDirectory directory, String file) throws IOException {
+        try (InputStream in = directory.open(file)) {
+            return in.readAllBytes();
+        }
+    }
+}

@@ -1,0 +1,228 @@
+"""Applies the serving.onnx of a Quorum run to a pandas DataFrame. MLflow loads this file as the run's MLmodel tells it to.
+
+It needs NumPy, pandas and ONNX Runtime, but neither Quorum nor Spark. It only converts each column to the type of its input,
+as `quorum score` would read it. A value whose meaning is not certain raises a ValueError.
+"""
+
+import json
+import math
+import re
+import unicodedata
+from collections.abc import Callable
+from dataclasses import dataclass, field
+from datetime import date, datetime, timedelta, timezone, tzinfo
+from decimal import Decimal
+from numbers import Real
+from typing import Any
+from zoneinfo import ZoneInfo
+
+import numpy as np
+import onnxruntime
+import pandas as pd
+from numpy.typing import NDArray
+
+_FORMAT = 1
+_ROWS_PER_CALL = 1024
+_EPOCH = datetime(1970, 1, 1, tzinfo=timezone.utc)
+_UNSEEN = "\uffff"  # Unicode reserves it as a noncharacter, so it is no category.
+_MISSING = re.compile(
+    r"|n/?a|n\.a\.|<na>|na[nt]|null|\(null\)|\\n|none|nil|missing|unknown|\?|--?|[\u2013\u2014]|\.\.?"
+    r"|#(n/?a|div/0!|value!|ref!|num!|name\?|null!)",
+    re.IGNORECASE,
+)
+_NUMBER = re.compile(r"[-+]?((\d+\.?\d*|\.\d+)(e[-+]?\d+)?|inf|infinity)", re.IGNORECASE | re.ASCII)
+_YEAR_FIRST = re.compile(r"\d{4}[-/]\d\d?[-/]\d\d?([ T].+)?")
+_IDEOGRAPH = re.compile(
+    "[\u3006\u3400-\u4dbf\u4e00-\u9fff\uf900-\ufad9\U00017000-\U00018d08\U0001b170-\U0001b2fb\U00020000-\U000323af]"
+)
+_TRUTH = {"true": 1.0, "false": 0.0}
+_BOOLEAN = {**_TRUTH, "t": 1.0, "f": 0.0, "yes": 1.0, "no": 0.0}
+
+_Entries = tuple[list[int], list[float]]
+
+
+def _is_null(value: Any) -> bool:
+    return bool(pd.api.types.is_scalar(value) and pd.isna(value))
+
+
+@dataclass(frozen=True)
+class _Column:
+    """One column as the metadata of the ONNX file describe it."""
+
+    zone: tzinfo
+    name: str
+    input: str
+    kind: str
+    length: int
+    nulls: list[str] = field(default_factory=list)
+    missing: list[str] = field(default_factory=list)
+    booleans: list[str] = field(default_factory=list)
+    digits: int = 0
+    decimal_comma: bool = False
+
+    def tensors(self, values: pd.Series) -> dict[str, NDArray[Any]]:
+        """Returns the inputs of the graph that this column fills."""
+        if self.kind in ("text", "sparse"):
+            return self._padded([self._words(each) if self.kind == "text" else self._entries(each) for each in values])
+        if self.kind == "numbers":
+            tensor = np.array([self._array(each) for each in values]).reshape(len(values), self.length)
+        elif self.kind == "category":
+            tensor = self._convert(values, self._category, self.nulls[0], object)
+        elif self.kind in ("date", "timestamp"):
+            tensor = self._convert(values, self._days, math.nan, np.float64)
+        elif values.dtype.kind in "biuf":
+            tensor = values.to_numpy(np.float64, na_value=np.nan)
+        else:
+            tensor = self._convert(values, self._number, math.nan, np.float64)
+        return {self.input: tensor}
+
+    def _convert(self, values: pd.Series, convert: Callable[[Any], Any], null: Any, dtype: type) -> NDArray[Any]:
+        """Converts each distinct value once. A missing one has the code -1, which selects the last element."""
+        try:
+            codes, distinct = pd.factorize(values)
+        except TypeError:
+            raise self._invalid("a list or an object", "a single value") from None
+        converted: NDArray[Any] = np.array([*map(convert, distinct), null], dtype=dtype)[codes]
+        return converted
+
+    def _is_missing(self, value: Any) -> bool:
+        return isinstance(value, str) and (value in self.missing or bool(_MISSING.fullmatch(value.strip())))
+
+    def _number(self, value: Any) -> float:
+        if isinstance(value, Real | Decimal | np.bool_):
+            return float(value)
+        if self._is_missing(value):
+            return math.nan
+        text = value.strip().lower() if isinstance(value, str) else ""
+        # Where training had decimal commas, the text 1.234 is a thousand times what Python would read.
+        if _NUMBER.fullmatch(text) and not (self.decimal_comma and "." in text):
+            return float(text)
+        spellings = _BOOLEAN if self.kind == "boolean" else _TRUTH
+        if text in spellings:
+            return spellings[text]
+        raise self._invalid(value, "true or false" if self.kind == "boolean" else "a number")
+
+    def _days(self, value: Any) -> float:
+        """Returns the days since 1970. A time without a zone is in the time zone of training."""
+        if self._is_missing(value):
+            return math.nan
+        expected = "a date or a time, or text such as 2026-12-31 18:00:00"
+        is_iso_text = isinstance(value, str) and _YEAR_FIRST.fullmatch(value.strip())
+        if not (is_iso_text or isinstance(value, date | np.datetime64)):
+            raise self._invalid(value, expected)
+        try:
+            time: datetime = pd.Timestamp(str(value) if is_iso_text else value).to_pydatetime(warn=False)
+        except ValueError:
+            raise self._invalid(value, expected) from None
+        if self.kind == "date":
+            return float(((time.astimezone(self.zone) if time.tzinfo else time).date() - _EPOCH.date()).days)
+        return (time.replace(tzinfo=time.tzinfo or self.zone) - _EPOCH) / timedelta(days=1)
+
+    def _text(self, value: Any) -> str | None:
+        """Returns a value as training read it, also if pandas has taken it for a number or a boolean."""
+        if isinstance(value, bool | np.bool_):
+            text = str(value).lower()
+            text = next((each for each in self.booleans if each.lower() == text), text)
+        elif isinstance(value, Real | Decimal):
+            text = str(int(float(value)) if str(value).endswith(".0") else value).lstrip("+")
+            text = text.rjust(self.digits, "0") if text.isdigit() else text
+        elif isinstance(value, str | date):
+            text = unicodedata.normalize("NFC", str(value))
+        else:
+            raise self._invalid(value, "text")
+        return None if text in self.missing else text
+
+    def _category(self, value: Any) -> str:
+        text = self._text(value)
+        return self.nulls[0] if text is None else _UNSEEN if text in self.nulls else text
+
+    def _array(self, value: Any) -> NDArray[np.float64]:
+        if _is_null(value):
+            return np.full(self.length, np.nan)
+        expected = f"an array of {self.length} numbers"
+        try:
+            array = np.asarray(value.toArray() if hasattr(value, "toArray") else value, dtype=np.float64)
+        except (TypeError, ValueError):
+            raise self._invalid(value, expected) from None
+        if array.shape not in ((0,), (self.length,)):
+            raise self._invalid(value, expected)
+        return array if array.size else np.full(self.length, np.nan)
+
+    def _entries(self, value: Any) -> _Entries:
+        """Takes an array, a vector of Spark ML, or an object with `indices` and `values`."""
+        if hasattr(value, "indices"):
+            value = {"size": value.size, "indices": value.indices, "values": value.values}
+        if not isinstance(value, dict):
+            array = np.nan_to_num(self._array(value), posinf=0, neginf=0)
+            return np.flatnonzero(array).tolist(), array[array != 0].tolist()
+        indices, values = list(value.get("indices", [-1])), list(value.get("values", []))
+        in_range = all(index == int(index) and 0 <= index < self.length for index in indices)
+        if not in_range or len(indices) != len(values) or value.get("size", self.length) != self.length:
+            raise self._invalid(value, f"the indices and values of a vector of {self.length} numbers")
+        return indices, values
+
+    def _words(self, value: Any) -> _Entries:
+        """Hashes each word with 32-bit FNV-1a, as Quorum's class HashedWords does."""
+        indices = []
+        hashed, in_word = 0x811C9DC5, False
+        for character in ("" if _is_null(value) else self._text(value) or "") + " ":
+            is_letter = character.isalpha() or character.isdecimal()
+            if is_letter:
+                hashed, in_word = (hashed ^ ord(character.lower()[0])) * 0x01000193 & 0xFFFFFFFF, True
+            if in_word and (not is_letter or _IDEOGRAPH.match(character)):
+                indices.append((hashed >> 8) % self.length)
+                hashed, in_word = 0x811C9DC5, False
+        return indices, [1 / math.sqrt(len(indices)) for _ in indices]
+
+    def _padded(self, rows: list[_Entries]) -> dict[str, NDArray[Any]]:
+        shape = len(rows), max([1, *(len(indices) for indices, _ in rows)])
+        all_indices, all_values = np.zeros(shape, np.int64), np.zeros(shape, np.float32)
+        for row, (indices, values) in enumerate(rows):
+            all_indices[row, : len(indices)] = indices
+            all_values[row, : len(values)] = values
+        return {f"{self.input}.indices": all_indices, f"{self.input}.values": all_values}
+
+    def _invalid(self, value: Any, expected: str) -> ValueError:
+        shown = " ".join(str(value).split())[:80]
+        return ValueError(f"Invalid value of column {self.name}: {shown} (expected {expected})")
+
+
+class Model:
+    """The model in a file serving.onnx."""
+
+    def __init__(self, path: str) -> None:
+        self._session = onnxruntime.InferenceSession(path, providers=["CPUExecutionProvider"])
+        schema = json.loads(self._session.get_modelmeta().custom_metadata_map["quorum"])
+        if schema["format"] > _FORMAT:
+            raise ValueError(
+                f"Invalid format of {path}: {schema['format']} (expected at most {_FORMAT}; "
+                "this process has already imported the quorum_serving.py of an older model)"
+            )
+        zone = schema["zone"]
+        zone = timezone(timedelta(seconds=zone)) if isinstance(zone, int) else ZoneInfo(zone)
+        self._columns = [_Column(zone, **column) for column in schema["columns"]]
+
+    def get_raw_model(self) -> Any:
+        """Returns the session of ONNX Runtime."""
+        return self._session
+
+    def predict(self, data: pd.DataFrame, params: dict[str, Any] | None = None) -> pd.DataFrame:
+        """Returns the prediction and each class's probability, with the index of the given rows."""
+        for column in self._columns:
+            if (found := list(data.columns).count(column.name)) != 1:
+                raise ValueError(f"Invalid rows: {found} columns named {column.name} (expected one, as in training)")
+        names = [output.name for output in self._session.get_outputs()]
+        if len(data) == 0:
+            return pd.DataFrame(columns=names)
+        calls = [self._run(data.iloc[row : row + _ROWS_PER_CALL]) for row in range(0, len(data), _ROWS_PER_CALL)]
+        outputs = {name: np.concatenate([call[place] for call in calls]) for place, name in enumerate(names)}
+        return pd.DataFrame(outputs, index=data.index)
+
+    def _run(self, rows: pd.DataFrame) -> Any:
+        feeds = {name: tensor for column in self._columns for name, tensor in column.tensors(rows[column.name]).items()}
+        return self._session.run(None, feeds)
+
+
+def _load_pyfunc(path: str) -> Model:
+    """MLflow calls this function."""
+    return Model(path)

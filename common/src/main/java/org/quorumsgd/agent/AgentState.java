@@ -14,10 +14,16 @@ import org.quorumsgd.vector.Vector;
  * @param squares mean of squared gradients, shape (n,); of length 0 before the first step of an optimiser that keeps one, and for others
  * @param statistics running statistics of the model, shape (m,): state of the model, which no coupling pulls
  * @param estimate xhat^i, what its compressed messages have told of x^i, shape (n,), in host memory; of length 0 before the first of them
+ * @param optimiserState what an optimiser outside the JVM remembers, in its own encoding and in host memory; otherwise of length 0
  */
 public record AgentState(
-        int agent, long step, Vector position, Vector velocity, Vector squares, Vector statistics, Vector estimate)
+        int agent, long step, Vector position, Vector velocity, Vector squares, Vector statistics, Vector estimate, Vector optimiserState)
         implements Serializable {
+
+    /** Makes the state of an agent whose optimiser remembers only velocity and squares. */
+    public AgentState(int agent, long step, Vector position, Vector velocity, Vector squares, Vector statistics, Vector estimate) {
+        this(agent, step, position, velocity, squares, statistics, estimate, HeapVector.zeros(0));
+    }
     /** Of an agent whose position the others know as it is. */
     public AgentState(int agent, long step, Vector position, Vector velocity, Vector squares, Vector statistics) {
         this(agent, step, position, velocity, squares, statistics, HeapVector.zeros(0));
@@ -34,6 +40,6 @@ public record AgentState(
     }
 
     AgentState estimatedAt(Vector told) {
-        return new AgentState(agent, step, position, velocity, squares, statistics, told);
+        return new AgentState(agent, step, position, velocity, squares, statistics, told, optimiserState);
     }
 }

@@ -56,6 +56,9 @@ public interface Objective extends AutoCloseable {
     /** What the parameter vector consists of, as {@link Problem#blocks()} says; for the naming of what went wrong. */
     List<ParameterBlock> blocks();
 
+    /** Ends the call that another thread is in, if the objective can do that; only {@link #close} may follow. */
+    default void abort() {}
+
     @Override
     void close();
 }

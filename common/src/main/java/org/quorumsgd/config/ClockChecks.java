@@ -68,7 +68,7 @@ final class ClockChecks {
                 Keys.DEADLINE_ACTION,
                 "wait or speculate " + onClock + ", because asynchronous training never waits for all agents");
         look.refuse(
-                look.value(Keys.OPTIMISER_NAME).isAdam(),
+                look.is(Keys.OPTIMISER_NAME, OptimiserName.ADAM, OptimiserName.ADAMW, OptimiserName.PYTHON),
                 Keys.OPTIMISER_NAME,
                 "sgd, heavy-ball or nesterov " + onClock);
         boolean sgd = look.is(Keys.OPTIMISER_NAME, OptimiserName.SGD);

@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalDouble;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -32,8 +33,14 @@ public final class Configuration implements Serializable {
 
     /** Takes what the user has given and adds the defaults that depend on it. */
     static Configuration of(Map<Key<?>, Object> stated, TableSize size) {
+        if (PythonSettings.applies(stated)) {
+            return of(stated, PythonSettings.choose(stated, OptionalDouble.empty()), true);
+        }
         boolean chooses = stated.get(Keys.MODEL_PRESET) == ModelPreset.TABLE;
-        Map<Key<?>, Object> given = chooses ? TableSettings.choose(stated, size) : new HashMap<>(stated);
+        return of(stated, chooses ? TableSettings.choose(stated, size) : new HashMap<>(stated), chooses);
+    }
+
+    private static Configuration of(Map<Key<?>, Object> stated, Map<Key<?>, Object> given, boolean chooses) {
         List<Key<?>> chosen = Keys.all().stream()
                 .filter(key -> given.containsKey(key) && !stated.containsKey(key))
                 .toList();
@@ -69,10 +76,22 @@ public final class Configuration implements Serializable {
      * @throws InvalidInputException if what was given does not go with what is chosen
      */
     public Configuration forTable(TableSize size) {
-        if (stated.isEmpty()) {
-            return this;
-        }
-        Configuration complete = of(stated, size);
+        return stated.isEmpty() ? this : checked(of(stated, size));
+    }
+
+    /**
+     * Returns the configuration for a model in {@code model.python} that brings an optimiser with this learning rate. They apply unless
+     * the user has given others.
+     *
+     * @throws InvalidInputException if what was given does not go with them
+     */
+    public Configuration forOptimiser(double learningRate) {
+        return PythonSettings.applies(stated)
+                ? checked(of(stated, PythonSettings.choose(stated, OptionalDouble.of(learningRate)), true))
+                : this;
+    }
+
+    private static Configuration checked(Configuration complete) {
         KeyProblems problems = new KeyProblems();
         problems.checkTogether(complete);
         problems.throwIfAny();

@@ -64,6 +64,7 @@ final class CrossChecks {
                     look.value(Keys.SIMULATION_LEARNING_RATE_FLOOR) > look.value(Keys.SIMULATION_LEARNING_RATE),
                     Keys.SIMULATION_LEARNING_RATE_FLOOR,
                     "at most simulation.learning-rate = " + look.value(Keys.SIMULATION_LEARNING_RATE)),
+            PythonSettings::check,
             EnsembleChecks::groups,
             EnsembleChecks::selectedModels,
             ClockChecks::run,

@@ -183,9 +183,10 @@ public final class Keys {
             .onlyWith(STATE_GAINS, StateGains.SUCCESS);
 
     public static final Key<OptimiserName> OPTIMISER_NAME =
-            choice("optimiser.name", OptimiserName.NESTEROV).text("Optimiser of each agent's local steps.");
+            choice("optimiser.name", OptimiserName.NESTEROV).text("Optimiser of each agent's local steps; python is the one that model.python provides, and the default if it does.");
     public static final Key<Double> OPTIMISER_MOMENTUM = key("optimiser.momentum", numberFromTo(0, 1), 0.9)
-            .text("Momentum of heavy-ball and nesterov, or beta1 of adam and adamw. With sgd the default is 0.");
+            .text("Momentum of heavy-ball and nesterov, or beta1 of adam and adamw. With sgd the default is 0.")
+.where(OPTIMISER_NAME, name -> name != OptimiserName.PYTHON);
     public static final Key<Double> OPTIMISER_BETA2 = key("optimiser.beta2", numberFromTo(0, 1), 0.999)
             .text("Decay rate beta2 of Adam's mean of squared gradients; 0.95 with algorithm = diloco.")
             .where(OPTIMISER_NAME, OptimiserName::isAdam);
@@ -347,6 +348,10 @@ public final class Keys {
             .text(
                     "Your own network: a Deeplearning4j MultiLayerConfiguration as JSON or, with model.backend = torch, a TorchScript file.")
             .neededWith(MODEL_PRESET, ModelPreset.FILE);
+    public static final Key<Optional<String>> MODEL_PYTHON = optionalKey(
+                    "model.python", text("package.module:function or file.py:function", text -> text.matches(".+:\\w+|.+\\.pkl")))
+            .text("Your own PyTorch model: a Python function that returns the model, its loss and optionally its predictions and optimiser (docs/guide-pytorch.md).")
+            .neededWith(MODEL_PRESET, ModelPreset.PYTHON);
     public static final Key<Backend> MODEL_BACKEND = choice("model.backend", Backend.DL4J)
             .text(
                     "Library that computes the gradients: Deeplearning4j, libtorch or plain Java. Java supports only the preset table, whose default it is.");
@@ -383,6 +388,20 @@ public final class Keys {
                     "model.batch-norm-evaluation", BatchNormEvaluation.RUNNING)
             .text(
                     "Statistics that batch normalisation uses in evaluation: those of the evaluated minibatch, the running ones, or those of one pass over the training images.");
+
+    public static final Key<List<String>> PYTHON_ARGUMENTS = key(
+                    "python.arguments", listOf(text("name=value", text -> text.matches("(?s)\\w+=.*"))), List.of())
+            .text("Keyword arguments of the function in model.python, such as \"width=256\"; a value that is not JSON is passed as text.");
+    public static final Key<Integer> PYTHON_THREADS = key("python.threads", integerAtLeast(1), 1)
+            .unit("threads")
+            .text("Threads of PyTorch in each agent's Python worker. Another number rounds differently; set spark.task.cpus to the same number.");
+    public static final Key<String> PYTHON_DEVICE = key(
+                    "python.device", text("auto, or a device of PyTorch such as cpu or cuda", text -> text.matches("[a-z]+(:\\d+)?")), "auto")
+            .text("Device of the Python workers; auto is the GPU that Spark assigns, and otherwise the CPU.")
+            .free();
+    public static final Key<Boolean> PYTHON_REPRODUCIBLE = key("python.reproducible", flag(), true)
+            .text("Whether a model is rejected if the same minibatch gives two different gradients; with false that is only a warning.")
+            .free();
 
     public static final Key<DataFormat> DATA_FORMAT = choice("data.format", DataFormat.DIGITS)
             .text(
@@ -667,6 +686,7 @@ public final class Keys {
     private static final Map<String, Belonging<?>> SECTIONS = Map.of(
             "model", Belonging.to(PROBLEM, ProblemName.IMAGES),
             "data", Belonging.to(PROBLEM, ProblemName.IMAGES),
+            "python", Belonging.to(MODEL_PRESET, ModelPreset.PYTHON),
             "quadratic", Belonging.to(PROBLEM, ProblemName.QUADRATIC),
             "outer", new Belonging<>(ALGORITHM, Algorithm::hasOuterStep),
             "state-dependent", Belonging.to(ALGORITHM, Algorithm.SD_QSGD),

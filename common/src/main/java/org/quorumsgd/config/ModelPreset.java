@@ -9,5 +9,7 @@ public enum ModelPreset implements Choice {
     /** The network that {@code model.file} describes. */
     FILE,
     /** A network with bins and embeddings for tables, whose training settings follow the data. */
-    TABLE
+    TABLE,
+    /** The PyTorch module that {@code model.python} names. */
+    PYTHON
 }

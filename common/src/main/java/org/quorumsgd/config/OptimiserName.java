@@ -6,7 +6,9 @@ public enum OptimiserName implements Choice {
     HEAVY_BALL,
     NESTEROV,
     ADAM,
-    ADAMW;
+    ADAMW,
+    /** The {@code torch.optim} optimiser that {@code model.python} provides. */
+    PYTHON;
 
     /** Whether an agent's velocity is its last step, so that velocities can be coupled and steps have an edge on a quadratic. */
     public boolean hasMomentum() {

@@ -32,7 +32,7 @@ public final class Presets {
                         dropout,
                         outputs);
             case TABLE -> TableNetwork.of(inputs, configuration.value(Keys.MODEL_HIDDEN), dropout, outputs);
-            case FILE -> throw new IllegalArgumentException("A network in a file has no description");
+            case FILE, PYTHON -> throw new IllegalArgumentException("A network in a file has no description");
         };
     }
 

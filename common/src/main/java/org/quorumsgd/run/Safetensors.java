@@ -1,5 +1,7 @@
 package org.quorumsgd.run;
 
+import java.io.Serializable;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
@@ -32,7 +34,7 @@ public final class Safetensors {
      *
      * @param shape extents, the last varies fastest; none for a single number
      */
-    public record Tensor(String name, List<Integer> shape) {
+    public record Tensor(String name, List<Integer> shape) implements Serializable {
         public Tensor {
             shape = List.copyOf(shape);
             if (shape.stream().anyMatch(extent -> extent < 1)) {

@@ -1,5 +1,8 @@
 package org.quorumsgd.cli;
 
+import java.util.Optional;
+import org.quorumsgd.python.PythonException;
+
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -146,6 +149,10 @@ public final class Quorum {
         }
         if (exception instanceof UnwrittenException unwritten) {
             return List.of(Secrets.masked(String.valueOf(unwritten.getMessage())));
+        }
+        Optional<PythonException> python = PythonException.behind(exception);
+        if (python.isPresent()) {
+            return Secrets.masked(String.valueOf(python.get().getMessage())).lines().toList();
         }
         StringWriter trace = new StringWriter();
         exception.printStackTrace(new PrintWriter(trace, true));

@@ -1,5 +1,7 @@
 package org.quorumsgd.engine;
 
+import java.util.Map;
+
 import com.sun.jna.Function;
 import java.util.List;
 import java.util.Set;
@@ -24,7 +26,15 @@ public final class AssignedGpu {
 
     private static final Set<String> WARNED = ConcurrentHashMap.newKeySet();
 
+    private static final Map<String, String> SET = new ConcurrentHashMap<>();
+
     private AssignedGpu() {}
+
+    /** Returns the variables that show a child process this executor's GPU, which it would not inherit; none if there is no GPU. */
+    public static Map<String, String> environment() {
+        ofTask();
+        return Map.copyOf(SET);
+    }
 
     /** Uses the GPU of the current task, if it has one. A task calls this before it loads a native library. */
     public static void ofTask() {
@@ -76,6 +86,7 @@ public final class AssignedGpu {
 
     /** Java's own copy of the environment stays as it was; native libraries read this one. */
     private static void set(String name, String value) {
+        SET.put(name, value);
         try {
             Function.getFunction("c", "setenv").invokeInt(new Object[] {name, value, 1});
         } catch (NoClassDefFoundError e) {

@@ -1,5 +1,7 @@
 package org.quorumsgd.engine;
 
+import org.quorumsgd.agent.LostObjectiveException;
+
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.function.Function;
@@ -21,6 +23,10 @@ final class ExecutorObjectives {
 
     /** Lets an agent's objective work. One that failed is not used again: nobody knows what it left half done. */
     static <R> R use(String runId, int agent, Problem problem, Function<PrefetchingObjective, R> work) {
+        return LostObjectiveException.retrying(() -> useOnce(runId, agent, problem, work));
+    }
+
+    private static <R> R useOnce(String runId, int agent, Problem problem, Function<PrefetchingObjective, R> work) {
         PrefetchingObjective objective = take(runId, agent, problem);
         boolean sound = false;
         try {

@@ -1,5 +1,8 @@
 package org.quorumsgd.engine;
 
+import java.util.concurrent.CancellationException;
+import org.quorumsgd.agent.LostObjectiveException;
+
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -22,7 +25,8 @@ final class PackedAgent {
     /** The end of all that it was asked so far, well or not. */
     private CompletableFuture<?> idle = CompletableFuture.completedFuture(null);
 
-    private @Nullable PrefetchingObjective objective;
+    private volatile @Nullable PrefetchingObjective objective;
+    private volatile boolean closed;
     /** That has it in hand. */
     private volatile @Nullable Thread at;
 
@@ -46,7 +50,7 @@ final class PackedAgent {
 
     /** Lets it work once it has done what it was asked before; does not wait for it. */
     <R> CompletableFuture<R> let(Function<PrefetchingObjective, R> work) {
-        CompletableFuture<R> next = idle.thenApplyAsync(nothing -> use(work), threads);
+        CompletableFuture<R> next = idle.thenApplyAsync(nothing -> LostObjectiveException.retrying(() -> use(work)), threads);
         idle = next.handle((answer, failure) -> null);
         return next;
     }
@@ -78,6 +82,9 @@ final class PackedAgent {
     private PrefetchingObjective objective() {
         PrefetchingObjective loaded = objective;
         if (loaded == null) {
+            if (closed) {
+                throw new CancellationException("The run has ended");
+            }
             loaded = new PrefetchingObjective(problem.open(index), Runnable::run);
             objective = loaded;
         }
@@ -91,6 +98,11 @@ final class PackedAgent {
 
     /** Frees data and model when the work in hand is done: at once if there is none. */
     void close() {
+        closed = true;
+        PrefetchingObjective loaded = objective;
+        if (loaded != null) {
+            loaded.abort();
+        }
         idle.thenRun(this::free);
     }
 

@@ -132,10 +132,16 @@ final class PrefetchingObjective implements Objective {
         return objective.blocks();
     }
 
+    @Override
+    public void abort() {
+        objective.abort();
+    }
+
     /** When the work in hand is done: at once if there is none. */
     @Override
     public void close() {
         closed = true;
+        abort();
         busy.whenComplete((done, failure) -> objective.close());
     }
 

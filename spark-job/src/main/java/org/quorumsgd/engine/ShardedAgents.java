@@ -24,17 +24,30 @@ import org.quorumsgd.vector.Vector;
  */
 record ShardedAgents(String runId, Broadcast<Problem> problem, AgentRules rules) implements Serializable {
     /** Position, velocity, squares, estimate. */
-    static final int VECTORS = 4;
+    private static final int OF_EQUAL_LENGTH = 4;
+
+    /** Those and the optimiser's own state. */
+    static final int VECTORS = OF_EQUAL_LENGTH + 1;
 
     /**
      * An agent's report, without long vectors.
      *
-     * @param renewed for each of these, whether it lies in the task's group now; otherwise it is as it was
+     * @param renewed for each of these, its length if it lies in the task's group now; 0 if it is as it was
      */
-    record Left(AgentReport report, long step, List<Boolean> renewed) implements Serializable {}
+    record Left(AgentReport report, long step, List<Integer> renewed) implements Serializable {}
 
     static List<Vector> vectors(AgentState state) {
-        return List.of(state.position(), state.velocity(), state.squares(), state.estimate());
+        return List.of(state.position(), state.velocity(), state.squares(), state.estimate(), state.optimiserState());
+    }
+
+    /** Returns how many groups the states of so many agents take. The states of optimisers differ in length, so each has its own. */
+    static int groups(int agents) {
+        return OF_EQUAL_LENGTH + agents;
+    }
+
+    /** Returns the group of one of an agent's {@link #vectors}. */
+    static int group(List<Integer> groups, int vector, int agent) {
+        return groups.get(vector < OF_EQUAL_LENGTH ? vector : OF_EQUAL_LENGTH + agent);
     }
 
     Left start(int agent, List<Integer> groups) {
@@ -60,7 +73,7 @@ record ShardedAgents(String runId, Broadcast<Problem> problem, AgentRules rules)
                             stored.velocity(),
                             stored.squares(),
                             stored.statistics(),
-                            stored.estimate());
+                            stored.estimate(), stored.optimiserState());
                     boolean felt = plan.fromQuorum() || plan.strength() != 0;
                     CommonSignal received =
                             felt ? new CommonSignal(inHand.quorum(signal.position()), signal.velocity()) : signal;
@@ -85,7 +98,7 @@ record ShardedAgents(String runId, Broadcast<Problem> problem, AgentRules rules)
             return;
         }
         for (int i = 0; i < VECTORS; i++) {
-            if (left.renewed.get(i) && vectors(before).get(i) instanceof ShardedVector replaced) {
+            if (left.renewed.get(i) > 0 && vectors(before).get(i) instanceof ShardedVector replaced) {
                 replaced.removeIfHere();
             }
         }
@@ -98,13 +111,13 @@ record ShardedAgents(String runId, Broadcast<Problem> problem, AgentRules rules)
 
     private Left leave(RoundResult result, double seconds, List<Integer> groups) {
         AgentState state = result.state();
-        List<Boolean> renewed = new ArrayList<>();
+        List<Integer> renewed = new ArrayList<>();
         for (Vector vector : vectors(state)) {
             boolean isNew = vector.length() > 0 && !(vector instanceof ShardedVector);
             if (isNew) {
-                ShardedVector.leave(groups.get(renewed.size()), state.agent(), vector);
+                ShardedVector.leave(group(groups, renewed.size(), state.agent()), state.agent(), vector);
             }
-            renewed.add(isNew);
+            renewed.add(isNew ? vector.length() : 0);
         }
         AgentReport report = PlacedResult.here(result, seconds, problem.value()).report(Coupled.POSITION);
         return new Left(report.withoutPosition(), state.step(), renewed);

@@ -65,14 +65,14 @@ public final class ShardedEnsemble implements Ensemble {
     @Override
     public List<AgentReport> start() {
         ShardedAgents sent = agents;
-        List<Integer> groups = store.newGroups(ShardedAgents.VECTORS);
+        List<Integer> groups = store.newGroups(ShardedAgents.groups(count));
         return moved(groups, workers.run("start", count, agent -> sent.start(agent, groups)), List.of());
     }
 
     @Override
     public List<AgentReport> round(RoundPlan plan, CommonSignal signal) {
         ShardedAgents sent = agents;
-        List<Integer> groups = store.newGroups(ShardedAgents.VECTORS);
+        List<Integer> groups = store.newGroups(ShardedAgents.groups(count));
         int messages = store.newGroups(1).get(0);
         List<ShardTasks.Done<ShardedAgents.Left>> done =
                 workers.round(plan.round(), states, state -> sent.round(state, plan, signal, groups, messages));
@@ -122,8 +122,9 @@ public final class ShardedEnsemble implements Ensemble {
                         ? Collections.nCopies(ShardedAgents.VECTORS, NONE)
                         : ShardedAgents.vectors(states.get(agent)));
         for (int i = 0; i < vectors.size(); i++) {
-            if (left.renewed().get(i)) {
-                vectors.set(i, new ShardedVector(groups.get(i), agent, dimension, List.of(holder)));
+            int length = left.renewed().get(i);
+if (length > 0) {
+                vectors.set(i, new ShardedVector(ShardedAgents.group(groups, i, agent), agent, length, List.of(holder)));
             }
         }
         return new AgentState(
@@ -133,7 +134,7 @@ public final class ShardedEnsemble implements Ensemble {
                 vectors.get(1),
                 vectors.get(2),
                 HeapVector.owning(left.report().statistics()),
-                vectors.get(3));
+                vectors.get(3), vectors.get(4));
     }
 
     @Override

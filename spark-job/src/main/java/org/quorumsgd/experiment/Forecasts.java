@@ -65,7 +65,7 @@ public final class Forecasts {
             case SGD -> 2;
             case HEAVY_BALL -> 2 * (1 + momentum);
             case NESTEROV -> 2 * (1 + momentum) / (1 + 2 * momentum);
-            case ADAM, ADAMW -> Double.NaN;
+            case ADAM, ADAMW, PYTHON -> Double.NaN;
         };
         return largest > 0 ? limit / largest : Double.POSITIVE_INFINITY;
     }
@@ -96,7 +96,7 @@ public final class Forecasts {
             case SGD -> StabilityEdge.sgd(step);
             case HEAVY_BALL -> StabilityEdge.heavyBall(step, momentum);
             case NESTEROV -> StabilityEdge.nesterov(step, momentum);
-            case ADAM, ADAMW -> null;
+            case ADAM, ADAMW, PYTHON -> null;
         };
     }
 

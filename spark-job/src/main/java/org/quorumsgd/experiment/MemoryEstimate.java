@@ -12,8 +12,9 @@ import org.quorumsgd.data.BatchSampler;
  * @param restingBytes what of that it keeps between its rounds where its state lies in slices
  * @param nativeBytes its network off the heap, at its largest; 0 for plain Java
  * @param mappedBytes its rows of a table, which are memory-mapped files on the local disk
+ * @param workerBytes its Python worker, which counts in a container but not against the limits of the JVM
  */
-public record MemoryEstimate(double heapBytes, double restingBytes, double nativeBytes, double mappedBytes) {
+public record MemoryEstimate(double heapBytes, double restingBytes, double nativeBytes, double mappedBytes, double workerBytes) {
     /** Old and new state (position, velocity), gradient, and the backend's copies of parameters and gradient. */
     private static final int VECTORS = 7;
 
@@ -22,6 +23,15 @@ public record MemoryEstimate(double heapBytes, double restingBytes, double nativ
     /** Makes the estimate of an agent that maps no files. */
     public MemoryEstimate(double heapBytes, double restingBytes, double nativeBytes) {
         this(heapBytes, restingBytes, nativeBytes, 0);
+    }
+
+    /** Makes the estimate of an agent that computes in the JVM. */
+    public MemoryEstimate(double heapBytes, double restingBytes, double nativeBytes, double mappedBytes) {
+        this(heapBytes, restingBytes, nativeBytes, mappedBytes, 0);
+    }
+
+    MemoryEstimate withWorker(double bytes) {
+        return new MemoryEstimate(heapBytes, restingBytes, nativeBytes, mappedBytes, bytes);
     }
 
     /**
@@ -42,7 +52,7 @@ public record MemoryEstimate(double heapBytes, double restingBytes, double nativ
 
     /** Returns whether the agent computes with native libraries. Plain Java rounds alike on every processor and uses no GPU. */
     public boolean isNative() {
-        return nativeBytes > 0;
+        return nativeBytes + workerBytes > 0;
     }
 
     static MemoryEstimate of(int parameters, double heldBytes, double nativeBytes) {
@@ -58,6 +68,6 @@ public record MemoryEstimate(double heapBytes, double restingBytes, double nativ
     /** The mean over agents of which a share rests. */
     public MemoryEstimate resting(double share) {
         return new MemoryEstimate(
-                heapBytes - share * (heapBytes - restingBytes), restingBytes, nativeBytes, mappedBytes);
+                heapBytes - share * (heapBytes - restingBytes), restingBytes, nativeBytes, mappedBytes, workerBytes);
     }
 }

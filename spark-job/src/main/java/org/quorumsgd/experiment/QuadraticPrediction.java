@@ -172,7 +172,7 @@ public record QuadraticPrediction(Optional<String> obstacle, List<Value> values)
             case SGD -> theory.stableQsgd();
             case HEAVY_BALL -> theory.stableHeavyBall(momentum);
             case NESTEROV -> theory.stableNesterov(momentum);
-            case ADAM, ADAMW -> false; // refused before: change()
+            case ADAM, ADAMW, PYTHON -> false; // refused before: change()
         };
     }
 

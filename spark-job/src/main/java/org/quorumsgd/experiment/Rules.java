@@ -1,5 +1,7 @@
 package org.quorumsgd.experiment;
 
+import org.quorumsgd.python.PythonOptimiser;
+
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.AgentRules;
@@ -230,6 +232,7 @@ final class Rules {
         double momentum = configuration.value(Keys.OPTIMISER_MOMENTUM);
         return switch (configuration.value(Keys.OPTIMISER_NAME)) {
             case SGD -> new Sgd();
+            case PYTHON -> new PythonOptimiser();
             case HEAVY_BALL -> new HeavyBall(momentum);
             case NESTEROV -> new Nesterov(momentum);
             case ADAM, ADAMW ->

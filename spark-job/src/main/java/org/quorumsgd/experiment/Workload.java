@@ -1,5 +1,7 @@
 package org.quorumsgd.experiment;
 
+import org.quorumsgd.config.ProblemName;
+
 import java.util.List;
 import java.util.Map;
 import org.apache.spark.api.java.JavaSparkContext;
@@ -18,6 +20,9 @@ public interface Workload {
      * @throws InvalidInputException with every problem of data and model
      */
     static Workload prepare(Configuration configuration, org.apache.hadoop.conf.Configuration hadoop) {
+        if (configuration.value(Keys.PROBLEM) == ProblemName.IMAGES && configuration.value(Keys.MODEL_PYTHON).isPresent()) {
+            return PythonWorkload.prepare(configuration, hadoop);
+        }
         return switch (configuration.value(Keys.PROBLEM)) {
             case IMAGES -> {
                 ModelFamily.of(configuration).requireBackend(configuration);
@@ -73,6 +78,11 @@ public interface Workload {
 
     /** What computes the gradients in this JVM: {@code cpu}, or a GPU and its memory. */
     String device();
+
+    /** Returns the versions of what computes the gradients outside the JVM, by name. */
+    default Map<String, String> versions() {
+        return Map.of();
+    }
 
     /** Makes ready what computes the gradients in this JVM and tells in lines what that is; none for plain Java. */
     List<String> enable();

@@ -41,7 +41,8 @@ public final class AgentStateFiles {
                 vector(fileSystem, new Path(path, name(agent, "velocity"))),
                 ifWritten(fileSystem, new Path(path, name(agent, "squares"))),
                 vector(fileSystem, new Path(path, name(agent, "statistics"))),
-                ifWritten(fileSystem, new Path(path, name(agent, "estimate"))));
+                ifWritten(fileSystem, new Path(path, name(agent, "estimate"))),
+ifWritten(fileSystem, new Path(path, name(agent, "optimiser"))));
     }
 
     private static Map<String, float[]> vectors(AgentState state) {
@@ -55,10 +56,13 @@ public final class AgentStateFiles {
         if (state.estimate().length() > 0) {
             vectors.put(name(state.agent(), "estimate"), state.estimate().hostValues());
         }
+        if (state.optimiserState().length() > 0) {
+            vectors.put(name(state.agent(), "optimiser"), state.optimiserState().hostValues());
+        }
         return vectors;
     }
 
-    /** Not every agent has squares, or an estimate. */
+    /** Not every agent has squares, an estimate or an optimiser with a state of its own. */
     private static HeapVector ifWritten(FileSystem fileSystem, Path file) throws IOException {
         return fileSystem.exists(file) ? vector(fileSystem, file) : HeapVector.zeros(0);
     }

@@ -85,7 +85,7 @@ public record MemoryPreflight(
         double more = (experiment.keepsSquares() ? oldAndNew : 0)
                 + (experiment.compresses() ? oldAndNew + experiment.bytesOfAnAgent() : 0);
         return new MemoryEstimate(
-                agent.heapBytes() + more, agent.restingBytes(), agent.nativeBytes(), agent.mappedBytes());
+                agent.heapBytes() + more, agent.restingBytes(), agent.nativeBytes(), agent.mappedBytes(), agent.workerBytes());
     }
 
     /**
@@ -135,7 +135,7 @@ public record MemoryPreflight(
     }
 
     private double nativeBytes() {
-        return granted.agents() * agent.nativeBytes();
+        return granted.agents() * (agent.nativeBytes() + (granted.inContainer() ? agent.workerBytes() : 0));
     }
 
     /** Returns the bytes of mapped rows that count against the container. Elsewhere the operating system drops pages as it needs. */
@@ -148,7 +148,7 @@ public record MemoryPreflight(
     }
 
     private String offHeap() {
-        return countedRowBytes() > 0 ? "off-heap memory and memory-mapped rows" : "off-heap memory";
+        return (agent.workerBytes() > 0 ? "Python workers" : "off-heap memory") + (countedRowBytes() > 0 ? " and memory-mapped rows" : "");
     }
 
     /** What certainly cannot fit. */
@@ -194,6 +194,9 @@ public record MemoryPreflight(
         if (agent.nativeBytes() > 0) {
             rows.put(
                     "agent off-heap", "about " + ByteSizes.text((long) agent.nativeBytes()) + " beside the libraries'");
+        }
+        if (agent.workerBytes() > 0) {
+            rows.put("agent worker", "about " + ByteSizes.text((long) agent.workerBytes()) + " in a Python process");
         }
         if (agent.mappedBytes() > 0) {
             rows.put(
@@ -254,7 +257,7 @@ public record MemoryPreflight(
         double driver = granted.local() ? driverBytes() : 0;
         long byHeap = count(granted.heapBytes() - SPARK_BYTES - driver, agent.heapBytes());
         String where = granted.local() ? "" : " per executor";
-        double offHeap = agent.nativeBytes() + countedRowBytes() / granted.agents();
+        double offHeap = (nativeBytes() + countedRowBytes()) / granted.agents();
         if (offHeap == 0) {
             return String.format(Locale.ROOT, "about %,d%s", byHeap, where);
         }

@@ -1,5 +1,7 @@
 package org.quorumsgd.session;
 
+import java.util.LinkedHashMap;
+
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Locale;
@@ -60,6 +62,8 @@ final class RunRecord {
         this.loaded = loaded;
         this.events = new RunEvents(home, id);
         Configuration configuration = experiment.configuration();
+        Map<String, String> versions = new LinkedHashMap<>(Versions.components());
+        versions.putAll(experiment.workload().versions());
         Manifest made = new Manifest(
                 id,
                 configuration.value(Keys.NAME),
@@ -73,7 +77,7 @@ final class RunRecord {
                 from.lateReports(),
                 configuration.value(Keys.SEED),
                 Versions.commit(),
-                Versions.components(),
+                versions,
                 home.cluster(),
                 loaded.dataSha256(),
                 configuration.sha256(),

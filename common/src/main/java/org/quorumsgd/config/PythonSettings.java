@@ -1,0 +1,88 @@
+package org.quorumsgd.config;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+import java.util.OptionalDouble;
+
+/** The defaults of a model in {@code model.python}, and what such a model requires of other keys. */
+final class PythonSettings {
+    private static final int PERIOD = 16;
+    private static final double ADAM_RATE = 1e-3;
+    private static final double VALIDATION_FRACTION = 0.1;
+    /** The product of learning rate, gain and agents that Zhang et al. 2015 use for EASGD. */
+    private static final double BETA = 0.9;
+
+    /** Keys that describe Quorum's own networks and losses. */
+    private static final List<Key<?>> OF_OTHER_MODELS = List.of(
+            Keys.MODEL_BACKEND,
+            Keys.MODEL_HIDDEN,
+            Keys.MODEL_LOSS,
+            Keys.MODEL_DROPOUT,
+            Keys.MODEL_L2,
+            Keys.MODEL_BATCH_NORM_EVALUATION,
+            Keys.DATA_WEIGHT_COLUMN,
+            Keys.DATA_CLASS_WEIGHTS);
+
+    private PythonSettings() {}
+
+    static boolean applies(Map<Key<?>, Object> stated) {
+        return stated.get(Keys.MODEL_PYTHON) instanceof Optional<?> code && code.isPresent();
+    }
+
+    /**
+     * Returns what the user has given and the defaults for the rest.
+     *
+     * @param ownRate the learning rate of the model's own optimiser, if it has one
+     */
+    static Map<Key<?>, Object> choose(Map<Key<?>, Object> stated, OptionalDouble ownRate) {
+        Map<Key<?>, Object> given = new HashMap<>(stated);
+        given.putIfAbsent(Keys.MODEL_PRESET, ModelPreset.PYTHON);
+        given.putIfAbsent(Keys.DATA_FORMAT, DataFormat.TABLE);
+        given.putIfAbsent(Keys.DATA_VALIDATION_FRACTION, VALIDATION_FRACTION);
+        given.putIfAbsent(Keys.THEORY_LANCZOS_STEPS, 0);
+        if (ownRate.isPresent() && given.getOrDefault(Keys.OPTIMISER_NAME, OptimiserName.PYTHON) == OptimiserName.PYTHON) {
+            given.put(Keys.OPTIMISER_NAME, OptimiserName.PYTHON);
+            given.putIfAbsent(Keys.LEARNING_RATE_INITIAL, ownRate.getAsDouble());
+        }
+        boolean pulled = Stream.of(Keys.COUPLING_GAIN, Keys.COUPLING_VELOCITY_GAIN, Keys.CLOCK).anyMatch(stated::containsKey);
+        given.putIfAbsent(Keys.ALGORITHM, pulled ? Algorithm.QSGD : Algorithm.LOCAL_SGD);
+        Algorithm algorithm = value(given, Keys.ALGORITHM);
+        int agents = value(given, Keys.AGENTS);
+        int batchSize = value(given, Keys.BATCH_SIZE);
+        // What fits into memory in training is all that is known to fit.
+        given.putIfAbsent(Keys.EVALUATION_BATCH_SIZE, batchSize);
+        if (algorithm.runsWithoutClock() && value(given, Keys.CLOCK) == ClockName.NONE) {
+            given.putIfAbsent(Keys.PROBE_BATCH_SIZE, (int) Math.min(Keys.PROBE_BATCH_SIZE.defaultValue(), (long) agents * batchSize));
+            given.putIfAbsent(Keys.COUPLING_PERIOD, PERIOD);
+            given.putIfAbsent(Keys.OPTIMISER_NAME, OptimiserName.ADAMW);
+            if (value(given, Keys.OPTIMISER_NAME).isAdam()) {
+                given.putIfAbsent(Keys.LEARNING_RATE_INITIAL, ADAM_RATE);
+            }
+        }
+        if (algorithm.hasGain()) {
+            given.putIfAbsent(Keys.COUPLING_GAIN, BETA / (agents * value(given, Keys.LEARNING_RATE_INITIAL)));
+        }
+        return given;
+    }
+
+    @SuppressWarnings("unchecked") // only a Key<T> fills its entry
+    private static <T> T value(Map<Key<?>, Object> given, Key<T> key) {
+        return (T) given.getOrDefault(key, key.defaultValue());
+    }
+
+    static void check(Inspection look) {
+        if (look.value(Keys.MODEL_PYTHON).isEmpty()) {
+            look.refuse(look.is(Keys.OPTIMISER_NAME, OptimiserName.PYTHON), Keys.OPTIMISER_NAME, "another one without model.python");
+            return;
+        }
+        look.refuse(!look.is(Keys.MODEL_PRESET, ModelPreset.PYTHON), Keys.MODEL_PRESET, "python, or none, with model.python given");
+        look.refuse(!look.is(Keys.DATA_FORMAT, DataFormat.TABLE), Keys.DATA_FORMAT, "table with model.python; data.reader = binaryFile makes a table of files");
+        for (Key<?> key : OF_OTHER_MODELS) {
+            look.refuse(!look.value(key).equals(key.defaultValue()), key, "none with model.python, whose code decides the model and the loss");
+        }
+    }
+}

@@ -1,0 +1,21 @@
+"""Trains any PyTorch model with coupled agents; see docs/guide-pytorch.md.
+
+The names are imported on first use, because a worker may have no pyspark and a driver needs PyTorch only for `module()`.
+"""
+
+import importlib
+from typing import TYPE_CHECKING, Any
+
+if TYPE_CHECKING:
+    from quorumsgd.torch.rows import Rows
+    from quorumsgd.torch.saved import load_module
+
+__all__ = ["Rows", "load_module"]
+
+_MODULES = {"Rows": "rows", "load_module": "saved"}
+
+
+def __getattr__(name: str) -> Any:
+    if name not in _MODULES:
+        raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
+    return getattr(importlib.import_module(f"{__name__}.{_MODULES[name]}"), name)

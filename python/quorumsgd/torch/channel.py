@@ -1,0 +1,43 @@
+"""The messages between an executor and its worker; Messages.java describes the format."""
+
+import json
+from typing import Any, BinaryIO
+
+import torch
+
+
+class Channel:
+    """Reads calls, and writes the results that the executor waits for."""
+
+    def __init__(self, requests: BinaryIO, answers: BinaryIO) -> None:
+        self._requests: Any = requests
+        self._answers: Any = answers
+
+    def serve(self, service: object) -> None:
+        """Calls methods of the service until the input ends."""
+        while line := self._requests.readline():
+            function, answered, *arguments = json.loads(line)
+            result = getattr(service, function)(*map(self._argument, arguments))
+            if answered:
+                self._answer(result)
+
+    def _argument(self, value: Any) -> Any:
+        if isinstance(value, dict) and "floats" in value:
+            floats = torch.empty(value["floats"], dtype=torch.float32, device="cpu")
+            self._requests.readinto(floats.numpy())
+            return floats
+        if isinstance(value, dict) and "bytes" in value:
+            return self._requests.read(value["bytes"])
+        return value
+
+    def _answer(self, result: Any) -> None:
+        body: Any = b""
+        if isinstance(result, torch.Tensor):
+            line, body = {"floats": result.numel()}, result.cpu().numpy()
+        elif isinstance(result, bytes):
+            line, body = {"bytes": len(result)}, result
+        else:
+            line = {"value": result}
+        self._answers.write(json.dumps(line).encode() + b"\n")
+        self._answers.write(body)
+        self._answers.flush()

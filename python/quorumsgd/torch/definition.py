@@ -1,0 +1,130 @@
+"""Runs the user's code and builds its model."""
+
+import hashlib
+import importlib
+import json
+import linecache
+import pickle
+import random
+import sys
+import types
+from collections.abc import Callable, Collection, Mapping
+from dataclasses import dataclass
+from typing import Any
+
+import numpy as np
+import torch
+from torch import Tensor, nn
+
+from quorumsgd.torch.rejection import RejectedError
+from quorumsgd.torch.rows import Rows
+
+_PARTS = ("model", "loss", "predict", "optimizer")
+
+
+def seed_all(key: int, device: torch.device) -> None:
+    """Seeds the global generators of PyTorch, Python and NumPy."""
+    key &= (1 << 63) - 1
+    if device.type == "cpu":
+        torch.default_generator.manual_seed(key)  # torch.manual_seed takes 50 times as long
+    else:
+        torch.manual_seed(key)
+    random.seed(key)
+    np.random.seed(key >> 31)
+
+
+@dataclass(frozen=True)
+class Definition:
+    """A newly built module, with the functions that belong to it."""
+
+    module: nn.Module
+    loss: Callable[[nn.Module, Rows], Tensor]
+    predict: Callable[[nn.Module, Rows], Any] | None
+    optimizer: Callable[[nn.Module], torch.optim.Optimizer] | None
+    seed: int
+
+    @staticmethod
+    def build(reference: str, content: bytes, arguments: list[str], seed: int) -> "Definition":
+        """Builds the model of a PythonCode.java. The same seed gives the same initial values."""
+        cpu = torch.device("cpu")
+        seed_all(seed, cpu)
+        if reference.endswith(".pkl"):
+            parts = pickle.loads(content)
+        else:
+            function = _function(reference, content)
+            seed_all(seed, cpu)
+            parts = function(**dict(map(_keyword, arguments)))
+        if not isinstance(parts, Mapping) or not {"model", "loss"} <= set(parts) <= set(_PARTS):
+            found = f"the keys {', '.join(map(str, parts))}" if isinstance(parts, Mapping) else type(parts).__name__
+            raise RejectedError(f"result of {reference}", found, "a dict of model, loss and optionally predict and optimizer")
+        for name, part in parts.items():
+            if not callable(part) and (part is not None or name in ("model", "loss")):
+                raise RejectedError(name, type(part).__name__, "a function")
+        module = parts["model"] if isinstance(parts["model"], nn.Module) else parts["model"]()
+        if not isinstance(module, nn.Module):
+            raise RejectedError("model", type(module).__name__, "a function that returns a torch.nn.Module")
+        for name, tensor in tensors(module).items():
+            if nn.parameter.is_lazy(tensor):
+                raise RejectedError(f"parameter {name}", "not initialised", "a shape; call a lazy module once where you build it")
+        return Definition(module, parts["loss"], parts.get("predict"), parts.get("optimizer"), seed)
+
+
+def _function(reference: str, content: bytes) -> Any:
+    place, _, name = reference.rpartition(":")
+    if place.endswith(".py"):
+        module = sys.modules["quorum_model"] = types.ModuleType("quorum_model")
+        # The file is not on this machine, but tracebacks should show its lines.
+        linecache.cache[place] = (len(content), None, content.decode(errors="replace").splitlines(True), place)
+        exec(compile(content, place, "exec"), module.__dict__)
+    else:
+        try:
+            module = importlib.import_module(place)
+        except ModuleNotFoundError as error:
+            if not f"{place}.".startswith(f"{error.name}."):
+                raise
+            raise RejectedError(
+                "model.python", reference, "a module that is installed or in --py-files; file.py:function sends a file along"
+            ) from error
+    if not callable(getattr(module, name, None)):
+        raise RejectedError("model.python", reference, f"a function of {place}")
+    return getattr(module, name)
+
+
+def _keyword(argument: str) -> tuple[str, Any]:
+    name, _, text = argument.partition("=")
+    try:
+        return name, json.loads(text)
+    except ValueError:
+        return name, text
+
+
+def tensors(module: nn.Module) -> dict[str, Tensor]:
+    """Returns parameters and buffers by name; tied ones appear once."""
+    return {**dict(module.named_parameters()), **dict(module.named_buffers())}
+
+
+def frozen_sha256(module: nn.Module, exchanged: Collection[str]) -> str:
+    """Returns a hash of the module's persistent tensors, apart from those that are exchanged."""
+    digest = hashlib.sha256()
+    persistent = module.state_dict()
+    for name, tensor in tensors(module).items():
+        if name in persistent and name not in exchanged:
+            digest.update(name.encode())
+            digest.update(tensor.detach().to_dense().cpu().contiguous().reshape(-1).view(torch.uint8).numpy())
+    return digest.hexdigest()
+
+
+def require_layout(module: nn.Module, layout: Mapping[str, Any]) -> None:
+    """Rejects a module that is not the one which a Layout.java describes."""
+    found = tensors(module)
+    exchanged = {tensor["name"]: tensor["shape"] for tensor in layout["parameters"] + layout["buffers"]}
+    for name, shape in exchanged.items():
+        actual = list(found[name].shape) if name in found else "missing"
+        if actual != shape:
+            raise RejectedError(f"tensor {name} of the model", actual, f"the shape {shape}, as at the start of training")
+    if frozen_sha256(module, exchanged) != layout["frozenSha256"]:
+        raise RejectedError(
+            "model",
+            "its frozen parameters or constant buffers differ from those at the start of training",
+            "code that builds the same model every time and on every machine",
+        )

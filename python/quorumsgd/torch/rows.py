@@ -1,0 +1,109 @@
+"""Minibatches as the user's functions see them, and the Arrow streams that they come from."""
+
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Any
+
+import numpy as np
+import pyarrow as pa
+import torch
+
+
+class Rows(Mapping[str, Any]):
+    """One minibatch, as a mapping from column name to values.
+
+    Numbers and booleans are tensors of shape [rows] on the model's device: int64, float32 or bool. A missing value
+    makes the tensor float32, with NaN. Arrays of them are a tensor of shape [rows, length, ...], or a list of tensors
+    if their lengths differ. Every other type is a list of Python values, such as str or bytes.
+
+    Attributes:
+        size: The number of rows.
+        step: The agent's number of steps before this minibatch; 0 in evaluation and scoring.
+        device: The device of the model.
+        arrow: The same rows as a `pyarrow.RecordBatch`.
+    """
+
+    def __init__(self, arrow: pa.RecordBatch, device: torch.device | str = "cpu", step: int = 0) -> None:
+        self.arrow = arrow
+        self.size: int = arrow.num_rows
+        self.step = step
+        self.device = torch.device(device)
+        self._names: list[str] = arrow.schema.names
+        self._converted: dict[str, Any] = {}
+        self._required: set[str] = set()
+
+    def __getitem__(self, name: str) -> Any:
+        if name not in self._names:
+            raise KeyError(f"{name} is not among the columns: {', '.join(self._names)}")
+        self._required.add(name)
+        return self.get(name)
+
+    def get(self, name: str, default: Any = None) -> Any:
+        if name in self._names and name not in self._converted:
+            self._converted[name] = _values(self.arrow.column(name), self.device)
+        return self._converted.get(name, default)
+
+    def __contains__(self, name: object) -> bool:
+        return name in self._names
+
+    def __iter__(self) -> Iterator[str]:
+        return iter(self._names)
+
+    def __len__(self) -> int:
+        return len(self._names)
+
+
+def _values(column: pa.Array, device: torch.device) -> Any:
+    kind = column.type
+    if not _is_numeric(kind):
+        values = column.to_pylist()
+        return [None if pairs is None else dict(pairs) for pairs in values] if pa.types.is_map(kind) else values
+    if pa.types.is_list(kind):
+        lengths = column.value_lengths().to_numpy(zero_copy_only=False)
+        if len(column) and not column.null_count and (lengths == lengths[0]).all():
+            elements = _values(column.flatten(), device)
+            if isinstance(elements, torch.Tensor):
+                return elements.reshape(len(column), int(lengths[0]), *elements.shape[1:])
+        return [_values(row.values, device) if row.is_valid else None for row in column]
+    if column.null_count or pa.types.is_decimal(kind):
+        column = column.cast(pa.float32(), safe=False)
+    array = column.to_numpy(zero_copy_only=False)
+    # The copy also gives the values PyTorch's alignment, on which the rounding of some kernels depends.
+    dtype = {"f": torch.float32, "b": torch.bool}.get(array.dtype.kind, torch.int64)
+    return torch.tensor(array, dtype=dtype, device=device)
+
+
+def _is_numeric(kind: pa.DataType) -> bool:
+    if pa.types.is_list(kind):
+        return _is_numeric(kind.value_type)
+    return any(test(kind) for test in (pa.types.is_integer, pa.types.is_floating, pa.types.is_decimal, pa.types.is_boolean))
+
+
+class Table:
+    """Rows in Arrow streams. Those of a mapped file are read from the disk only when a minibatch needs them."""
+
+    def __init__(self) -> None:
+        self._batches: list[pa.RecordBatch] = []
+        self._begins = np.zeros(1, dtype=np.int64)
+
+    def add(self, stream: Any) -> "Table":
+        """Appends the rows of a stream, which is bytes or a memory map."""
+        self._batches.extend(pa.ipc.open_stream(stream))
+        self._begins = np.cumsum([0, *(batch.num_rows for batch in self._batches)])
+        return self
+
+    def __len__(self) -> int:
+        return int(self._begins[-1])
+
+    def take(self, rows: Sequence[int]) -> pa.RecordBatch:
+        # pyarrow's Table.take would first copy all batches into one.
+        positions = np.asarray(rows, dtype=np.int64)
+        batches = np.searchsorted(self._begins, positions, side="right") - 1
+        within = positions - self._begins[batches]
+        if (batches == batches[0]).all():
+            return self._batches[batches[0]].take(within)
+        slices = [self._batches[batch].slice(row, 1) for batch, row in zip(batches.tolist(), within.tolist(), strict=True)]
+        return pa.Table.from_batches(slices).combine_chunks().to_batches()[0]
+
+    def minibatches(self, size: int) -> Iterator[pa.RecordBatch]:
+        for begin in range(0, len(self), size):
+            yield self.take(range(begin, min(begin + size, len(self))))

@@ -1,0 +1,48 @@
+"""Rebuilds the trained module of a run."""
+
+import json
+import os
+import random
+from collections.abc import Callable
+from pathlib import Path
+
+import numpy as np
+import torch
+
+from quorumsgd.torch.definition import Definition, require_layout, tensors
+from quorumsgd.torch.rejection import RejectedError
+
+_VERSION = 1
+
+
+def load_module(run: str | os.PathLike[str]) -> torch.nn.Module:
+    """Returns the trained module of a run's local directory, on the CPU and in evaluation mode. It needs no Spark.
+
+    This executes the run's Python code, so open only runs that you trust.
+    """
+    return restore(lambda name: Path(run, name).read_bytes())
+
+
+def restore(read: Callable[[str], bytes]) -> torch.nn.Module:
+    """Does the same with a function that reads the run's files."""
+    saved = json.loads(read("python.json"))
+    if saved["version"] != _VERSION:
+        raise RejectedError("version of python.json", saved["version"], f"{_VERSION}; a later Quorum reads it")
+    code = saved["code"]
+    content = read("model.pkl") if code.endswith(".pkl") else read("model.py") if ".py:" in code else b""
+    generators = random.getstate(), np.random.get_state(), torch.get_rng_state()
+    try:
+        module = Definition.build(code, content, saved["arguments"], saved["layout"]["seed"]).module
+    finally:
+        random.setstate(generators[0])
+        np.random.set_state(generators[1])
+        torch.set_rng_state(generators[2])
+    require_layout(module, saved["layout"])
+    weights = read("model.safetensors")
+    data = 8 + int.from_bytes(weights[:8], "little")
+    header = json.loads(weights[8:data])
+    for name, tensor in tensors(module).items():
+        if name in header:
+            values = torch.tensor(np.frombuffer(weights, "<f4", tensor.numel(), data + header[name]["data_offsets"][0]))
+            tensor.detach().copy_((values if tensor.is_floating_point() else values.round()).view(tensor.shape))
+    return module.eval()

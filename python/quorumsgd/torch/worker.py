@@ -1,0 +1,75 @@
+"""The entry point of the process that an executor starts for an agent, a trial or scoring (Worker.java)."""
+
+import fcntl
+import json
+import os
+import select
+import signal
+import sys
+import threading
+import traceback
+from contextlib import suppress
+from typing import BinaryIO
+
+from quorumsgd.torch.rejection import RejectedError
+
+_PIPE_BYTES = 1 << 20
+
+
+def main() -> None:
+    # The protocol gets its own descriptors, so that the user's code can print.
+    requests, answers = os.fdopen(os.dup(0), "rb"), os.fdopen(os.dup(1), "wb")
+    os.dup2(os.open(os.devnull, os.O_RDONLY), 0)
+    os.dup2(2, 1)
+    for pipe in (requests, answers):
+        with suppress(AttributeError, OSError):
+            fcntl.fcntl(pipe, fcntl.F_SETPIPE_SZ, _PIPE_BYTES)
+    # Ctrl-C reaches the whole process group, and the JVM still needs its workers to end the round.
+    signal.signal(signal.SIGINT, signal.SIG_IGN)
+    signal.signal(signal.SIGTERM, signal.SIG_IGN)
+    threading.Thread(target=_exit_on_hang_up, args=(requests,), daemon=True).start()
+    sys.path.extend(path for path in os.environ["QUORUM_FALLBACK_PATH"].split(os.pathsep) if path not in sys.path)
+    answers.write(b"quorum worker\n")
+    answers.flush()
+    try:
+        _serve(requests, answers)
+    except BaseException as error:
+        report = {"invalid": str(error)} if isinstance(error, RejectedError) else {"traceback": _traceback(error)}
+        with suppress(BrokenPipeError):
+            answers.write(json.dumps(report).encode() + b"\n")
+            answers.flush()
+    os._exit(0)
+
+
+def _serve(requests: BinaryIO, answers: BinaryIO) -> None:
+    try:
+        from quorumsgd.torch.channel import Channel
+        from quorumsgd.torch.service import Service
+    except ModuleNotFoundError as error:
+        raise RejectedError(
+            "Python",
+            f"{sys.executable} has no module {error.name}",
+            "one with torch, numpy and pyarrow on every executor; spark.pyspark.python or PYSPARK_PYTHON names it",
+        ) from error
+    Channel(requests, answers).serve(Service(os.environ["QUORUM_DEVICE"], int(os.environ["OMP_NUM_THREADS"])))
+
+
+def _exit_on_hang_up(requests: BinaryIO) -> None:
+    """Ends the process with the JVM, even if the main thread is busy and does not see the end of its input."""
+    poll = select.poll()
+    poll.register(requests, select.POLLHUP)
+    poll.poll()
+    os._exit(0)
+
+
+def _traceback(error: BaseException) -> str:
+    """Formats an exception without the worker's own frames, unless it has no others."""
+    own = os.path.dirname(__file__)
+    frames = error.__traceback__
+    while frames is not None and frames.tb_frame.f_code.co_filename.startswith(own):
+        frames = frames.tb_next
+    return "".join(traceback.format_exception(type(error), error, frames or error.__traceback__))
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,87 @@
+package org.quorumsgd.arrow;
+
+import org.quorumsgd.data.ComposedText;
+import org.quorumsgd.config.Configuration;
+import org.quorumsgd.config.Keys;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.quorumsgd.config.Problems;
+import java.util.Set;
+import org.apache.spark.sql.types.StructField;
+import org.apache.spark.sql.types.StructType;
+import java.util.TreeSet;
+
+import org.apache.spark.sql.Column;
+import org.apache.spark.sql.functions;
+
+/** Chooses the columns of a table that reach a Python worker. */
+public final class ArrowColumns {
+    private ArrowColumns() {}
+
+    /**
+     * Returns the names of the label, if the table has it, and of the columns that {@code data.features} selects, in alphabetical order.
+     *
+     * @throws InvalidInputException with every pattern that matches nothing and every column that Arrow cannot hold
+     */
+    static List<String> selected(StructType schema, Configuration configuration) {
+        Problems problems = new Problems();
+        List<String> names = List.of(schema.fieldNames());
+        String known = "a column of the table: " + String.join(", ", names);
+        Set<String> chosen = new TreeSet<>();
+        names.stream().filter(configuration.value(Keys.DATA_LABEL_COLUMN)::equals).forEach(chosen::add);
+        for (String pattern : configuration.value(Keys.DATA_FEATURES)) {
+            boolean without = pattern.startsWith("!");
+            String glob = ComposedText.of(without ? pattern.substring(1) : pattern);
+            String regex = "(?s)" + Pattern.quote(glob).replace("*", "\\E.*\\Q");
+            List<String> matched = names.stream().filter(name -> name.matches(regex)).toList();
+            if (matched.isEmpty()) {
+                problems.invalid(Keys.DATA_FEATURES.name(), glob, known);
+            }
+            matched.forEach(without ? chosen::remove : chosen::add);
+        }
+        configuration.value(Keys.DATA_SPLIT_COLUMN).ifPresent(split -> {
+            if (!names.contains(split)) {
+                problems.invalid(Keys.DATA_SPLIT_COLUMN.name(), split, known);
+            }
+            chosen.remove(split);
+        });
+        if (chosen.isEmpty() && problems.isEmpty()) {
+            problems.invalid(Keys.DATA_FEATURES.name(), "no column", "at least one");
+        }
+        for (String name : chosen) {
+            try {
+                ArrowOutput.schema(new StructType().add(schema.apply(name)));
+            } catch (UnsupportedOperationException e) {
+                problems.invalid("type of column " + name, schema.apply(name).dataType().catalogString(), "one that Arrow can hold");
+            }
+        }
+        problems.throwIfAny();
+        return List.copyOf(chosen);
+    }
+
+    /**
+     * Returns these columns as one struct. Spark ML's vectors become arrays of floats.
+     *
+     * @throws InvalidInputException with every column that the table lacks
+     */
+    public static Column struct(StructType schema, List<String> names) {
+        Problems problems = new Problems();
+        List<String> present = List.of(schema.fieldNames());
+        names.stream()
+                .filter(name -> !present.contains(name))
+                .forEach(name -> problems.invalid("column " + name, "none", "the column that the model was trained with"));
+        problems.throwIfAny();
+        return functions.struct(names.stream().map(name -> plain(schema.apply(name)).as(name)).toArray(Column[]::new));
+    }
+
+    private static Column plain(StructField field) {
+        Column column = named(field.name());
+        return field.dataType().typeName().equals("vector")
+                ? functions.when(column.isNotNull(), org.apache.spark.ml.functions.vector_to_array(column, "float32"))
+                : column;
+    }
+
+    static Column named(String name) {
+        return functions.col("`" + name.replace("`", "``") + "`");
+    }
+}

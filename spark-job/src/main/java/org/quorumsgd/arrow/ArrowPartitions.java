@@ -1,0 +1,52 @@
+package org.quorumsgd.arrow;
+
+import org.quorumsgd.data.io.DataFile;
+import org.quorumsgd.data.io.HadoopFiles;
+import java.util.List;
+import org.quorumsgd.run.QuorumHash;
+import java.io.Serializable;
+import org.quorumsgd.agent.Split;
+import java.nio.charset.StandardCharsets;
+
+import org.apache.hadoop.fs.Path;
+
+/** A table's rows in Arrow files, some for each agent, on a file system that all machines see. */
+public final class ArrowPartitions implements Serializable {
+    private static final long serialVersionUID = 1L;
+
+    private final HadoopFiles files;
+    private final String directory;
+    private final List<ArrowPartition> partitions;
+
+    ArrowPartitions(HadoopFiles files, String directory, List<ArrowPartition> partitions) {
+        this.files = files;
+        this.directory = directory;
+        this.partitions = List.copyOf(partitions);
+    }
+
+    public int agents() {
+        return partitions.size();
+    }
+
+    /** Returns a hash of all rows and their splits. */
+    public String sha256() {
+        String checksums = partitions.stream().map(ArrowPartition::checksum).toList().toString();
+        return QuorumHash.sha256(checksums.getBytes(StandardCharsets.US_ASCII));
+    }
+
+    public long trainingRows(int agent) {
+        return partitions.get(agent).trainingRows();
+    }
+
+    public DataFile training(int agent) {
+        return file(agent, KeyedRows.TRAINING);
+    }
+
+    public DataFile heldOut(int agent, Split split) {
+        return file(agent, split == Split.TEST ? KeyedRows.TEST : KeyedRows.VALIDATION);
+    }
+
+    private DataFile file(int agent, int split) {
+        return files.file(new Path(directory, partitions.get(agent).file(split)));
+    }
+}

@@ -1,0 +1,119 @@
+package org.quorumsgd.arrow;
+
+import java.util.Arrays;
+import org.quorumsgd.config.Configuration;
+import org.apache.spark.sql.Dataset;
+import org.quorumsgd.data.io.HadoopFiles;
+import org.apache.spark.sql.catalyst.InternalRow;
+import org.quorumsgd.config.InvalidInputException;
+import java.util.List;
+import java.util.Optional;
+import org.quorumsgd.compat.SparkLine;
+import org.apache.spark.sql.SparkSession;
+import org.apache.spark.sql.types.StructType;
+import org.quorumsgd.reading.TableOpener;
+import org.quorumsgd.reading.TableReading;
+import org.quorumsgd.reading.TaskErrors;
+
+import org.apache.spark.sql.Row;
+
+/** A table whose rows have been counted, before they are partitioned. The rows stay where they are. */
+public final class ArrowTable {
+    private final Configuration configuration;
+    private final TableOpener opener;
+    private final KeyedRows rows;
+    private final RowCounts counts;
+
+    /**
+     * Reads the table that a configuration names once.
+     *
+     * @throws InvalidInputException with every problem of the table
+     */
+    public ArrowTable(SparkSession session, Configuration configuration, Optional<TableReading> known) {
+        this.configuration = configuration;
+        this.opener = new TableOpener(configuration, known);
+        this.rows = KeyedRows.open(session, opener, configuration);
+        this.counts = TaskErrors.unwrapped(() -> rows.keyed()
+                .queryExecution()
+                .toRdd()
+                .toJavaRDD()
+                .aggregate(new RowCounts(), RowCounts::add, RowCounts::plus));
+        if (trainingRows() == 0) {
+            throw InvalidInputException.of("Invalid number of training rows: 0 (expected at least 1)");
+        }
+    }
+
+    public StructType schema() {
+        return rows.schema();
+    }
+
+    public long trainingRows() {
+        return counts.rows[KeyedRows.TRAINING];
+    }
+
+    public long validationRows() {
+        return counts.rows[KeyedRows.VALIDATION];
+    }
+
+    public long testRows() {
+        return counts.rows[KeyedRows.TEST];
+    }
+
+    /** Estimates the bytes that a row takes in an agent's files. */
+    public long rowBytes() {
+        return counts.bytes / Arrays.stream(counts.rows).sum();
+    }
+
+    /** Returns a few training rows as an Arrow stream; they depend only on the table's values. */
+    public byte[] sample() {
+        return ArrowOutput.bytes(
+                schema(), counts.sample.values().stream().map(bytes -> KeyedRows.values(bytes, schema())).toList());
+    }
+
+    public TableReading reading() {
+        return opener.reading();
+    }
+
+    /** Returns what the user should know about the reading. */
+    public List<String> notes() {
+        return opener.notes();
+    }
+
+    /** Returns the selected columns of the test rows. */
+    public Dataset<Row> test() {
+        StructType schema = schema();
+        return SparkLine.table(
+                rows.keyed().sparkSession(),
+                rows.keyed().queryExecution().toRdd().toJavaRDD()
+                        .filter(row -> row.getInt(KeyedRows.SPLIT) == KeyedRows.TEST)
+                        .<InternalRow>map(row -> KeyedRows.values(row.getBinary(KeyedRows.VALUES), schema))
+                        .rdd(),
+                schema);
+    }
+
+    /**
+     * Partitions the rows among the agents in one shuffle, and writes each agent's to files in the order of their hashes.
+     *
+     * @param directory that all machines see; the caller removes it after the training
+     * @throws InvalidInputException if the rows are not those that were counted
+     */
+    public ArrowPartitions partition(SparkSession session, int agents, HadoopFiles files, String directory) {
+        boolean stopped = rows.keyed().sparkSession().sparkContext().isStopped();
+        Dataset<Row> keyed = (stopped ? KeyedRows.open(session, opener, configuration) : rows).keyed();
+        StructType schema = schema();
+        List<ArrowPartition> partitions = TaskErrors.unwrapped(() -> keyed.repartition(agents, keyed.col("hash"))
+                .sortWithinPartitions("hash", "split", "values")
+                .queryExecution()
+                .toRdd()
+                .toJavaRDD()
+                .mapPartitionsWithIndex(
+                        (agent, own) -> List.of(ArrowPartition.write(own, schema, files, directory, agent)).iterator(), true)
+                .collect());
+        if (partitions.stream().mapToLong(ArrowPartition::checksum).sum() != counts.checksum) {
+            throw InvalidInputException.of(
+                    "Invalid table: its rows changed between two readings (expected the same rows each time;"
+                            + " write the query's result to files, or wait until the table is complete)");
+        }
+        return new ArrowPartitions(files, directory, partitions);
+    }
+}

@@ -1,0 +1,124 @@
+package org.quorumsgd.arrow;
+
+import org.quorumsgd.config.Configuration;
+import org.apache.spark.sql.types.DataTypes;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.catalyst.expressions.GenericInternalRow;
+import org.apache.spark.sql.catalyst.InternalRow;
+import org.quorumsgd.config.InvalidInputException;
+import java.util.Iterator;
+import org.quorumsgd.config.Keys;
+import java.util.List;
+import java.util.Optional;
+import org.quorumsgd.random.RandomStreams;
+import java.io.Serializable;
+import org.quorumsgd.compat.SparkLine;
+import org.apache.spark.sql.SparkSession;
+import org.apache.spark.sql.types.StructType;
+import org.quorumsgd.reading.TableOpener;
+
+import org.apache.spark.sql.Column;
+import org.apache.spark.sql.Row;
+import org.apache.spark.sql.catalyst.expressions.UnsafeProjection;
+import org.apache.spark.sql.catalyst.expressions.UnsafeRow;
+import org.apache.spark.sql.catalyst.expressions.XXH64;
+import org.apache.spark.sql.functions;
+import org.apache.spark.unsafe.Platform;
+import org.apache.spark.api.java.JavaRDD;
+
+/**
+ * The rows of a table, each with a hash of its values and its split. The hash decides the row's agent, its place there and, unless the
+ * table says otherwise, its split, so none of them depends on files, partitions or order.
+ *
+ * @param schema of the selected columns
+ * @param keyed has the columns {@link #HASH}, {@link #SPLIT} and {@link #VALUES}, the bytes of an {@code UnsafeRow}
+ */
+record KeyedRows(StructType schema, Dataset<Row> keyed) {
+    static final int HASH = 0;
+    static final int SPLIT = 1;
+    static final int VALUES = 2;
+
+    static final int TRAINING = 0;
+    static final int VALIDATION = 1;
+    static final int TEST = 2;
+    static final int SPLITS = 3;
+
+    private static final List<String> FOR_VALIDATION = List.of("validation", "valid", "val", "dev");
+    private static final StructType KEYED = new StructType()
+            .add("hash", DataTypes.LongType)
+            .add("split", DataTypes.IntegerType)
+            .add("values", DataTypes.BinaryType);
+
+    static KeyedRows open(SparkSession session, TableOpener opener, Configuration configuration) {
+        Dataset<Row> table = opener.open(session);
+        Optional<Dataset<Row>> test = opener.openTest(session);
+        List<String> names = ArrowColumns.selected(table.schema(), configuration);
+        Optional<Column> named = configuration
+                .value(Keys.DATA_SPLIT_COLUMN)
+                .map(name -> functions.lower(functions.trim(ArrowColumns.named(name).cast("string"))));
+        boolean namesValidation = named.isPresent() && !table.filter(named.get().isInCollection(FOR_VALIDATION)).isEmpty();
+        Dataset<Row> rows = table.select(
+                ArrowColumns.struct(table.schema(), names), named.orElse(functions.lit(test.isPresent() ? "train" : "")));
+        StructType schema = ((StructType) rows.schema().fields()[0].dataType()).asNullable();
+        if (test.isPresent()) {
+            rows = rows.union(test.get().select(ArrowColumns.struct(test.get().schema(), names).cast(schema), functions.lit("test")));
+        }
+        Keying keying = new Keying(
+                schema,
+                configuration.value(Keys.DATA_TEST_FRACTION),
+                namesValidation ? 0 : configuration.value(Keys.DATA_VALIDATION_FRACTION));
+        JavaRDD<InternalRow> keyed = rows.queryExecution().toRdd().toJavaRDD().mapPartitions(keying::apply);
+        return new KeyedRows(schema, SparkLine.table(session, keyed.rdd(), KEYED));
+    }
+
+    static UnsafeRow values(byte[] bytes, StructType schema) {
+        UnsafeRow row = new UnsafeRow(schema.size());
+        row.pointTo(bytes, bytes.length);
+        return row;
+    }
+
+    /** Returns a row's share of a sum that tells whether two readings of the table found the same rows. */
+    static long checksum(InternalRow keyed) {
+        return RandomStreams.absorb(keyed.getLong(HASH), keyed.getInt(SPLIT));
+    }
+
+    private record Keying(StructType schema, double testFraction, double validationFraction) implements Serializable {
+        Iterator<InternalRow> apply(Iterator<InternalRow> rows) {
+            UnsafeProjection unsafe = UnsafeProjection.create(schema);
+            return new Iterator<>() {
+                @Override
+                public boolean hasNext() {
+                    return rows.hasNext();
+                }
+
+                @Override
+                public InternalRow next() {
+                    InternalRow row = rows.next();
+                    byte[] values = unsafe.apply(row.getStruct(0, schema.size())).copy().getBytes();
+                    long hash = XXH64.hashUnsafeBytes(values, Platform.BYTE_ARRAY_OFFSET, values.length, 0);
+                    String said = row.isNullAt(1) ? "null" : row.getUTF8String(1).toString();
+                    return new GenericInternalRow(new Object[] {hash, split(said, hash), values});
+                }
+            };
+        }
+
+        private int split(String said, long hash) {
+            int drawn = uniform(hash, VALIDATION) < validationFraction ? VALIDATION : TRAINING;
+            return switch (said) {
+                case "" -> uniform(hash, TEST) < testFraction ? TEST : drawn;
+                case "train", "training" -> drawn;
+                case "test", "testing" -> TEST;
+                default -> {
+                    if (!FOR_VALIDATION.contains(said)) {
+                        throw InvalidInputException.of("Invalid value of " + Keys.DATA_SPLIT_COLUMN.name() + ": " + said + " (expected train, validation or test)");
+                    }
+                    yield VALIDATION;
+                }
+            };
+        }
+
+        private static double uniform(long hash, int purpose) {
+            return (RandomStreams.absorb(hash, purpose) >>> 11) * 0x1p-53;
+        }
+    }
+}

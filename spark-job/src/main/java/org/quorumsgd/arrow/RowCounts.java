@@ -1,0 +1,44 @@
+package org.quorumsgd.arrow;
+
+import java.util.Arrays;
+import org.apache.spark.sql.catalyst.InternalRow;
+import java.io.Serializable;
+import java.util.TreeMap;
+
+/** What one pass over keyed rows finds: their numbers and size, a checksum, and the training rows with the smallest hashes. */
+final class RowCounts implements Serializable {
+    private static final long serialVersionUID = 1L;
+    private static final int SAMPLE = 16;
+
+    final long[] rows = new long[KeyedRows.SPLITS];
+    final TreeMap<Long, byte[]> sample = new TreeMap<>();
+    long bytes;
+    long checksum;
+
+    RowCounts add(InternalRow keyed) {
+        int split = keyed.getInt(KeyedRows.SPLIT);
+        byte[] values = keyed.getBinary(KeyedRows.VALUES);
+        rows[split]++;
+        bytes += values.length;
+        checksum += KeyedRows.checksum(keyed);
+        if (split == KeyedRows.TRAINING) {
+            offer(keyed.getLong(KeyedRows.HASH), values);
+        }
+        return this;
+    }
+
+    RowCounts plus(RowCounts other) {
+        Arrays.setAll(rows, split -> rows[split] + other.rows[split]);
+        bytes += other.bytes;
+        checksum += other.checksum;
+        other.sample.forEach(this::offer);
+        return this;
+    }
+
+    private void offer(long hash, byte[] values) {
+        sample.put(hash, values);
+        if (sample.size() > SAMPLE) {
+            sample.pollLastEntry();
+        }
+    }
+}

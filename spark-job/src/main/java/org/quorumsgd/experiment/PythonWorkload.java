@@ -1,0 +1,192 @@
+package org.quorumsgd.experiment;
+
+import org.quorumsgd.config.Algorithm;
+import java.util.ArrayList;
+import org.quorumsgd.arrow.ArrowPartitions;
+import org.quorumsgd.arrow.ArrowTable;
+import org.quorumsgd.config.Configuration;
+import org.quorumsgd.data.io.HadoopFiles;
+import org.quorumsgd.python.Interpreter;
+import org.apache.spark.api.java.JavaSparkContext;
+import org.quorumsgd.config.Keys;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.quorumsgd.model.ModelWriter;
+import org.quorumsgd.config.OptimiserName;
+import java.util.Optional;
+import org.quorumsgd.data.PerCommand;
+import org.quorumsgd.config.Problems;
+import org.quorumsgd.python.PythonCode;
+import org.quorumsgd.python.PythonProblem;
+import org.quorumsgd.model.SavedRun;
+import org.apache.spark.sql.SparkSession;
+import java.nio.charset.StandardCharsets;
+import org.quorumsgd.ensemble.SuccessMeasure;
+import org.quorumsgd.table.TableData;
+import org.quorumsgd.reading.TableReading;
+import org.quorumsgd.python.Trial;
+
+/**
+ * A PyTorch model from {@code model.python} on the rows of a table.
+ *
+ * @param earlierSha256 the SHA-256 of the weights of a warm start, by their path
+ * @param hadoop the command's
+ */
+record PythonWorkload(
+        Configuration configuration,
+        ArrowTable table,
+        Interpreter interpreter,
+        Trial trial,
+        Map<String, String> earlierSha256,
+        org.apache.hadoop.conf.Configuration hadoop)
+        implements Workload {
+    private static final PerCommand<List<Object>, ArrowTable> TABLES = new PerCommand<>();
+    private static final PerCommand<List<Object>, Trial> TRIALS = new PerCommand<>();
+    private static final PerCommand<List<Object>, ArrowPartitions> PARTITIONS = new PerCommand<>();
+
+    /** The vectors in a worker beside those of the trial: the old position, velocity and squares twice, and the quorum variable. */
+    private static final int WORKER_VECTORS = 6;
+
+    private static final String HIDDEN_STATE = "the same minibatch gave two different gradients";
+
+    /** Counts the table's rows and tries the model, each once for all runs of a command. */
+    static PythonWorkload prepare(Configuration given, org.apache.hadoop.conf.Configuration hadoop) {
+        PythonCode code = PythonCode.read(given, hadoop);
+        Optional<SavedRun> earlier = ChosenNetwork.earlierRun(given, hadoop);
+        Optional<TableReading> reading = earlier.flatMap(SavedRun::reading);
+        return TableSession.with(session -> {
+            List<Object> look = List.of(TableData.lookOf(given), reading);
+            ArrowTable table = TABLES.get(hadoop, look, keys -> new ArrowTable(session, given, reading));
+            JavaSparkContext context = JavaSparkContext.fromSparkContext(session.sparkContext());
+            Interpreter interpreter = Interpreter.of(context.sc(), given);
+            context.setJobDescription("quorum · trying the Python model");
+            Trial trial = TRIALS.get(hadoop, List.of(look, Trial.keyOf(given)), keys -> Trial.run(context, given, interpreter, code, table));
+            Configuration configuration = trial.findings().optimiser() == null ? given : given.forOptimiser(trial.findings().learningRate());
+            check(configuration, table, trial.findings());
+            return new PythonWorkload(
+                    configuration,
+                    table,
+                    interpreter,
+                    earlier.map(trial::startedFrom).orElse(trial),
+                    earlier.map(run -> Map.of(given.value(Keys.START_FROM).orElseThrow() + "/" + run.card().file(), run.sha256(run.card().file()))).orElse(Map.of()),
+                    hadoop);
+        });
+    }
+
+    private static void check(Configuration configuration, ArrowTable table, Trial.Findings findings) {
+        Problems problems = new Problems();
+        if (!findings.reproducible() && configuration.value(Keys.PYTHON_REPRODUCIBLE)) {
+            problems.invalid("model", HIDDEN_STATE,
+                    "no hidden state: keep what changes in a registered buffer, count steps with rows.step, and draw from the global generators of torch, random or numpy.random; python.reproducible = false trains it anyway");
+        }
+        if (findings.optimiser() == null && configuration.value(Keys.OPTIMISER_NAME) == OptimiserName.PYTHON) {
+            problems.invalid(configuration, Keys.OPTIMISER_NAME, "another one, because the model provides no optimizer");
+        }
+        if (table.validationRows() == 0 && Rules.judgesAgents(configuration)) {
+            problems.invalid(configuration, Keys.DATA_VALIDATION_FRACTION, "more, so that there is at least one row to evaluate agents on");
+        }
+        if (configuration.value(Keys.ALGORITHM) == Algorithm.SD_QSGD && configuration.value(Keys.STATE_MEASURE) == SuccessMeasure.VALIDATION_ERROR && findings.layout().label() == null) {
+            problems.invalid(configuration, Keys.STATE_MEASURE, "another one, because the model is no classifier");
+        }
+        problems.throwIfAny();
+    }
+
+    @Override
+    public int parameters() {
+        return trial.findings().layout().dimension();
+    }
+
+    @Override
+    public long examplesPerEpoch() {
+        return table.trainingRows();
+    }
+
+    @Override
+    public boolean hasValidationData() {
+        return table.validationRows() > 0;
+    }
+
+    @Override
+    public String description() {
+        long frozen = trial.findings().frozen();
+        return String.format(
+                Locale.ROOT,
+                "%s on %s: %,d parameters%s, %,d training, %,d validation and %,d test rows",
+                trial.findings().name(),
+                TableWorkload.name(configuration),
+                parameters(),
+                frozen == 0 ? "" : String.format(Locale.ROOT, " and %,d frozen ones", frozen),
+                table.trainingRows(),
+                table.validationRows(),
+                table.testRows());
+    }
+
+    @Override
+    public List<String> warnings() {
+        List<String> warnings = new ArrayList<>(table.notes());
+        if (!trial.findings().reproducible()) {
+            warnings.add("The result is not reproducible, and a failure changes it: " + HIDDEN_STATE);
+        }
+        if (trial.findings().optimiser() != null && !usesOwnOptimiser()) {
+            warnings.add("The model's " + trial.findings().optimiser() + " is not used with optimiser.name = " + configuration.value(Keys.OPTIMISER_NAME).label());
+        }
+        return warnings;
+    }
+
+    private boolean usesOwnOptimiser() {
+        return configuration.value(Keys.OPTIMISER_NAME) == OptimiserName.PYTHON;
+    }
+
+    /** The worker's memory was measured in the trial. The heap holds the optimiser's old and new state. */
+    @Override
+    public MemoryEstimate agentMemory() {
+        double state = usesOwnOptimiser() ? 2.0 * Float.BYTES * trial.findings().optimiserFloats() : 0;
+        double vectors = device().equals("cpu") ? (double) WORKER_VECTORS * Float.BYTES * parameters() : 0;
+        return MemoryEstimate.of(parameters(), state, 0)
+                .withRows(configuration, table.trainingRows(), table.validationRows() + table.testRows(), table.rowBytes())
+                .withWorker(trial.findings().workerBytes() + vectors);
+    }
+
+    @Override
+    public double multiplyAdds() {
+        return Double.NaN;
+    }
+
+    @Override
+    public String device() {
+        return trial.findings().device();
+    }
+
+    @Override
+    public Map<String, String> versions() {
+        return trial.findings().versions();
+    }
+
+    @Override
+    public List<String> enable() {
+        return List.of("Python " + versions().get("python") + " (" + interpreter.executable() + "), PyTorch " + versions().get("pytorch") + " on " + device());
+    }
+
+    /** Runs that have their scratch directory in common share the rows in it. */
+    @Override
+    public LoadedWorkload load(JavaSparkContext context, String scratch) {
+        context.setJobDescription("quorum · partitioning the table's rows among agents");
+        SparkSession session = SparkSession.builder().sparkContext(context.sc()).getOrCreate();
+        int agents = configuration.value(Keys.AGENTS);
+        ArrowPartitions rows = PARTITIONS.get(
+                hadoop,
+                List.of(table, agents, scratch),
+                keys -> table.partition(session, agents, HadoopFiles.of(context.hadoopConfiguration()), scratch));
+        Map<String, String> sha256 = new LinkedHashMap<>();
+        sha256.put(TableWorkload.name(configuration), rows.sha256());
+        sha256.put("the model's shapes and frozen values", trial.findings().layout().sha256());
+        sha256.putAll(earlierSha256);
+        Map<String, ModelWriter> files = new LinkedHashMap<>();
+        byte[] reading = table.reading().toJson().getBytes(StandardCharsets.UTF_8);
+        files.put(TableReading.NAME, (out, parameters, statistics) -> out.write(reading));
+        files.putAll(trial.model().files());
+        return new LoadedWorkload(new PythonProblem(configuration, interpreter, trial, rows).checked(), sha256, files, Optional.empty());
+    }
+}

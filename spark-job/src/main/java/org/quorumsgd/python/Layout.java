@@ -1,0 +1,79 @@
+package org.quorumsgd.python;
+
+import java.nio.FloatBuffer;
+import org.quorumsgd.vector.HeapVector;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import java.io.OutputStream;
+import org.quorumsgd.agent.ParameterBlock;
+import org.quorumsgd.run.QuorumHash;
+import java.io.Serializable;
+import java.nio.charset.StandardCharsets;
+import java.util.stream.Stream;
+
+import org.quorumsgd.agent.Model;
+import org.quorumsgd.run.Safetensors;
+
+/**
+ * What a PyTorch model consists of, as the trial has found it. Every later worker must build the same model.
+ *
+ * @param seed with which the model is built
+ * @param parameters the trained ones, in the order of the parameter vector
+ * @param buffers those that training may change, in the order of the running statistics
+ * @param frozenSha256 the hash of all other parameters and buffers, which are neither exchanged nor saved
+ * @param label the column whose values are classes, of which {@code predict} gives scores; null if the model is no classifier
+ * @param inputs the columns that {@code predict} reads
+ */
+public record Layout(
+        long seed,
+        List<Safetensors.Tensor> parameters,
+        List<Safetensors.Tensor> buffers,
+        String frozenSha256,
+        @Nullable String label,
+        List<String> inputs)
+        implements Serializable {
+
+    public int dimension() {
+        return length(parameters);
+    }
+
+    List<ParameterBlock> blocks() {
+        return parameters.stream()
+                .map(tensor -> new ParameterBlock(tensor.name(), (int) tensor.length(), tensor.shape().size() >= 2 ? ParameterBlock.Kind.WEIGHT : ParameterBlock.Kind.OTHER))
+                .toList();
+    }
+
+    /** Returns a hash of what a checkpoint depends on. */
+    public String sha256() {
+        return QuorumHash.sha256((tensors() + frozenSha256).getBytes(StandardCharsets.UTF_8));
+    }
+
+    private List<Safetensors.Tensor> tensors() {
+        return Stream.concat(parameters.stream(), buffers.stream()).toList();
+    }
+
+    private static int length(List<Safetensors.Tensor> tensors) {
+        return Math.toIntExact(tensors.stream().mapToLong(Safetensors.Tensor::length).sum());
+    }
+
+    /** Writes parameters and buffers as safetensors, under their names in the module. */
+    void write(OutputStream out, Model model) throws IOException {
+        float[] values = FloatBuffer.allocate(length(tensors())).put(model.parameters().hostValues()).put(model.statistics().hostValues()).array();
+        Safetensors.write(out, tensors(), Map.of("format", "pt"), values);
+    }
+
+    /** @throws InvalidInputException if the file holds other tensors */
+    Model read(String file, InputStream in) throws IOException {
+        Map<String, float[]> values = Safetensors.read(file, in, tensors());
+        return new Model(joined(parameters, values), joined(buffers, values));
+    }
+
+    private static HeapVector joined(List<Safetensors.Tensor> tensors, Map<String, float[]> values) {
+        FloatBuffer joined = FloatBuffer.allocate(length(tensors));
+        tensors.forEach(tensor -> joined.put(values.get(tensor.name())));
+        return HeapVector.owning(joined.array());
+    }
+}

@@ -1,0 +1,51 @@
+package org.quorumsgd.python;
+
+import org.quorumsgd.config.Configuration;
+import java.io.IOException;
+import java.io.InputStream;
+import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.config.Keys;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.io.Serializable;
+
+import org.apache.hadoop.fs.Path;
+
+/**
+ * The user's code, as {@code model.python} names it.
+ *
+ * @param reference {@code package.module:function}, which executors import; or {@code name.py:function} or {@code name.pkl}, without a directory
+ * @param content of that file, which travels with the model; empty for a module
+ * @param arguments of the function, each {@code name=value}
+ */
+@SuppressWarnings("ArrayRecordComponent") // nobody compares them
+public record PythonCode(String reference, byte[] content, List<String> arguments) implements Serializable {
+    private static final Pattern FILE = Pattern.compile("(.+\\.py)(:\\w+)|(.+\\.pkl)");
+
+    /** @throws InvalidInputException if the configuration names a file that cannot be read */
+    public static PythonCode read(Configuration configuration, org.apache.hadoop.conf.Configuration hadoop) {
+        String given = configuration.value(Keys.MODEL_PYTHON).orElseThrow();
+        List<String> arguments = configuration.value(Keys.PYTHON_ARGUMENTS);
+        Matcher file = FILE.matcher(given);
+        if (!file.matches()) {
+            return new PythonCode(given, new byte[0], arguments);
+        }
+        try {
+            Path path = new Path(Objects.requireNonNullElse(file.group(1), given));
+            try (InputStream in = path.getFileSystem(hadoop).open(path)) {
+                return new PythonCode(path.getName() + Objects.requireNonNullElse(file.group(2), ""), in.readAllBytes(), arguments);
+            }
+        } catch (IOException | IllegalArgumentException e) {
+            throw InvalidInputException.of("Invalid " + Keys.MODEL_PYTHON.name() + ": " + given + " (expected a file that can be read; " + e.getMessage() + ")");
+        }
+    }
+
+    /** Returns the name under which a run keeps the file of a reference; a module has none. */
+    static Optional<String> savedAs(String reference) {
+        Matcher file = FILE.matcher(reference);
+        return file.matches() ? Optional.of(file.group(1) != null ? "model.py" : "model.pkl") : Optional.empty();
+    }
+}

@@ -1,0 +1,66 @@
+package org.quorumsgd.python;
+
+import java.util.Arrays;
+import org.quorumsgd.arrow.ArrowColumns;
+import org.quorumsgd.config.Configuration;
+import org.apache.spark.sql.Dataset;
+import java.io.IOException;
+import org.quorumsgd.config.InvalidInputException;
+import org.apache.spark.api.java.JavaSparkContext;
+import java.util.List;
+import org.quorumsgd.model.SavedRun;
+import java.io.Serializable;
+import org.quorumsgd.compat.SparkLine;
+import java.util.stream.Stream;
+import org.apache.spark.sql.types.StructField;
+import org.apache.spark.sql.types.StructType;
+
+import org.quorumsgd.agent.Model;
+import org.apache.spark.sql.Row;
+import org.apache.spark.sql.Column;
+import org.apache.spark.sql.functions;
+
+/**
+ * A PyTorch model with its trained values, which can be applied to rows.
+ *
+ * @param configuration of its run
+ */
+public record TrainedModule(Configuration configuration, PythonModel model, Model values) implements Serializable {
+
+    /** Returns whether a run was trained with {@code model.python}. */
+    public static boolean isIn(SavedRun run) {
+        return PythonModel.FAMILY.equals(run.card().family());
+    }
+
+    /** @throws InvalidInputException if the run's files are damaged */
+    public static TrainedModule read(SavedRun run) throws IOException {
+        PythonModel model = PythonModel.read(run);
+        return new TrainedModule(run.configuration(), model, model.values(run));
+    }
+
+    /**
+     * Returns some columns of the rows, followed by those that the model's {@code predict} returns. Nothing is computed before they are used.
+     *
+     * @throws InvalidInputException if the model cannot predict, an input is missing, or a kept column has the name of a prediction
+     */
+    public Dataset<Row> apply(Dataset<Row> rows, List<Column> kept) {
+        if (model.predictions().isEmpty()) {
+            throw InvalidInputException.of("Invalid model: it has no predict function (expected one that was trained with predict)");
+        }
+        List<String> present = List.of(rows.columns());
+        List<String> sent = model.columns().stream().filter(name -> present.contains(name) || model.layout().inputs().contains(name)).toList();
+        Dataset<Row> selected = rows.select(Stream.concat(kept.stream(), Stream.of(ArrowColumns.struct(rows.schema(), sent))).toArray(Column[]::new));
+        StructField[] fields = selected.schema().fields();
+        StructType output = new StructType(Arrays.copyOf(fields, kept.size()));
+        for (StructField prediction : model.predictions().fields()) {
+            if (Stream.of(output.fieldNames()).anyMatch(prediction.name()::equalsIgnoreCase)) {
+                throw InvalidInputException.of("Invalid column: " + prediction.name() + " (expected another name, because the model writes this one)");
+            }
+            output = output.add(prediction);
+        }
+        JavaSparkContext context = JavaSparkContext.fromSparkContext(rows.sparkSession().sparkContext());
+        Predictions predictions = new Predictions(
+                context.broadcast(new Predictions.Sent(this)), Interpreter.of(context.sc(), configuration), selected.schema());
+        return SparkLine.table(rows.sparkSession(), selected.queryExecution().toRdd().toJavaRDD().mapPartitions(predictions).rdd(), output);
+    }
+}

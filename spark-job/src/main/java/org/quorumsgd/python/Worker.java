@@ -1,0 +1,148 @@
+package org.quorumsgd.python;
+
+import java.io.BufferedReader;
+import java.util.concurrent.CancellationException;
+import java.util.function.Function;
+import java.io.IOException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.quorumsgd.agent.LostObjectiveException;
+import org.jspecify.annotations.Nullable;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.TimeUnit;
+import java.io.UncheckedIOException;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+
+/**
+ * A Python process that runs {@code worker.py} and is called through its standard input and output. It ends as soon as its input is
+ * closed, so also with this JVM, and after any exception. Calls are done in the order in which they are made.
+ */
+final class Worker implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Worker.class);
+    private static final String GREETING = "quorum worker";
+    private static final int KEPT_LINES = 20;
+    private static final int EXIT_SECONDS = 5;
+    private static final int KILLED = 137;
+
+    private final String executable;
+    private final Process process;
+    private final Messages messages;
+    private final Thread printer = new Thread(this::print, "quorum-python-output");
+    private final Deque<String> lastLines = new ArrayDeque<>();
+    private volatile boolean closed;
+
+    private Worker(Interpreter interpreter) {
+        executable = interpreter.executable();
+        process = interpreter.start();
+        messages = new Messages(process.getInputStream(), process.getOutputStream());
+        printer.setDaemon(true);
+        printer.start();
+    }
+
+    /** Starts a worker and prepares it. It is closed if that fails. */
+    static <T> T start(Interpreter interpreter, Function<Worker, T> prepare) {
+        Worker worker = new Worker(interpreter);
+        boolean prepared = false;
+        try {
+            worker.awaitGreeting();
+            T result = prepare.apply(worker);
+            prepared = true;
+            return result;
+        } finally {
+            if (!prepared) {
+                worker.close();
+            }
+        }
+    }
+
+    /** Skips what a wrapper script or a site's start-up code has printed. */
+    private void awaitGreeting() {
+        try {
+            for (String line = messages.line(); !line.endsWith(GREETING); line = messages.line()) {
+                System.err.println(line);
+            }
+        } catch (IOException e) {
+            throw lost();
+        }
+    }
+
+    /** Calls a function without waiting for it. If it fails, a later call throws. */
+    synchronized void send(String function, @Nullable Object... arguments) {
+        write(function, false, arguments);
+    }
+
+    /** Calls a function and returns its result. */
+    synchronized <T> T ask(Class<T> type, String function, @Nullable Object... arguments) {
+        write(function, true, arguments);
+        return read(type);
+    }
+
+    private void write(String function, boolean answered, @Nullable Object... arguments) {
+        try {
+            messages.write(function, answered, arguments);
+        } catch (IOException e) {
+            read(Object.class); // throws what the worker wrote before it ended
+            throw lost();
+        }
+    }
+
+    private <T> T read(Class<T> type) {
+        try {
+            return messages.read(type);
+        } catch (com.fasterxml.jackson.core.JacksonException e) {
+            throw new UncheckedIOException(e);
+        } catch (IOException e) {
+            throw lost();
+        }
+    }
+
+    private RuntimeException lost() {
+        if (closed) {
+            return new CancellationException("The Python worker was stopped");
+        }
+        try {
+            process.waitFor(EXIT_SECONDS, TimeUnit.SECONDS);
+            printer.join(TimeUnit.SECONDS.toMillis(EXIT_SECONDS));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        String message = "The Python worker " + process.pid() + " (" + executable + ") ended unexpectedly";
+        if (!process.isAlive()) {
+            message += " with exit code " + process.exitValue() + (process.exitValue() == KILLED ? "; it was killed, perhaps for lack of memory" : "");
+        }
+        LOG.warn(message);
+        synchronized (lastLines) {
+            return new LostObjectiveException(message + (lastLines.isEmpty() ? "" : ". Its last output:\n" + String.join("\n", lastLines)));
+        }
+    }
+
+    /** Passes on what the user's code prints, as pyspark does. */
+    private void print() {
+        try (BufferedReader output = process.errorReader(StandardCharsets.UTF_8)) {
+            for (String line = output.readLine(); line != null; line = output.readLine()) {
+                System.err.println(line);
+                synchronized (lastLines) {
+                    lastLines.add(line);
+                    if (lastLines.size() > KEPT_LINES) {
+                        lastLines.remove();
+                    }
+                }
+            }
+        } catch (IOException e) {
+            LOG.debug("The output of a Python worker has ended", e);
+        }
+    }
+
+    boolean isAlive() {
+        return process.isAlive();
+    }
+
+    /** Ends the process, even in the middle of another thread's call. */
+    @Override
+    public void close() {
+        closed = true;
+        process.destroyForcibly();
+    }
+}

@@ -1,0 +1,122 @@
+package org.quorumsgd.python;
+
+import org.quorumsgd.agent.AgentState;
+import org.quorumsgd.vector.HeapVector;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.quorumsgd.agent.Residence;
+
+import org.quorumsgd.vector.Vector;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * An agent's vectors and the state of its optimiser on a worker's device. The result of a round stays there beside the copy that leaves. A
+ * round that starts from any other state, for example after a failure, uploads that one.
+ */
+final class WorkerResidence implements Residence {
+    private final Worker worker;
+    private final boolean ownOptimiser;
+    private final AtomicLong numbers = new AtomicLong();
+    private final AtomicLong crossedBytes = new AtomicLong();
+    private @Nullable Kept kept;
+    /** Whether the optimiser has moved on from the kept state, which it does in place. */
+    private boolean stepped;
+
+    private record Kept(AgentState host, AgentState here) {}
+
+    /** @param ownOptimiser whether the model's own optimiser takes the steps */
+    WorkerResidence(Worker worker, boolean ownOptimiser) {
+        this.worker = worker;
+        this.ownOptimiser = ownOptimiser;
+    }
+
+    @Override
+    public AgentState arrive(AgentState state) {
+        if (kept != null && !stepped && isSame(kept.host, state)) {
+            return kept.here;
+        }
+        AgentState here = new AgentState(
+                state.agent(), state.step(), copyOf(state.position()), copyOf(state.velocity()), copyOf(state.squares()), copyOf(state.statistics()));
+        if (ownOptimiser) {
+            worker.send("load_optimizer", operand(state.optimiserState()));
+        }
+        keep(state, here);
+        return here;
+    }
+
+    @Override
+    public AgentState leave(AgentState next) {
+        boolean sameVelocity = kept != null && next.velocity() == kept.here.velocity();
+        AgentState left = new AgentState(
+                next.agent(),
+                next.step(),
+                onHost(next.position()),
+                kept != null && sameVelocity ? kept.host.velocity() : onHost(next.velocity()),
+                onHost(next.squares()),
+                onHost(next.statistics()),
+                HeapVector.zeros(0),
+                ownOptimiser ? HeapVector.owning(crossed(worker.ask(float[].class, "save_optimizer"))) : HeapVector.zeros(0));
+        keep(left, next);
+        return left;
+    }
+
+    /** Lets the model's own optimiser take one step. */
+    void step(WorkerVector position, Vector gradient, double learningRate) {
+        stepped = true;
+        worker.send("step", position.number(), operand(gradient), learningRate);
+    }
+
+    private void keep(AgentState host, AgentState here) {
+        if (kept != null) {
+            vectors(kept.here).stream().filter(old -> !vectors(here).contains(old)).forEach(Vector::free);
+        }
+        kept = new Kept(host, here);
+        stepped = false;
+    }
+
+    private static boolean isSame(AgentState one, AgentState other) {
+        return one.step() == other.step()
+                && one.position() == other.position()
+                && one.velocity() == other.velocity()
+                && one.squares() == other.squares()
+                && one.statistics() == other.statistics()
+                && one.optimiserState() == other.optimiserState();
+    }
+
+    private static List<Vector> vectors(AgentState state) {
+        return List.of(state.position(), state.velocity(), state.squares(), state.statistics());
+    }
+
+    private static Vector onHost(Vector vector) {
+        return HeapVector.owning(vector.hostValues());
+    }
+
+    WorkerVector copyOf(Vector vector) {
+        return create("copy", operand(vector), vector.length());
+    }
+
+    WorkerVector zeros(int length) {
+        return create("zeros", length, length);
+    }
+
+    private WorkerVector create(String function, Object argument, int length) {
+        WorkerVector vector = new WorkerVector(this, worker, numbers.getAndIncrement(), length);
+        worker.send(function, vector.number(), argument);
+        return vector;
+    }
+
+    /** Returns what stands for a vector in a call: its number if it is in this worker, and otherwise its values. */
+    Object operand(Vector vector) {
+        return vector instanceof WorkerVector here && here.home() == this ? (Object) here.number() : crossed(vector.hostValues());
+    }
+
+    float[] crossed(float[] values) {
+        crossedBytes.addAndGet((long) Float.BYTES * values.length);
+        return values;
+    }
+
+    @Override
+    public long crossedBytes() {
+        return crossedBytes.getAndSet(0);
+    }
+}

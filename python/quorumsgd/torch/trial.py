@@ -128,7 +128,7 @@ def _predicted(network: Network, batch: pa.RecordBatch, label: str) -> tuple[lis
     scores, classes = network.predict(rows), rows.get(label)
     classifies = (
         isinstance(scores, Tensor)
-        and scores.is_floating_point()
+        and scores.dtype in (torch.float32, torch.float16, torch.bfloat16)
         and scores.ndim == 2
         and isinstance(classes, Tensor)
         and classes.shape == scores.shape[:1]

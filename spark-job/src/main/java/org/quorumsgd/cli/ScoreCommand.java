@@ -1,5 +1,9 @@
 package org.quorumsgd.cli;
 
+import org.apache.spark.sql.Dataset;
+import org.quorumsgd.score.PythonScoring;
+import org.quorumsgd.python.TrainedModule;
+
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.ArrayList;
@@ -8,6 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.api.java.JavaSparkContext;
+import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SaveMode;
 import org.apache.spark.sql.SparkSession;
 import org.jspecify.annotations.Nullable;
@@ -124,7 +129,8 @@ final class ScoreCommand implements Callable<Integer> {
         }
         org.apache.hadoop.conf.Configuration hadoop = RunLauncher.hadoop();
         SavedRun saved = SavedRun.open(run, hadoop, overrides);
-        TrainedModel model = saved.model();
+        // Each reads its model first, so that a damaged run is reported before Spark starts.
+        Scoring scoring = TrainedModule.isIn(saved) ? inPython(saved) : inJava(saved);
         Path directory = new Path(saved.directory().path());
         String beside = directory.getParent() == null
                 ? directory.toString()
@@ -133,12 +139,26 @@ final class ScoreCommand implements Callable<Integer> {
                 JavaSparkContext context = RunLauncher.openContext("score " + directory.getName(), logs)) {
             SparkSession session =
                     SparkSession.builder().sparkContext(context.sc()).getOrCreate();
-            RunRows source = new RunRows(saved);
             Optional<Table> table = Optional.ofNullable(data).map(Table::new);
-            Footprint input = source.footprint(session, table);
+            Footprint input = new RunRows(saved).footprint(session, table);
             if (destination.isPresent()) {
                 destination.get().check(session, input);
             }
+            context.setJobDescription("Scoring by " + directory.getName());
+            scoring.run(session, table, input, destination);
+        }
+        return ExitCode.DONE.code;
+    }
+
+    /** Computes the predictions, writes them and prints the report. */
+    private interface Scoring {
+        void run(SparkSession session, Optional<Table> table, Footprint input, Optional<ScoreDestination> destination) throws IOException;
+    }
+
+    private Scoring inJava(SavedRun saved) throws IOException {
+        TrainedModel model = saved.model();
+        RunRows source = new RunRows(saved);
+        return (session, table, input, destination) -> {
             Optional<ReportFile> file = report == null
                     ? Optional.empty()
                     : Optional.of(ReportFile.checked(report, session, input, destination));
@@ -152,7 +172,6 @@ final class ScoreCommand implements Callable<Integer> {
                             note -> console.println(PlainLine.of("Note: " + note)));
             ScoredTable scored = new ScoredTable(
                     rows, model, keep != null ? keep : destination.isPresent() ? rows.keptByDefault() : List.of());
-            context.setJobDescription("Scoring by " + directory.getName());
             ScoreReview review = new ScoreReview(scored, Optional.ofNullable(maxUnseen), file);
             if (destination.isPresent()) {
                 destination.get().write(scored.rows(), review);
@@ -162,8 +181,22 @@ final class ScoreCommand implements Callable<Integer> {
                 review.approve();
             }
             scored.report().lines().forEach(console::println);
+        };
+    }
+
+    private Scoring inPython(SavedRun saved) throws IOException {
+        if (report != null || maxUnseen != null) {
+            throw InvalidInputException.of("Invalid option: " + (report != null ? "--report" : "--max-unseen") + " (expected none for a run with model.python, which keeps no statistics of its columns)");
         }
-        return ExitCode.DONE.code;
+        PythonScoring scoring = new PythonScoring(saved);
+        return (session, table, input, destination) -> {
+            Dataset<Row> rows = table.isEmpty()
+                    ? scoring.testRows(session)
+                    : scoring.read(session, table.get(), dataFormat == null ? table.get().format() : dataFormat, note -> console.println(PlainLine.of("Note: " + note)));
+            List<String> lines = scoring.score(rows, keep, destination);
+            destination.ifPresent(written -> console.println("Written to " + written));
+            lines.forEach(console::println);
+        };
     }
 
     private Optional<ScoreDestination> destination() {

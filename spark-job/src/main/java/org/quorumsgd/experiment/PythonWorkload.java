@@ -23,7 +23,7 @@ import org.quorumsgd.python.PythonProblem;
 import org.quorumsgd.model.SavedRun;
 import org.apache.spark.sql.SparkSession;
 import java.nio.charset.StandardCharsets;
-import org.quorumsgd.ensemble.SuccessMeasure;
+import org.quorumsgd.config.SuccessMeasure;
 import org.quorumsgd.table.TableData;
 import org.quorumsgd.reading.TableReading;
 import org.quorumsgd.python.Trial;

@@ -1,5 +1,6 @@
 package org.quorumsgd.python;
 
+import java.util.UUID;
 import java.util.ArrayList;
 import java.util.Arrays;
 import org.quorumsgd.arrow.ArrowInput;

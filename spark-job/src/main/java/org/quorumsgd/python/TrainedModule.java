@@ -27,6 +27,9 @@ import org.apache.spark.sql.functions;
  */
 public record TrainedModule(Configuration configuration, PythonModel model, Model values) implements Serializable {
 
+    /** The name of the column of a {@code predict} that returns no dict. */
+    public static final String PREDICTION = "prediction";
+
     /** Returns whether a run was trained with {@code model.python}. */
     public static boolean isIn(SavedRun run) {
         return PythonModel.FAMILY.equals(run.card().family());
@@ -41,11 +44,15 @@ public record TrainedModule(Configuration configuration, PythonModel model, Mode
     /**
      * Returns some columns of the rows, followed by those that the model's {@code predict} returns. Nothing is computed before they are used.
      *
+     * @param predictionName replaces {@link #PREDICTION}
      * @throws InvalidInputException if the model cannot predict, an input is missing, or a kept column has the name of a prediction
      */
-    public Dataset<Row> apply(Dataset<Row> rows, List<Column> kept) {
+    public Dataset<Row> apply(Dataset<Row> rows, List<Column> kept, String predictionName) {
         if (model.predictions().isEmpty()) {
             throw InvalidInputException.of("Invalid model: it has no predict function (expected one that was trained with predict)");
+        }
+        if (rows.isStreaming()) {
+            throw InvalidInputException.of("Invalid DataFrame: a stream (expected a batch; call transform in foreachBatch)");
         }
         List<String> present = List.of(rows.columns());
         List<String> sent = model.columns().stream().filter(name -> present.contains(name) || model.layout().inputs().contains(name)).toList();
@@ -53,10 +60,11 @@ public record TrainedModule(Configuration configuration, PythonModel model, Mode
         StructField[] fields = selected.schema().fields();
         StructType output = new StructType(Arrays.copyOf(fields, kept.size()));
         for (StructField prediction : model.predictions().fields()) {
-            if (Stream.of(output.fieldNames()).anyMatch(prediction.name()::equalsIgnoreCase)) {
-                throw InvalidInputException.of("Invalid column: " + prediction.name() + " (expected another name, because the model writes this one)");
+            String name = prediction.name().equals(PREDICTION) ? predictionName : prediction.name();
+            if (Stream.of(output.fieldNames()).anyMatch(name::equalsIgnoreCase)) {
+                throw InvalidInputException.of("Invalid column: " + name + " (expected another name, because the model writes this one)");
             }
-            output = output.add(prediction);
+            output = output.add(name, prediction.dataType());
         }
         JavaSparkContext context = JavaSparkContext.fromSparkContext(rows.sparkSession().sparkContext());
         Predictions predictions = new Predictions(

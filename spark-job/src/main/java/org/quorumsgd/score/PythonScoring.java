@@ -1,0 +1,144 @@
+package org.quorumsgd.score;
+
+import java.util.ArrayList;
+import org.quorumsgd.arrow.ArrowTable;
+import java.util.Collection;
+import java.util.stream.Collectors;
+import java.util.function.Consumer;
+import org.apache.spark.sql.types.DataTypes;
+import org.apache.spark.sql.Dataset;
+import org.quorumsgd.agent.EvaluationSums;
+import java.io.IOException;
+import org.apache.spark.sql.types.IntegralType;
+import org.apache.spark.sql.catalyst.InternalRow;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+import org.quorumsgd.reading.OpenedTable;
+import java.util.Optional;
+import org.quorumsgd.config.Problems;
+import org.quorumsgd.model.SavedRun;
+import java.io.Serializable;
+import org.quorumsgd.compat.SparkLine;
+import org.apache.spark.sql.SparkSession;
+import org.apache.spark.sql.types.StructType;
+import org.quorumsgd.reading.TableOpener;
+import org.apache.spark.TaskContext;
+import org.quorumsgd.python.TrainedModule;
+
+import org.apache.spark.sql.Column;
+import org.apache.spark.sql.Row;
+import org.apache.spark.sql.functions;
+import org.apache.spark.sql.SaveMode;
+import org.apache.spark.util.CollectionAccumulator;
+
+/** Applies the model of a run with {@code model.python} to a table, and counts the rows and a classifier's errors. */
+public final class PythonScoring {
+    private static final String LABEL = "_quorum_label";
+
+    private final SavedRun run;
+    private final TrainedModule trained;
+
+    /** @throws InvalidInputException if the run's files are damaged */
+    public PythonScoring(SavedRun run) throws IOException {
+        this.run = run;
+        this.trained = TrainedModule.read(run);
+    }
+
+    /** Returns the run's own test rows. */
+    public Dataset<Row> testRows(SparkSession session) {
+        return new ArrowTable(session, run.configuration(), run.reading()).test();
+    }
+
+    /** Reads new rows as training read its own. */
+    public Dataset<Row> read(SparkSession session, Table table, String format, Consumer<String> notes) {
+        OpenedTable opened = table.read(session, format, TableOpener.options(run.configuration(), format), run.reading());
+        opened.notes().forEach(notes);
+        return opened.typed();
+    }
+
+    /**
+     * Computes the predictions, writes them if there is a destination, and returns the report's lines.
+     *
+     * @param keep the columns to write beside them; null keeps all but the binary ones
+     */
+    public List<String> score(Dataset<Row> rows, @Nullable List<String> keep, Optional<ScoreDestination> destination) throws IOException {
+        List<String> present = List.of(rows.columns());
+        List<String> names = keep != null
+                ? keep
+                : present.stream().filter(name -> !rows.schema().apply(name).dataType().equals(DataTypes.BinaryType)).toList();
+        Problems problems = new Problems();
+        names.stream().filter(name -> !present.contains(name)).forEach(name -> problems.invalid("column", name, "one of " + String.join(", ", present)));
+        problems.throwIfAny();
+        Column label = Optional.ofNullable(trained.model().layout().label())
+                .filter(name -> present.contains(name) && rows.schema().apply(name).dataType() instanceof IntegralType)
+                .map(Names::column)
+                .orElse(functions.lit(null));
+        List<Column> kept = new ArrayList<>(List.of(label.cast("long").as(LABEL)));
+        names.stream().distinct().map(Names::column).forEach(kept::add);
+        Dataset<Row> scored = trained.apply(rows, kept, TrainedModule.PREDICTION);
+
+        CollectionAccumulator<Counts> counts = rows.sparkSession().sparkContext().collectionAccumulator();
+        StructType schema = scored.schema();
+        Dataset<Row> counted = SparkLine.table(
+                        rows.sparkSession(),
+                        scored.queryExecution().toRdd().toJavaRDD().mapPartitions(own -> counting(own, schema, counts)).rdd(),
+                        schema)
+                .drop(LABEL);
+        if (destination.isPresent()) {
+            destination.get().write(counted, Review.NONE);
+        } else {
+            counted.write().format("noop").mode(SaveMode.Append).save();
+        }
+        return report(counts.value());
+    }
+
+    /** The counts of one partition. */
+    private static final class Counts implements Serializable {
+        private static final long serialVersionUID = 1L;
+
+        final int partition = TaskContext.getPartitionId();
+        long rows;
+        long labelled;
+        long errors;
+    }
+
+    /** The label is the first column, and a classifier's scores are the last. */
+    private static Iterator<InternalRow> counting(Iterator<InternalRow> rows, StructType schema, CollectionAccumulator<Counts> all) {
+        Counts counts = new Counts();
+        all.add(counts);
+        int last = schema.size() - 1;
+        return new Iterator<>() {
+            @Override
+            public boolean hasNext() {
+                return rows.hasNext();
+            }
+
+            @Override
+            public InternalRow next() {
+                InternalRow row = rows.next();
+                counts.rows++;
+                if (!row.isNullAt(0)) {
+                    counts.labelled++;
+                    counts.errors += EvaluationSums.mostProbable(row.getArray(last).toFloatArray()) == row.getLong(0) ? 0 : 1;
+                }
+                return row;
+            }
+        };
+    }
+
+    /** A partition that Spark has computed twice counts once. */
+    private static List<String> report(List<Counts> all) {
+        Collection<Counts> distinct = all.stream().collect(Collectors.toMap(counts -> counts.partition, counts -> counts, (first, again) -> again)).values();
+        long labelled = distinct.stream().mapToLong(counts -> counts.labelled).sum();
+        List<String> lines = new ArrayList<>();
+        if (labelled > 0) {
+            double error = distinct.stream().mapToDouble(counts -> counts.errors).sum() / labelled;
+            lines.add(String.format(Locale.ROOT, "%,d rows with a label", labelled));
+            lines.add(String.format(Locale.ROOT, "  %-18s %.4f", "error", error));
+        }
+        lines.add(String.format(Locale.ROOT, "%,d rows scored", distinct.stream().mapToLong(counts -> counts.rows).sum()));
+        return lines;
+    }
+}

@@ -56,7 +56,9 @@ class Definition:
             parts = function(**dict(map(_keyword, arguments)))
         if not isinstance(parts, Mapping) or not {"model", "loss"} <= set(parts) <= set(_PARTS):
             found = f"the keys {', '.join(map(str, parts))}" if isinstance(parts, Mapping) else type(parts).__name__
-            raise RejectedError(f"result of {reference}", found, "a dict of model, loss and optionally predict and optimizer")
+            raise RejectedError(
+                f"result of {reference}", found, "a dict of model, loss and optionally predict and optimizer"
+            )
         for name, part in parts.items():
             if not callable(part) and (part is not None or name in ("model", "loss")):
                 raise RejectedError(name, type(part).__name__, "a function")
@@ -65,7 +67,9 @@ class Definition:
             raise RejectedError("model", type(module).__name__, "a function that returns a torch.nn.Module")
         for name, tensor in tensors(module).items():
             if nn.parameter.is_lazy(tensor):
-                raise RejectedError(f"parameter {name}", "not initialised", "a shape; call a lazy module once where you build it")
+                raise RejectedError(
+                    f"parameter {name}", "not initialised", "a shape; call a lazy module once where you build it"
+                )
         return Definition(module, parts["loss"], parts.get("predict"), parts.get("optimizer"), seed)
 
 
@@ -83,7 +87,9 @@ def _function(reference: str, content: bytes) -> Any:
             if not f"{place}.".startswith(f"{error.name}."):
                 raise
             raise RejectedError(
-                "model.python", reference, "a module that is installed or in --py-files; file.py:function sends a file along"
+                "model.python",
+                reference,
+                "a module that is installed or in --py-files; file.py:function sends a file along",
             ) from error
     if not callable(getattr(module, name, None)):
         raise RejectedError("model.python", reference, f"a function of {place}")
@@ -121,7 +127,9 @@ def require_layout(module: nn.Module, layout: Mapping[str, Any]) -> None:
     for name, shape in exchanged.items():
         actual = list(found[name].shape) if name in found else "missing"
         if actual != shape:
-            raise RejectedError(f"tensor {name} of the model", actual, f"the shape {shape}, as at the start of training")
+            raise RejectedError(
+                f"tensor {name} of the model", actual, f"the shape {shape}, as at the start of training"
+            )
     if frozen_sha256(module, exchanged) != layout["frozenSha256"]:
         raise RejectedError(
             "model",

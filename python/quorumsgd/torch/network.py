@@ -81,7 +81,9 @@ class Network:
         for place, view in zip(self._buffers, _views(buffers, self._buffer_shapes), strict=True):
             buffer = getattr(*place)
             if buffer.shape != view.shape:
-                raise RejectedError(f"shape of buffer {place[1]}", list(buffer.shape), f"{list(view.shape)} at every step")
+                raise RejectedError(
+                    f"shape of buffer {place[1]}", list(buffer.shape), f"{list(view.shape)} at every step"
+                )
             view.copy_(buffer.detach())
         for name, (place, buffer, version) in self._constants.items():
             if getattr(*place) is not buffer or buffer._version != version:
@@ -98,7 +100,9 @@ class Network:
         seed_all(key, self.device)
         loss = self._loss(rows)
         if not loss.requires_grad:
-            raise RejectedError("loss", "a tensor without a gradient", "one that is computed from the model's parameters")
+            raise RejectedError(
+                "loss", "a tensor without a gradient", "one that is computed from the model's parameters"
+            )
         loss.backward()  # type: ignore[no-untyped-call]
         for (name, parameter), version in zip(self._named.items(), versions, strict=True):
             if parameter._version != version:

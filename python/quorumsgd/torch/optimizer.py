@@ -17,7 +17,9 @@ def create(definition: Definition) -> torch.optim.Optimizer:
     assert definition.optimizer is not None
     optimizer = definition.optimizer(definition.module)
     if not isinstance(optimizer, torch.optim.Optimizer):
-        raise RejectedError("optimizer", type(optimizer).__name__, "a function from the model to a torch.optim.Optimizer")
+        raise RejectedError(
+            "optimizer", type(optimizer).__name__, "a function from the model to a torch.optim.Optimizer"
+        )
     return optimizer
 
 

@@ -75,7 +75,9 @@ def _values(column: pa.Array, device: torch.device) -> Any:
 def _is_numeric(kind: pa.DataType) -> bool:
     if pa.types.is_list(kind):
         return _is_numeric(kind.value_type)
-    return any(test(kind) for test in (pa.types.is_integer, pa.types.is_floating, pa.types.is_decimal, pa.types.is_boolean))
+    return any(
+        test(kind) for test in (pa.types.is_integer, pa.types.is_floating, pa.types.is_decimal, pa.types.is_boolean)
+    )
 
 
 class Table:
@@ -101,7 +103,9 @@ class Table:
         within = positions - self._begins[batches]
         if (batches == batches[0]).all():
             return self._batches[batches[0]].take(within)
-        slices = [self._batches[batch].slice(row, 1) for batch, row in zip(batches.tolist(), within.tolist(), strict=True)]
+        slices = [
+            self._batches[batch].slice(row, 1) for batch, row in zip(batches.tolist(), within.tolist(), strict=True)
+        ]
         return pa.Table.from_batches(slices).combine_chunks().to_batches()[0]
 
     def minibatches(self, size: int) -> Iterator[pa.RecordBatch]:

@@ -75,7 +75,9 @@ class Service(Vectors):
     def restore(self, parameters: Operand, buffers: Operand) -> None:
         self._network.load(self.flat(parameters), self.flat(buffers), training=False)
 
-    def evaluate(self, name: str, batch_size: int, key: int, parameters: Operand, buffers: Operand) -> tuple[float, int, int]:
+    def evaluate(
+        self, name: str, batch_size: int, key: int, parameters: Operand, buffers: Operand
+    ) -> tuple[float, int, int]:
         self.restore(parameters, buffers)
         return self._network.evaluate(self._tables[name], batch_size, key)
 

@@ -81,7 +81,9 @@ def _trained(definition: Definition) -> list[dict[str, Any]]:
     if definition.optimizer:
         given = {id(each) for group in optimizer.create(definition).param_groups for each in group["params"]}
         if given - chosen:
-            raise RejectedError("optimizer", "it has parameters of something else", "those of the model that it is given")
+            raise RejectedError(
+                "optimizer", "it has parameters of something else", "those of the model that it is given"
+            )
         chosen = given
     trained = {name: each for name, each in named.items() if each.requires_grad and each.numel() and id(each) in chosen}
     if not trained:
@@ -89,7 +91,9 @@ def _trained(definition: Definition) -> list[dict[str, Any]]:
     for name, parameter in trained.items():
         if parameter.dtype != torch.float32:
             raise RejectedError(
-                f"parameter {name}", parameter.dtype, "torch.float32 unless it is frozen; use torch.autocast in the loss"
+                f"parameter {name}",
+                parameter.dtype,
+                "torch.float32 unless it is frozen; use torch.autocast in the loss",
             )
     return [{"name": name, "shape": list(parameter.shape)} for name, parameter in trained.items()]
 
@@ -107,13 +111,21 @@ def _changing_buffers(network: Network, batch: pa.RecordBatch) -> list[dict[str,
         if initial is None or initial.shape != buffer.shape:
             if name in persistent and not buffer.is_sparse:
                 raise RejectedError(
-                    f"buffer {name}", "created or resized by the forward pass", "a fixed shape, or a cache with persistent=False"
+                    f"buffer {name}",
+                    "created or resized by the forward pass",
+                    "a fixed shape, or a cache with persistent=False",
                 )
             continue
         changed = not _same_bits(initial, buffer)
-        exact = not initial.is_complex() and bool(initial.isfinite().all()) and _same_bits(initial, initial.float().to(initial))
+        exact = (
+            not initial.is_complex()
+            and bool(initial.isfinite().all())
+            and _same_bits(initial, initial.float().to(initial))
+        )
         if changed and not exact and not (initial.dtype == torch.float64 and initial.isfinite().all()):
-            raise RejectedError(f"buffer {name}", "it changes, but float32 cannot hold it", "finite numbers, and integers up to 2^24")
+            raise RejectedError(
+                f"buffer {name}", "it changes, but float32 cannot hold it", "finite numbers, and integers up to 2^24"
+            )
         if changed or (exact and name in persistent and 0 < buffer.numel() <= _SMALL_BUFFER):
             changing.append({"name": name, "shape": list(buffer.shape)})
             buffer.detach().copy_(initial)

@@ -55,7 +55,12 @@ def optimizer(model):
 
 
 def awkward(width=32, own_optimizer=True):
-    return {"model": lambda: Awkward(width), "loss": loss, "predict": predict, "optimizer": optimizer if own_optimizer else None}
+    return {
+        "model": lambda: Awkward(width),
+        "loss": loss,
+        "predict": predict,
+        "optimizer": optimizer if own_optimizer else None,
+    }
 
 
 def _disturb(step):

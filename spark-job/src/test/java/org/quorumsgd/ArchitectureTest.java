@@ -67,8 +67,8 @@ final class ArchitectureTest {
             .resideOutsideOfPackages(
                     "..quorumsgd.engine..",
                     "..quorumsgd.table..",
-"..quorumsgd.arrow..",
-"..quorumsgd.python..",
+                    "..quorumsgd.arrow..",
+                    "..quorumsgd.python..",
                     "..quorumsgd.reading..",
                     "..quorumsgd.init..",
                     "..quorumsgd.compat..",

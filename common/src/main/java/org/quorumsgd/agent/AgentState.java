@@ -17,11 +17,25 @@ import org.quorumsgd.vector.Vector;
  * @param optimiserState what an optimiser outside the JVM remembers, in its own encoding and in host memory; otherwise of length 0
  */
 public record AgentState(
-        int agent, long step, Vector position, Vector velocity, Vector squares, Vector statistics, Vector estimate, Vector optimiserState)
+        int agent,
+        long step,
+        Vector position,
+        Vector velocity,
+        Vector squares,
+        Vector statistics,
+        Vector estimate,
+        Vector optimiserState)
         implements Serializable {
 
     /** Makes the state of an agent whose optimiser remembers only velocity and squares. */
-    public AgentState(int agent, long step, Vector position, Vector velocity, Vector squares, Vector statistics, Vector estimate) {
+    public AgentState(
+            int agent,
+            long step,
+            Vector position,
+            Vector velocity,
+            Vector squares,
+            Vector statistics,
+            Vector estimate) {
         this(agent, step, position, velocity, squares, statistics, estimate, HeapVector.zeros(0));
     }
     /** Of an agent whose position the others know as it is. */

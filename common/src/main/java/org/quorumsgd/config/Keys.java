@@ -182,11 +182,12 @@ public final class Keys {
             .text("Sharpness s: gains are proportional to exp(-s measure) and have mean k. For success.")
             .onlyWith(STATE_GAINS, StateGains.SUCCESS);
 
-    public static final Key<OptimiserName> OPTIMISER_NAME =
-            choice("optimiser.name", OptimiserName.NESTEROV).text("Optimiser of each agent's local steps; python is the one that model.python provides, and the default if it does.");
+    public static final Key<OptimiserName> OPTIMISER_NAME = choice("optimiser.name", OptimiserName.NESTEROV)
+            .text(
+                    "Optimiser of each agent's local steps; python is the one that model.python provides, and the default if it does.");
     public static final Key<Double> OPTIMISER_MOMENTUM = key("optimiser.momentum", numberFromTo(0, 1), 0.9)
             .text("Momentum of heavy-ball and nesterov, or beta1 of adam and adamw. With sgd the default is 0.")
-.where(OPTIMISER_NAME, name -> name != OptimiserName.PYTHON);
+            .where(OPTIMISER_NAME, name -> name != OptimiserName.PYTHON);
     public static final Key<Double> OPTIMISER_BETA2 = key("optimiser.beta2", numberFromTo(0, 1), 0.999)
             .text("Decay rate beta2 of Adam's mean of squared gradients; 0.95 with algorithm = diloco.")
             .where(OPTIMISER_NAME, OptimiserName::isAdam);
@@ -349,8 +350,10 @@ public final class Keys {
                     "Your own network: a Deeplearning4j MultiLayerConfiguration as JSON or, with model.backend = torch, a TorchScript file.")
             .neededWith(MODEL_PRESET, ModelPreset.FILE);
     public static final Key<Optional<String>> MODEL_PYTHON = optionalKey(
-                    "model.python", text("package.module:function or file.py:function", text -> text.matches(".+:\\w+|.+\\.pkl")))
-            .text("Your own PyTorch model: a Python function that returns the model, its loss and optionally its predictions and optimiser (docs/guide-pytorch.md).")
+                    "model.python",
+                    text("package.module:function or file.py:function", text -> text.matches(".+:\\w+|.+\\.pkl")))
+            .text(
+                    "Your own PyTorch model: a Python function that returns the model, its loss and optionally its predictions and optimiser (docs/guide-pytorch.md).")
             .neededWith(MODEL_PRESET, ModelPreset.PYTHON);
     public static final Key<Backend> MODEL_BACKEND = choice("model.backend", Backend.DL4J)
             .text(
@@ -391,16 +394,21 @@ public final class Keys {
 
     public static final Key<List<String>> PYTHON_ARGUMENTS = key(
                     "python.arguments", listOf(text("name=value", text -> text.matches("(?s)\\w+=.*"))), List.of())
-            .text("Keyword arguments of the function in model.python, such as \"width=256\"; a value that is not JSON is passed as text.");
+            .text(
+                    "Keyword arguments of the function in model.python, such as \"width=256\"; a value that is not JSON is passed as text.");
     public static final Key<Integer> PYTHON_THREADS = key("python.threads", integerAtLeast(1), 1)
             .unit("threads")
-            .text("Threads of PyTorch in each agent's Python worker. Another number rounds differently; set spark.task.cpus to the same number.");
+            .text(
+                    "Threads of PyTorch in each agent's Python worker. Another number rounds differently; set spark.task.cpus to the same number.");
     public static final Key<String> PYTHON_DEVICE = key(
-                    "python.device", text("auto, or a device of PyTorch such as cpu or cuda", text -> text.matches("[a-z]+(:\\d+)?")), "auto")
+                    "python.device",
+                    text("auto, or a device of PyTorch such as cpu or cuda", text -> text.matches("[a-z]+(:\\d+)?")),
+                    "auto")
             .text("Device of the Python workers; auto is the GPU that Spark assigns, and otherwise the CPU.")
             .free();
     public static final Key<Boolean> PYTHON_REPRODUCIBLE = key("python.reproducible", flag(), true)
-            .text("Whether a model is rejected if the same minibatch gives two different gradients; with false that is only a warning.")
+            .text(
+                    "Whether a model is rejected if the same minibatch gives two different gradients; with false that is only a warning.")
             .free();
 
     public static final Key<DataFormat> DATA_FORMAT = choice("data.format", DataFormat.DIGITS)

@@ -4,9 +4,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
-
 import java.util.OptionalDouble;
+import java.util.stream.Stream;
 
 /** The defaults of a model in {@code model.python}, and what such a model requires of other keys. */
 final class PythonSettings {
@@ -44,11 +43,13 @@ final class PythonSettings {
         given.putIfAbsent(Keys.DATA_FORMAT, DataFormat.TABLE);
         given.putIfAbsent(Keys.DATA_VALIDATION_FRACTION, VALIDATION_FRACTION);
         given.putIfAbsent(Keys.THEORY_LANCZOS_STEPS, 0);
-        if (ownRate.isPresent() && given.getOrDefault(Keys.OPTIMISER_NAME, OptimiserName.PYTHON) == OptimiserName.PYTHON) {
+        if (ownRate.isPresent()
+                && given.getOrDefault(Keys.OPTIMISER_NAME, OptimiserName.PYTHON) == OptimiserName.PYTHON) {
             given.put(Keys.OPTIMISER_NAME, OptimiserName.PYTHON);
             given.putIfAbsent(Keys.LEARNING_RATE_INITIAL, ownRate.getAsDouble());
         }
-        boolean pulled = Stream.of(Keys.COUPLING_GAIN, Keys.COUPLING_VELOCITY_GAIN, Keys.CLOCK).anyMatch(stated::containsKey);
+        boolean pulled = Stream.of(Keys.COUPLING_GAIN, Keys.COUPLING_VELOCITY_GAIN, Keys.CLOCK)
+                .anyMatch(stated::containsKey);
         given.putIfAbsent(Keys.ALGORITHM, pulled ? Algorithm.QSGD : Algorithm.LOCAL_SGD);
         Algorithm algorithm = value(given, Keys.ALGORITHM);
         int agents = value(given, Keys.AGENTS);
@@ -56,7 +57,8 @@ final class PythonSettings {
         // What fits into memory in training is all that is known to fit.
         given.putIfAbsent(Keys.EVALUATION_BATCH_SIZE, batchSize);
         if (algorithm.runsWithoutClock() && value(given, Keys.CLOCK) == ClockName.NONE) {
-            given.putIfAbsent(Keys.PROBE_BATCH_SIZE, (int) Math.min(Keys.PROBE_BATCH_SIZE.defaultValue(), (long) agents * batchSize));
+            given.putIfAbsent(Keys.PROBE_BATCH_SIZE, (int)
+                    Math.min(Keys.PROBE_BATCH_SIZE.defaultValue(), (long) agents * batchSize));
             given.putIfAbsent(Keys.COUPLING_PERIOD, PERIOD);
             given.putIfAbsent(Keys.OPTIMISER_NAME, OptimiserName.ADAMW);
             if (value(given, Keys.OPTIMISER_NAME).isAdam()) {
@@ -76,13 +78,25 @@ final class PythonSettings {
 
     static void check(Inspection look) {
         if (look.value(Keys.MODEL_PYTHON).isEmpty()) {
-            look.refuse(look.is(Keys.OPTIMISER_NAME, OptimiserName.PYTHON), Keys.OPTIMISER_NAME, "another one without model.python");
+            look.refuse(
+                    look.is(Keys.OPTIMISER_NAME, OptimiserName.PYTHON),
+                    Keys.OPTIMISER_NAME,
+                    "another one without model.python");
             return;
         }
-        look.refuse(!look.is(Keys.MODEL_PRESET, ModelPreset.PYTHON), Keys.MODEL_PRESET, "python, or none, with model.python given");
-        look.refuse(!look.is(Keys.DATA_FORMAT, DataFormat.TABLE), Keys.DATA_FORMAT, "table with model.python; data.reader = binaryFile makes a table of files");
+        look.refuse(
+                !look.is(Keys.MODEL_PRESET, ModelPreset.PYTHON),
+                Keys.MODEL_PRESET,
+                "python, or none, with model.python given");
+        look.refuse(
+                !look.is(Keys.DATA_FORMAT, DataFormat.TABLE),
+                Keys.DATA_FORMAT,
+                "table with model.python; data.reader = binaryFile makes a table of files");
         for (Key<?> key : OF_OTHER_MODELS) {
-            look.refuse(!look.value(key).equals(key.defaultValue()), key, "none with model.python, whose code decides the model and the loss");
+            look.refuse(
+                    !look.value(key).equals(key.defaultValue()),
+                    key,
+                    "none with model.python, whose code decides the model and the loss");
         }
     }
 }

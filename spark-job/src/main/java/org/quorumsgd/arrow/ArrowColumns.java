@@ -1,18 +1,17 @@
 package org.quorumsgd.arrow;
 
-import org.quorumsgd.data.ComposedText;
-import org.quorumsgd.config.Configuration;
-import org.quorumsgd.config.Keys;
 import java.util.List;
-import java.util.regex.Pattern;
-import org.quorumsgd.config.Problems;
 import java.util.Set;
-import org.apache.spark.sql.types.StructField;
-import org.apache.spark.sql.types.StructType;
 import java.util.TreeSet;
-
+import java.util.regex.Pattern;
 import org.apache.spark.sql.Column;
 import org.apache.spark.sql.functions;
+import org.apache.spark.sql.types.StructField;
+import org.apache.spark.sql.types.StructType;
+import org.quorumsgd.config.Configuration;
+import org.quorumsgd.config.Keys;
+import org.quorumsgd.config.Problems;
+import org.quorumsgd.data.ComposedText;
 
 /** Chooses the columns of a table that reach a Python worker. */
 public final class ArrowColumns {
@@ -28,12 +27,15 @@ public final class ArrowColumns {
         List<String> names = List.of(schema.fieldNames());
         String known = "a column of the table: " + String.join(", ", names);
         Set<String> chosen = new TreeSet<>();
-        names.stream().filter(configuration.value(Keys.DATA_LABEL_COLUMN)::equals).forEach(chosen::add);
+        names.stream()
+                .filter(configuration.value(Keys.DATA_LABEL_COLUMN)::equals)
+                .forEach(chosen::add);
         for (String pattern : configuration.value(Keys.DATA_FEATURES)) {
             boolean without = pattern.startsWith("!");
             String glob = ComposedText.of(without ? pattern.substring(1) : pattern);
             String regex = "(?s)" + Pattern.quote(glob).replace("*", "\\E.*\\Q");
-            List<String> matched = names.stream().filter(name -> name.matches(regex)).toList();
+            List<String> matched =
+                    names.stream().filter(name -> name.matches(regex)).toList();
             if (matched.isEmpty()) {
                 problems.invalid(Keys.DATA_FEATURES.name(), glob, known);
             }
@@ -52,7 +54,10 @@ public final class ArrowColumns {
             try {
                 ArrowOutput.schema(new StructType().add(schema.apply(name)));
             } catch (UnsupportedOperationException e) {
-                problems.invalid("type of column " + name, schema.apply(name).dataType().catalogString(), "one that Arrow can hold");
+                problems.invalid(
+                        "type of column " + name,
+                        schema.apply(name).dataType().catalogString(),
+                        "one that Arrow can hold");
             }
         }
         problems.throwIfAny();
@@ -69,9 +74,11 @@ public final class ArrowColumns {
         List<String> present = List.of(schema.fieldNames());
         names.stream()
                 .filter(name -> !present.contains(name))
-                .forEach(name -> problems.invalid("column " + name, "none", "the column that the model was trained with"));
+                .forEach(name ->
+                        problems.invalid("column " + name, "none", "the column that the model was trained with"));
         problems.throwIfAny();
-        return functions.struct(names.stream().map(name -> plain(schema.apply(name)).as(name)).toArray(Column[]::new));
+        return functions.struct(
+                names.stream().map(name -> plain(schema.apply(name)).as(name)).toArray(Column[]::new));
     }
 
     private static Column plain(StructField field) {

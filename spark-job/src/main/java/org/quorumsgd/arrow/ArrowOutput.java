@@ -1,20 +1,19 @@
 package org.quorumsgd.arrow;
 
 import java.io.ByteArrayOutputStream;
+import java.io.Closeable;
 import java.io.IOException;
-import java.util.List;
 import java.io.OutputStream;
-import org.apache.spark.sql.types.StructType;
 import java.io.UncheckedIOException;
-
+import java.util.List;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.VectorSchemaRoot;
 import org.apache.arrow.vector.ipc.ArrowStreamWriter;
 import org.apache.arrow.vector.types.pojo.Schema;
 import org.apache.spark.sql.catalyst.expressions.UnsafeRow;
 import org.apache.spark.sql.execution.arrow.ArrowWriter;
+import org.apache.spark.sql.types.StructType;
 import org.apache.spark.sql.util.ArrowUtils;
-import java.io.Closeable;
 
 /** Writes Spark's rows as an Arrow stream, in record batches of bounded size. Closing it closes the stream. */
 public final class ArrowOutput implements Closeable {
@@ -70,7 +69,9 @@ public final class ArrowOutput implements Closeable {
 
     @Override
     public void close() throws IOException {
-        try (allocator; root; stream) {
+        try (allocator;
+                root;
+                stream) {
             if (bufferedBytes > 0) {
                 flush();
             }

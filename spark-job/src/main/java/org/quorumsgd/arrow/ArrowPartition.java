@@ -1,15 +1,14 @@
 package org.quorumsgd.arrow;
 
-import org.quorumsgd.data.io.HadoopFiles;
+import java.io.BufferedOutputStream;
 import java.io.IOException;
-import org.apache.spark.sql.catalyst.InternalRow;
+import java.io.Serializable;
 import java.util.Iterator;
 import java.util.List;
-import java.io.Serializable;
-import org.apache.spark.sql.types.StructType;
 import org.apache.spark.TaskContext;
-
-import java.io.BufferedOutputStream;
+import org.apache.spark.sql.catalyst.InternalRow;
+import org.apache.spark.sql.types.StructType;
+import org.quorumsgd.data.io.HadoopFiles;
 
 /**
  * The rows of one agent, in one Arrow file for each split.
@@ -19,9 +18,11 @@ import java.io.BufferedOutputStream;
  */
 record ArrowPartition(String name, long trainingRows, long checksum) implements Serializable {
 
-    static ArrowPartition write(Iterator<InternalRow> rows, StructType schema, HadoopFiles files, String directory, int agent)
+    static ArrowPartition write(
+            Iterator<InternalRow> rows, StructType schema, HadoopFiles files, String directory, int agent)
             throws IOException {
-        ArrowPartition empty = new ArrowPartition("agent-" + agent + "-" + TaskContext.get().taskAttemptId(), 0, 0);
+        ArrowPartition empty =
+                new ArrowPartition("agent-" + agent + "-" + TaskContext.get().taskAttemptId(), 0, 0);
         long trainingRows = 0;
         long checksum = 0;
         try (ArrowOutput training = empty.create(KeyedRows.TRAINING, schema, files, directory);

@@ -1,14 +1,13 @@
 package org.quorumsgd.arrow;
 
+import java.io.Serializable;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import org.apache.hadoop.fs.Path;
+import org.quorumsgd.agent.Split;
 import org.quorumsgd.data.io.DataFile;
 import org.quorumsgd.data.io.HadoopFiles;
-import java.util.List;
 import org.quorumsgd.run.QuorumHash;
-import java.io.Serializable;
-import org.quorumsgd.agent.Split;
-import java.nio.charset.StandardCharsets;
-
-import org.apache.hadoop.fs.Path;
 
 /** A table's rows in Arrow files, some for each agent, on a file system that all machines see. */
 public final class ArrowPartitions implements Serializable {
@@ -30,7 +29,8 @@ public final class ArrowPartitions implements Serializable {
 
     /** Returns a hash of all rows and their splits. */
     public String sha256() {
-        String checksums = partitions.stream().map(ArrowPartition::checksum).toList().toString();
+        String checksums =
+                partitions.stream().map(ArrowPartition::checksum).toList().toString();
         return QuorumHash.sha256(checksums.getBytes(StandardCharsets.US_ASCII));
     }
 

@@ -1,21 +1,20 @@
 package org.quorumsgd.arrow;
 
 import java.util.Arrays;
-import org.quorumsgd.config.Configuration;
-import org.apache.spark.sql.Dataset;
-import org.quorumsgd.data.io.HadoopFiles;
-import org.apache.spark.sql.catalyst.InternalRow;
-import org.quorumsgd.config.InvalidInputException;
 import java.util.List;
 import java.util.Optional;
-import org.quorumsgd.compat.SparkLine;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
+import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.types.StructType;
+import org.quorumsgd.compat.SparkLine;
+import org.quorumsgd.config.Configuration;
+import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.data.io.HadoopFiles;
 import org.quorumsgd.reading.TableOpener;
 import org.quorumsgd.reading.TableReading;
 import org.quorumsgd.reading.TaskErrors;
-
-import org.apache.spark.sql.Row;
 
 /** A table whose rows have been counted, before they are partitioned. The rows stay where they are. */
 public final class ArrowTable {
@@ -67,7 +66,10 @@ public final class ArrowTable {
     /** Returns a few training rows as an Arrow stream; they depend only on the table's values. */
     public byte[] sample() {
         return ArrowOutput.bytes(
-                schema(), counts.sample.values().stream().map(bytes -> KeyedRows.values(bytes, schema())).toList());
+                schema(),
+                counts.sample.values().stream()
+                        .map(bytes -> KeyedRows.values(bytes, schema()))
+                        .toList());
     }
 
     public TableReading reading() {
@@ -84,7 +86,10 @@ public final class ArrowTable {
         StructType schema = schema();
         return SparkLine.table(
                 rows.keyed().sparkSession(),
-                rows.keyed().queryExecution().toRdd().toJavaRDD()
+                rows.keyed()
+                        .queryExecution()
+                        .toRdd()
+                        .toJavaRDD()
                         .filter(row -> row.getInt(KeyedRows.SPLIT) == KeyedRows.TEST)
                         .<InternalRow>map(row -> KeyedRows.values(row.getBinary(KeyedRows.VALUES), schema))
                         .rdd(),
@@ -107,7 +112,9 @@ public final class ArrowTable {
                 .toRdd()
                 .toJavaRDD()
                 .mapPartitionsWithIndex(
-                        (agent, own) -> List.of(ArrowPartition.write(own, schema, files, directory, agent)).iterator(), true)
+                        (agent, own) -> List.of(ArrowPartition.write(own, schema, files, directory, agent))
+                                .iterator(),
+                        true)
                 .collect());
         if (partitions.stream().mapToLong(ArrowPartition::checksum).sum() != counts.checksum) {
             throw InvalidInputException.of(

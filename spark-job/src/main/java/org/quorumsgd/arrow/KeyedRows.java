@@ -1,30 +1,29 @@
 package org.quorumsgd.arrow;
 
-import org.quorumsgd.config.Configuration;
-import org.apache.spark.sql.types.DataTypes;
-import org.apache.spark.sql.Dataset;
-import org.apache.spark.sql.catalyst.expressions.GenericInternalRow;
-import org.apache.spark.sql.catalyst.InternalRow;
-import org.quorumsgd.config.InvalidInputException;
+import java.io.Serializable;
 import java.util.Iterator;
-import org.quorumsgd.config.Keys;
 import java.util.List;
 import java.util.Optional;
-import org.quorumsgd.random.RandomStreams;
-import java.io.Serializable;
-import org.quorumsgd.compat.SparkLine;
-import org.apache.spark.sql.SparkSession;
-import org.apache.spark.sql.types.StructType;
-import org.quorumsgd.reading.TableOpener;
-
+import org.apache.spark.api.java.JavaRDD;
 import org.apache.spark.sql.Column;
+import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
+import org.apache.spark.sql.SparkSession;
+import org.apache.spark.sql.catalyst.InternalRow;
+import org.apache.spark.sql.catalyst.expressions.GenericInternalRow;
 import org.apache.spark.sql.catalyst.expressions.UnsafeProjection;
 import org.apache.spark.sql.catalyst.expressions.UnsafeRow;
 import org.apache.spark.sql.catalyst.expressions.XXH64;
 import org.apache.spark.sql.functions;
+import org.apache.spark.sql.types.DataTypes;
+import org.apache.spark.sql.types.StructType;
 import org.apache.spark.unsafe.Platform;
-import org.apache.spark.api.java.JavaRDD;
+import org.quorumsgd.compat.SparkLine;
+import org.quorumsgd.config.Configuration;
+import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.config.Keys;
+import org.quorumsgd.random.RandomStreams;
+import org.quorumsgd.reading.TableOpener;
 
 /**
  * The rows of a table, each with a hash of its values and its split. The hash decides the row's agent, its place there and, unless the
@@ -55,13 +54,17 @@ record KeyedRows(StructType schema, Dataset<Row> keyed) {
         List<String> names = ArrowColumns.selected(table.schema(), configuration);
         Optional<Column> named = configuration
                 .value(Keys.DATA_SPLIT_COLUMN)
-                .map(name -> functions.lower(functions.trim(ArrowColumns.named(name).cast("string"))));
-        boolean namesValidation = named.isPresent() && !table.filter(named.get().isInCollection(FOR_VALIDATION)).isEmpty();
+                .map(name ->
+                        functions.lower(functions.trim(ArrowColumns.named(name).cast("string"))));
+        boolean namesValidation = named.isPresent()
+                && !table.filter(named.get().isInCollection(FOR_VALIDATION)).isEmpty();
         Dataset<Row> rows = table.select(
-                ArrowColumns.struct(table.schema(), names), named.orElse(functions.lit(test.isPresent() ? "train" : "")));
+                ArrowColumns.struct(table.schema(), names),
+                named.orElse(functions.lit(test.isPresent() ? "train" : "")));
         StructType schema = ((StructType) rows.schema().fields()[0].dataType()).asNullable();
         if (test.isPresent()) {
-            rows = rows.union(test.get().select(ArrowColumns.struct(test.get().schema(), names).cast(schema), functions.lit("test")));
+            rows = rows.union(test.get()
+                    .select(ArrowColumns.struct(test.get().schema(), names).cast(schema), functions.lit("test")));
         }
         Keying keying = new Keying(
                 schema,
@@ -94,9 +97,11 @@ record KeyedRows(StructType schema, Dataset<Row> keyed) {
                 @Override
                 public InternalRow next() {
                     InternalRow row = rows.next();
-                    byte[] values = unsafe.apply(row.getStruct(0, schema.size())).copy().getBytes();
+                    byte[] values =
+                            unsafe.apply(row.getStruct(0, schema.size())).copy().getBytes();
                     long hash = XXH64.hashUnsafeBytes(values, Platform.BYTE_ARRAY_OFFSET, values.length, 0);
-                    String said = row.isNullAt(1) ? "null" : row.getUTF8String(1).toString();
+                    String said =
+                            row.isNullAt(1) ? "null" : row.getUTF8String(1).toString();
                     return new GenericInternalRow(new Object[] {hash, split(said, hash), values});
                 }
             };
@@ -110,7 +115,8 @@ record KeyedRows(StructType schema, Dataset<Row> keyed) {
                 case "test", "testing" -> TEST;
                 default -> {
                     if (!FOR_VALIDATION.contains(said)) {
-                        throw InvalidInputException.of("Invalid value of " + Keys.DATA_SPLIT_COLUMN.name() + ": " + said + " (expected train, validation or test)");
+                        throw InvalidInputException.of("Invalid value of " + Keys.DATA_SPLIT_COLUMN.name() + ": " + said
+                                + " (expected train, validation or test)");
                     }
                     yield VALIDATION;
                 }

@@ -1,9 +1,9 @@
 package org.quorumsgd.arrow;
 
-import java.util.Arrays;
-import org.apache.spark.sql.catalyst.InternalRow;
 import java.io.Serializable;
+import java.util.Arrays;
 import java.util.TreeMap;
+import org.apache.spark.sql.catalyst.InternalRow;
 
 /** What one pass over keyed rows finds: their numbers and size, a checksum, and the training rows with the smallest hashes. */
 final class RowCounts implements Serializable {

@@ -1,14 +1,12 @@
 package org.quorumsgd.cli;
 
-import java.util.Optional;
-import org.quorumsgd.python.PythonException;
-
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.Set;
 import org.apache.spark.SparkUserAppException;
@@ -21,6 +19,7 @@ import org.quorumsgd.driver.Platform;
 import org.quorumsgd.driver.Versions;
 import org.quorumsgd.driver.YarnDriver;
 import org.quorumsgd.files.UnwrittenException;
+import org.quorumsgd.python.PythonException;
 import org.quorumsgd.reading.TaskErrors;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -152,7 +151,9 @@ public final class Quorum {
         }
         Optional<PythonException> python = PythonException.behind(exception);
         if (python.isPresent()) {
-            return Secrets.masked(String.valueOf(python.get().getMessage())).lines().toList();
+            return Secrets.masked(String.valueOf(python.get().getMessage()))
+                    .lines()
+                    .toList();
         }
         StringWriter trace = new StringWriter();
         exception.printStackTrace(new PrintWriter(trace, true));

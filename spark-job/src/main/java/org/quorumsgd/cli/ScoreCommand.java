@@ -1,9 +1,5 @@
 package org.quorumsgd.cli;
 
-import org.apache.spark.sql.Dataset;
-import org.quorumsgd.score.PythonScoring;
-import org.quorumsgd.python.TrainedModule;
-
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.ArrayList;
@@ -12,6 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.api.java.JavaSparkContext;
+import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SaveMode;
 import org.apache.spark.sql.SparkSession;
@@ -22,7 +19,9 @@ import org.quorumsgd.driver.EventLogs;
 import org.quorumsgd.driver.ExitCode;
 import org.quorumsgd.model.SavedRun;
 import org.quorumsgd.model.TrainedModel;
+import org.quorumsgd.python.TrainedModule;
 import org.quorumsgd.score.Footprint;
+import org.quorumsgd.score.PythonScoring;
 import org.quorumsgd.score.ReportFile;
 import org.quorumsgd.score.RunRows;
 import org.quorumsgd.score.ScoreDestination;
@@ -152,7 +151,8 @@ final class ScoreCommand implements Callable<Integer> {
 
     /** Computes the predictions, writes them and prints the report. */
     private interface Scoring {
-        void run(SparkSession session, Optional<Table> table, Footprint input, Optional<ScoreDestination> destination) throws IOException;
+        void run(SparkSession session, Optional<Table> table, Footprint input, Optional<ScoreDestination> destination)
+                throws IOException;
     }
 
     private Scoring inJava(SavedRun saved) throws IOException {
@@ -186,13 +186,18 @@ final class ScoreCommand implements Callable<Integer> {
 
     private Scoring inPython(SavedRun saved) throws IOException {
         if (report != null || maxUnseen != null) {
-            throw InvalidInputException.of("Invalid option: " + (report != null ? "--report" : "--max-unseen") + " (expected none for a run with model.python, which keeps no statistics of its columns)");
+            throw InvalidInputException.of("Invalid option: " + (report != null ? "--report" : "--max-unseen")
+                    + " (expected none for a run with model.python, which keeps no statistics of its columns)");
         }
         PythonScoring scoring = new PythonScoring(saved);
         return (session, table, input, destination) -> {
             Dataset<Row> rows = table.isEmpty()
                     ? scoring.testRows(session)
-                    : scoring.read(session, table.get(), dataFormat == null ? table.get().format() : dataFormat, note -> console.println(PlainLine.of("Note: " + note)));
+                    : scoring.read(
+                            session,
+                            table.get(),
+                            dataFormat == null ? table.get().format() : dataFormat,
+                            note -> console.println(PlainLine.of("Note: " + note)));
             List<String> lines = scoring.score(rows, keep, destination);
             destination.ifPresent(written -> console.println("Written to " + written));
             lines.forEach(console::println);

@@ -1,9 +1,8 @@
 package org.quorumsgd.engine;
 
-import java.util.Map;
-
 import com.sun.jna.Function;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.spark.TaskContext;

@@ -1,10 +1,9 @@
 package org.quorumsgd.engine;
 
-import org.quorumsgd.agent.LostObjectiveException;
-
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.function.Function;
+import org.quorumsgd.agent.LostObjectiveException;
 import org.quorumsgd.agent.Problem;
 
 /**

@@ -1,9 +1,7 @@
 package org.quorumsgd.engine;
 
-import java.util.concurrent.CancellationException;
-import org.quorumsgd.agent.LostObjectiveException;
-
 import java.util.List;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
@@ -11,6 +9,7 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.AgentState;
+import org.quorumsgd.agent.LostObjectiveException;
 import org.quorumsgd.agent.Problem;
 import org.quorumsgd.optimise.Optimiser;
 
@@ -50,7 +49,8 @@ final class PackedAgent {
 
     /** Lets it work once it has done what it was asked before; does not wait for it. */
     <R> CompletableFuture<R> let(Function<PrefetchingObjective, R> work) {
-        CompletableFuture<R> next = idle.thenApplyAsync(nothing -> LostObjectiveException.retrying(() -> use(work)), threads);
+        CompletableFuture<R> next =
+                idle.thenApplyAsync(nothing -> LostObjectiveException.retrying(() -> use(work)), threads);
         idle = next.handle((answer, failure) -> null);
         return next;
     }

@@ -73,7 +73,8 @@ record ShardedAgents(String runId, Broadcast<Problem> problem, AgentRules rules)
                             stored.velocity(),
                             stored.squares(),
                             stored.statistics(),
-                            stored.estimate(), stored.optimiserState());
+                            stored.estimate(),
+                            stored.optimiserState());
                     boolean felt = plan.fromQuorum() || plan.strength() != 0;
                     CommonSignal received =
                             felt ? new CommonSignal(inHand.quorum(signal.position()), signal.velocity()) : signal;

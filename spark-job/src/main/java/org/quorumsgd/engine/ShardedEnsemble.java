@@ -123,8 +123,9 @@ public final class ShardedEnsemble implements Ensemble {
                         : ShardedAgents.vectors(states.get(agent)));
         for (int i = 0; i < vectors.size(); i++) {
             int length = left.renewed().get(i);
-if (length > 0) {
-                vectors.set(i, new ShardedVector(ShardedAgents.group(groups, i, agent), agent, length, List.of(holder)));
+            if (length > 0) {
+                vectors.set(
+                        i, new ShardedVector(ShardedAgents.group(groups, i, agent), agent, length, List.of(holder)));
             }
         }
         return new AgentState(
@@ -134,7 +135,8 @@ if (length > 0) {
                 vectors.get(1),
                 vectors.get(2),
                 HeapVector.owning(left.report().statistics()),
-                vectors.get(3), vectors.get(4));
+                vectors.get(3),
+                vectors.get(4));
     }
 
     @Override

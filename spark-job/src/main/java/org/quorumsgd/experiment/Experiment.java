@@ -47,7 +47,9 @@ public record Experiment(
                     "at least one validation example, which selection.keep = best and selection.patience need");
         }
         problems.throwIfAny();
-        Configuration chosen = workload instanceof TableWorkload table ? table.configuration() : workload instanceof PythonWorkload python ? python.configuration() : configuration;
+        Configuration chosen = workload instanceof TableWorkload table
+                ? table.configuration()
+                : workload instanceof PythonWorkload python ? python.configuration() : configuration;
         return new Experiment(chosen, Objects.requireNonNull(workload, "workload"), topology);
     }
 

@@ -14,7 +14,8 @@ import org.quorumsgd.data.BatchSampler;
  * @param mappedBytes its rows of a table, which are memory-mapped files on the local disk
  * @param workerBytes its Python worker, which counts in a container but not against the limits of the JVM
  */
-public record MemoryEstimate(double heapBytes, double restingBytes, double nativeBytes, double mappedBytes, double workerBytes) {
+public record MemoryEstimate(
+        double heapBytes, double restingBytes, double nativeBytes, double mappedBytes, double workerBytes) {
     /** Old and new state (position, velocity), gradient, and the backend's copies of parameters and gradient. */
     private static final int VECTORS = 7;
 

@@ -1,32 +1,32 @@
 package org.quorumsgd.experiment;
 
-import org.quorumsgd.config.Algorithm;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import org.quorumsgd.arrow.ArrowPartitions;
-import org.quorumsgd.arrow.ArrowTable;
-import org.quorumsgd.config.Configuration;
-import org.quorumsgd.data.io.HadoopFiles;
-import org.quorumsgd.python.Interpreter;
-import org.apache.spark.api.java.JavaSparkContext;
-import org.quorumsgd.config.Keys;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import org.quorumsgd.model.ModelWriter;
-import org.quorumsgd.config.OptimiserName;
 import java.util.Optional;
-import org.quorumsgd.data.PerCommand;
+import org.apache.spark.api.java.JavaSparkContext;
+import org.apache.spark.sql.SparkSession;
+import org.quorumsgd.arrow.ArrowPartitions;
+import org.quorumsgd.arrow.ArrowTable;
+import org.quorumsgd.config.Algorithm;
+import org.quorumsgd.config.Configuration;
+import org.quorumsgd.config.Keys;
+import org.quorumsgd.config.OptimiserName;
 import org.quorumsgd.config.Problems;
+import org.quorumsgd.config.SuccessMeasure;
+import org.quorumsgd.data.PerCommand;
+import org.quorumsgd.data.io.HadoopFiles;
+import org.quorumsgd.model.ModelWriter;
+import org.quorumsgd.model.SavedRun;
+import org.quorumsgd.python.Interpreter;
 import org.quorumsgd.python.PythonCode;
 import org.quorumsgd.python.PythonProblem;
-import org.quorumsgd.model.SavedRun;
-import org.apache.spark.sql.SparkSession;
-import java.nio.charset.StandardCharsets;
-import org.quorumsgd.config.SuccessMeasure;
-import org.quorumsgd.table.TableData;
-import org.quorumsgd.reading.TableReading;
 import org.quorumsgd.python.Trial;
+import org.quorumsgd.reading.TableReading;
+import org.quorumsgd.table.TableData;
 
 /**
  * A PyTorch model from {@code model.python} on the rows of a table.
@@ -62,15 +62,24 @@ record PythonWorkload(
             JavaSparkContext context = JavaSparkContext.fromSparkContext(session.sparkContext());
             Interpreter interpreter = Interpreter.of(context.sc(), given);
             context.setJobDescription("quorum · trying the Python model");
-            Trial trial = TRIALS.get(hadoop, List.of(look, Trial.keyOf(given)), keys -> Trial.run(context, given, interpreter, code, table));
-            Configuration configuration = trial.findings().optimiser() == null ? given : given.forOptimiser(trial.findings().learningRate());
+            Trial trial = TRIALS.get(
+                    hadoop,
+                    List.of(look, Trial.keyOf(given)),
+                    keys -> Trial.run(context, given, interpreter, code, table));
+            Configuration configuration = trial.findings().optimiser() == null
+                    ? given
+                    : given.forOptimiser(trial.findings().learningRate());
             check(configuration, table, trial.findings());
             return new PythonWorkload(
                     configuration,
                     table,
                     interpreter,
                     earlier.map(trial::startedFrom).orElse(trial),
-                    earlier.map(run -> Map.of(given.value(Keys.START_FROM).orElseThrow() + "/" + run.card().file(), run.sha256(run.card().file()))).orElse(Map.of()),
+                    earlier.map(run -> Map.of(
+                                    given.value(Keys.START_FROM).orElseThrow() + "/"
+                                            + run.card().file(),
+                                    run.sha256(run.card().file())))
+                            .orElse(Map.of()),
                     hadoop);
         });
     }
@@ -78,16 +87,24 @@ record PythonWorkload(
     private static void check(Configuration configuration, ArrowTable table, Trial.Findings findings) {
         Problems problems = new Problems();
         if (!findings.reproducible() && configuration.value(Keys.PYTHON_REPRODUCIBLE)) {
-            problems.invalid("model", HIDDEN_STATE,
+            problems.invalid(
+                    "model",
+                    HIDDEN_STATE,
                     "no hidden state: keep what changes in a registered buffer, count steps with rows.step, and draw from the global generators of torch, random or numpy.random; python.reproducible = false trains it anyway");
         }
         if (findings.optimiser() == null && configuration.value(Keys.OPTIMISER_NAME) == OptimiserName.PYTHON) {
-            problems.invalid(configuration, Keys.OPTIMISER_NAME, "another one, because the model provides no optimizer");
+            problems.invalid(
+                    configuration, Keys.OPTIMISER_NAME, "another one, because the model provides no optimizer");
         }
         if (table.validationRows() == 0 && Rules.judgesAgents(configuration)) {
-            problems.invalid(configuration, Keys.DATA_VALIDATION_FRACTION, "more, so that there is at least one row to evaluate agents on");
+            problems.invalid(
+                    configuration,
+                    Keys.DATA_VALIDATION_FRACTION,
+                    "more, so that there is at least one row to evaluate agents on");
         }
-        if (configuration.value(Keys.ALGORITHM) == Algorithm.SD_QSGD && configuration.value(Keys.STATE_MEASURE) == SuccessMeasure.VALIDATION_ERROR && findings.layout().label() == null) {
+        if (configuration.value(Keys.ALGORITHM) == Algorithm.SD_QSGD
+                && configuration.value(Keys.STATE_MEASURE) == SuccessMeasure.VALIDATION_ERROR
+                && findings.layout().label() == null) {
             problems.invalid(configuration, Keys.STATE_MEASURE, "another one, because the model is no classifier");
         }
         problems.throwIfAny();
@@ -130,7 +147,8 @@ record PythonWorkload(
             warnings.add("The result is not reproducible, and a failure changes it: " + HIDDEN_STATE);
         }
         if (trial.findings().optimiser() != null && !usesOwnOptimiser()) {
-            warnings.add("The model's " + trial.findings().optimiser() + " is not used with optimiser.name = " + configuration.value(Keys.OPTIMISER_NAME).label());
+            warnings.add("The model's " + trial.findings().optimiser() + " is not used with optimiser.name = "
+                    + configuration.value(Keys.OPTIMISER_NAME).label());
         }
         return warnings;
     }
@@ -145,7 +163,11 @@ record PythonWorkload(
         double state = usesOwnOptimiser() ? 2.0 * Float.BYTES * trial.findings().optimiserFloats() : 0;
         double vectors = device().equals("cpu") ? (double) WORKER_VECTORS * Float.BYTES * parameters() : 0;
         return MemoryEstimate.of(parameters(), state, 0)
-                .withRows(configuration, table.trainingRows(), table.validationRows() + table.testRows(), table.rowBytes())
+                .withRows(
+                        configuration,
+                        table.trainingRows(),
+                        table.validationRows() + table.testRows(),
+                        table.rowBytes())
                 .withWorker(trial.findings().workerBytes() + vectors);
     }
 
@@ -166,7 +188,8 @@ record PythonWorkload(
 
     @Override
     public List<String> enable() {
-        return List.of("Python " + versions().get("python") + " (" + interpreter.executable() + "), PyTorch " + versions().get("pytorch") + " on " + device());
+        return List.of("Python " + versions().get("python") + " (" + interpreter.executable() + "), PyTorch "
+                + versions().get("pytorch") + " on " + device());
     }
 
     /** Runs that have their scratch directory in common share the rows in it. */
@@ -181,12 +204,15 @@ record PythonWorkload(
                 keys -> table.partition(session, agents, HadoopFiles.of(context.hadoopConfiguration()), scratch));
         Map<String, String> sha256 = new LinkedHashMap<>();
         sha256.put(TableWorkload.name(configuration), rows.sha256());
-        sha256.put("the model's shapes and frozen values", trial.findings().layout().sha256());
+        sha256.put(
+                "the model's shapes and frozen values",
+                trial.findings().layout().sha256());
         sha256.putAll(earlierSha256);
         Map<String, ModelWriter> files = new LinkedHashMap<>();
         byte[] reading = table.reading().toJson().getBytes(StandardCharsets.UTF_8);
         files.put(TableReading.NAME, (out, parameters, statistics) -> out.write(reading));
         files.putAll(trial.model().files());
-        return new LoadedWorkload(new PythonProblem(configuration, interpreter, trial, rows).checked(), sha256, files, Optional.empty());
+        return new LoadedWorkload(
+                new PythonProblem(configuration, interpreter, trial, rows).checked(), sha256, files, Optional.empty());
     }
 }

@@ -1,7 +1,5 @@
 package org.quorumsgd.experiment;
 
-import org.quorumsgd.python.PythonOptimiser;
-
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.AgentRules;
@@ -33,6 +31,7 @@ import org.quorumsgd.optimise.HeavyBall;
 import org.quorumsgd.optimise.Nesterov;
 import org.quorumsgd.optimise.Optimiser;
 import org.quorumsgd.optimise.Sgd;
+import org.quorumsgd.python.PythonOptimiser;
 import org.quorumsgd.quorum.Averaging;
 import org.quorumsgd.quorum.ExponentialAveraging;
 import org.quorumsgd.quorum.InstantMean;

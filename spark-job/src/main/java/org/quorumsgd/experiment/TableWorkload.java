@@ -128,11 +128,11 @@ record TableWorkload(
     }
 
     private String name() {
- return name(configuration);
-}
+        return name(configuration);
+    }
 
-/** Returns the name of the table, or the last part of its path. */
-static String name(Configuration configuration) {
+    /** Returns the name of the table, or the last part of its path. */
+    static String name(Configuration configuration) {
         return configuration.value(Keys.DATA_TABLE).orElseGet(() -> {
             String path = configuration.value(Keys.DATA_PATH).orElse("table").replaceAll("/+$", "");
             return path.substring(path.lastIndexOf('/') + 1);

@@ -1,7 +1,5 @@
 package org.quorumsgd.experiment;
 
-import org.quorumsgd.config.ProblemName;
-
 import java.util.List;
 import java.util.Map;
 import org.apache.spark.api.java.JavaSparkContext;
@@ -9,6 +7,7 @@ import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.DataFormat;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
+import org.quorumsgd.config.ProblemName;
 import org.quorumsgd.model.ModelFamily;
 import org.quorumsgd.run.Manifest;
 
@@ -20,7 +19,8 @@ public interface Workload {
      * @throws InvalidInputException with every problem of data and model
      */
     static Workload prepare(Configuration configuration, org.apache.hadoop.conf.Configuration hadoop) {
-        if (configuration.value(Keys.PROBLEM) == ProblemName.IMAGES && configuration.value(Keys.MODEL_PYTHON).isPresent()) {
+        if (configuration.value(Keys.PROBLEM) == ProblemName.IMAGES
+                && configuration.value(Keys.MODEL_PYTHON).isPresent()) {
             return PythonWorkload.prepare(configuration, hadoop);
         }
         return switch (configuration.value(Keys.PROBLEM)) {

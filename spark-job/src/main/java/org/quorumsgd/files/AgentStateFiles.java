@@ -42,7 +42,7 @@ public final class AgentStateFiles {
                 ifWritten(fileSystem, new Path(path, name(agent, "squares"))),
                 vector(fileSystem, new Path(path, name(agent, "statistics"))),
                 ifWritten(fileSystem, new Path(path, name(agent, "estimate"))),
-ifWritten(fileSystem, new Path(path, name(agent, "optimiser"))));
+                ifWritten(fileSystem, new Path(path, name(agent, "optimiser"))));
     }
 
     private static Map<String, float[]> vectors(AgentState state) {

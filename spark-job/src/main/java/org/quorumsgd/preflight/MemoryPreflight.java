@@ -85,7 +85,11 @@ public record MemoryPreflight(
         double more = (experiment.keepsSquares() ? oldAndNew : 0)
                 + (experiment.compresses() ? oldAndNew + experiment.bytesOfAnAgent() : 0);
         return new MemoryEstimate(
-                agent.heapBytes() + more, agent.restingBytes(), agent.nativeBytes(), agent.mappedBytes(), agent.workerBytes());
+                agent.heapBytes() + more,
+                agent.restingBytes(),
+                agent.nativeBytes(),
+                agent.mappedBytes(),
+                agent.workerBytes());
     }
 
     /**
@@ -148,7 +152,8 @@ public record MemoryPreflight(
     }
 
     private String offHeap() {
-        return (agent.workerBytes() > 0 ? "Python workers" : "off-heap memory") + (countedRowBytes() > 0 ? " and memory-mapped rows" : "");
+        return (agent.workerBytes() > 0 ? "Python workers" : "off-heap memory")
+                + (countedRowBytes() > 0 ? " and memory-mapped rows" : "");
     }
 
     /** What certainly cannot fit. */

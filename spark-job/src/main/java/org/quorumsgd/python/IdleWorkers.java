@@ -1,10 +1,10 @@
 package org.quorumsgd.python;
 
-import java.util.UUID;
 import java.util.ArrayList;
-import java.util.concurrent.CompletableFuture;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /** The scoring workers that wait in this JVM for the next partition, because starting one takes seconds. */
@@ -18,7 +18,9 @@ final class IdleWorkers {
     private IdleWorkers() {}
 
     static synchronized Optional<Worker> take(UUID model) {
-        Optional<Idle> found = IDLE.stream().filter(idle -> idle.model.equals(model) && idle.worker.isAlive()).findFirst();
+        Optional<Idle> found = IDLE.stream()
+                .filter(idle -> idle.model.equals(model) && idle.worker.isAlive())
+                .findFirst();
         found.ifPresent(IDLE::remove);
         return found.map(Idle::worker);
     }

@@ -1,27 +1,26 @@
 package org.quorumsgd.python;
 
-import java.util.ArrayList;
-import org.quorumsgd.engine.AssignedGpu;
-import java.util.stream.Collectors;
-import org.quorumsgd.config.Configuration;
-import java.io.IOException;
-import org.quorumsgd.config.InvalidInputException;
-import org.quorumsgd.config.Keys;
-import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.regex.Pattern;
-import java.io.Serializable;
-import org.apache.spark.SparkConf;
-import org.apache.spark.SparkContext;
-import java.util.stream.Stream;
-import java.util.TreeMap;
-
 import java.io.File;
+import java.io.IOException;
+import java.io.Serializable;
 import java.net.JarURLConnection;
 import java.net.URISyntaxException;
 import java.net.URL;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.spark.SparkConf;
+import org.apache.spark.SparkContext;
 import org.apache.spark.SparkFiles;
+import org.quorumsgd.config.Configuration;
+import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.config.Keys;
+import org.quorumsgd.engine.AssignedGpu;
 
 /**
  * How executors start Python. As in pyspark, the driver chooses the executable and the executors resolve it.
@@ -30,7 +29,8 @@ import org.apache.spark.SparkFiles;
  * @param fallbackPath directories of the driver in which modules are looked for last
  * @param device {@code python.device}
  */
-public record Interpreter(String executable, Map<String, String> environment, List<String> fallbackPath, int threads, String device)
+public record Interpreter(
+        String executable, Map<String, String> environment, List<String> fallbackPath, int threads, String device)
         implements Serializable {
     /** The local properties by which pyspark names its executable, which the JVM's environment may not know, and its {@code sys.path}. */
     private static final String EXECUTABLE = "quorum.python.executable";
@@ -42,21 +42,33 @@ public record Interpreter(String executable, Map<String, String> environment, Li
     /** Chooses the interpreter on the driver, and distributes the files of {@code --py-files}. */
     public static Interpreter of(SparkContext context, Configuration configuration) {
         SparkConf conf = context.getConf();
-        String executable = Stream.of(context.getLocalProperty(EXECUTABLE), conf.get("spark.pyspark.python", null), System.getenv("PYSPARK_PYTHON"))
+        String executable = Stream.of(
+                        context.getLocalProperty(EXECUTABLE),
+                        conf.get("spark.pyspark.python", null),
+                        System.getenv("PYSPARK_PYTHON"))
                 .filter(name -> name != null && !name.isBlank())
                 .findFirst()
                 .orElse("python3");
         Map<String, String> environment = new TreeMap<>();
         List<String> path = new ArrayList<>();
         if (context.isLocal()) {
-            Stream.of(conf.getAllWithPrefix("spark.executorEnv.")).forEach(entry -> environment.put(entry._1(), entry._2()));
-            path.addAll(List.of(Objects.requireNonNullElse(context.getLocalProperty(PATH), "").split(File.pathSeparator)));
+            Stream.of(conf.getAllWithPrefix("spark.executorEnv."))
+                    .forEach(entry -> environment.put(entry._1(), entry._2()));
+            path.addAll(List.of(Objects.requireNonNullElse(context.getLocalProperty(PATH), "")
+                    .split(File.pathSeparator)));
         }
         // Spark does this only for Python applications, and on YARN.
         if (!context.master().startsWith("yarn") && context.getLocalProperty(EXECUTABLE) == null) {
-            Stream.of(conf.get("spark.submit.pyFiles", "").split(",")).filter(file -> !file.isBlank()).forEach(context::addFile);
+            Stream.of(conf.get("spark.submit.pyFiles", "").split(","))
+                    .filter(file -> !file.isBlank())
+                    .forEach(context::addFile);
         }
-        return new Interpreter(executable, environment, path, configuration.value(Keys.PYTHON_THREADS), configuration.value(Keys.PYTHON_DEVICE));
+        return new Interpreter(
+                executable,
+                environment,
+                path,
+                configuration.value(Keys.PYTHON_THREADS),
+                configuration.value(Keys.PYTHON_DEVICE));
     }
 
     /** Starts a worker in this executor's working directory, against which the executables of {@code --archives} resolve. */
@@ -67,18 +79,27 @@ public record Interpreter(String executable, Map<String, String> environment, Li
         Map<String, String> gpu = AssignedGpu.environment();
         variables.putAll(gpu);
         File sparkFiles = new File(SparkFiles.getRootDirectory());
-        variables.put("PYTHONPATH", joined(Stream.of(ownCode(), sparkFiles.getPath(), joined(archives(sparkFiles)), variables.getOrDefault("PYTHONPATH", ""))));
-        Stream<String> pyspark = Stream.ofNullable(variables.get("SPARK_HOME")).flatMap(home -> archives(new File(home, "python/lib")));
+        variables.put(
+                "PYTHONPATH",
+                joined(Stream.of(
+                        ownCode(),
+                        sparkFiles.getPath(),
+                        joined(archives(sparkFiles)),
+                        variables.getOrDefault("PYTHONPATH", ""))));
+        Stream<String> pyspark =
+                Stream.ofNullable(variables.get("SPARK_HOME")).flatMap(home -> archives(new File(home, "python/lib")));
         variables.put("QUORUM_FALLBACK_PATH", joined(Stream.concat(fallbackPath.stream(), pyspark)));
         variables.put("QUORUM_DEVICE", !device.equals("auto") ? device : gpu.isEmpty() ? "cpu" : "cuda");
-        Stream.of("OMP_NUM_THREADS", "MKL_NUM_THREADS", "OPENBLAS_NUM_THREADS").forEach(name -> variables.put(name, Integer.toString(threads)));
+        Stream.of("OMP_NUM_THREADS", "MKL_NUM_THREADS", "OPENBLAS_NUM_THREADS")
+                .forEach(name -> variables.put(name, Integer.toString(threads)));
         variables.put("PYTHONHASHSEED", "0");
         variables.put("PYTHONUNBUFFERED", "1");
         variables.putIfAbsent("CUBLAS_WORKSPACE_CONFIG", ":4096:8");
         try {
             return builder.start();
         } catch (IOException e) {
-            throw InvalidInputException.of("Invalid Python: " + executable + " (expected an executable on every executor; spark.pyspark.python or PYSPARK_PYTHON names it)");
+            throw InvalidInputException.of("Invalid Python: " + executable
+                    + " (expected an executable on every executor; spark.pyspark.python or PYSPARK_PYTHON names it)");
         }
     }
 
@@ -87,12 +108,17 @@ public record Interpreter(String executable, Map<String, String> environment, Li
     }
 
     private static Stream<String> archives(File directory) {
-        return Stream.ofNullable(directory.listFiles()).flatMap(Stream::of).map(File::getPath).filter(ARCHIVE.asMatchPredicate()).sorted();
+        return Stream.ofNullable(directory.listFiles())
+                .flatMap(Stream::of)
+                .map(File::getPath)
+                .filter(ARCHIVE.asMatchPredicate())
+                .sorted();
     }
 
     /** Returns the jar or directory with the worker's code, which therefore always has the version of these classes. */
     private static String ownCode() {
-        URL worker = Objects.requireNonNull(Interpreter.class.getResource("/" + WORKER), WORKER + " is not on the class path");
+        URL worker = Objects.requireNonNull(
+                Interpreter.class.getResource("/" + WORKER), WORKER + " is not on the class path");
         try {
             if (worker.openConnection() instanceof JarURLConnection jar) {
                 return new File(jar.getJarFileURL().toURI()).getPath();

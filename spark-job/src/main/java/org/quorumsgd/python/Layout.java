@@ -1,21 +1,20 @@
 package org.quorumsgd.python;
 
-import java.nio.FloatBuffer;
-import org.quorumsgd.vector.HeapVector;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.Serializable;
+import java.nio.FloatBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import java.io.OutputStream;
+import org.quorumsgd.agent.Model;
 import org.quorumsgd.agent.ParameterBlock;
 import org.quorumsgd.run.QuorumHash;
-import java.io.Serializable;
-import java.nio.charset.StandardCharsets;
-import java.util.stream.Stream;
-
-import org.quorumsgd.agent.Model;
 import org.quorumsgd.run.Safetensors;
+import org.quorumsgd.vector.HeapVector;
 
 /**
  * What a PyTorch model consists of, as the trial has found it. Every later worker must build the same model.
@@ -42,7 +41,10 @@ public record Layout(
 
     List<ParameterBlock> blocks() {
         return parameters.stream()
-                .map(tensor -> new ParameterBlock(tensor.name(), (int) tensor.length(), tensor.shape().size() >= 2 ? ParameterBlock.Kind.WEIGHT : ParameterBlock.Kind.OTHER))
+                .map(tensor -> new ParameterBlock(
+                        tensor.name(),
+                        (int) tensor.length(),
+                        tensor.shape().size() >= 2 ? ParameterBlock.Kind.WEIGHT : ParameterBlock.Kind.OTHER))
                 .toList();
     }
 
@@ -56,12 +58,16 @@ public record Layout(
     }
 
     private static int length(List<Safetensors.Tensor> tensors) {
-        return Math.toIntExact(tensors.stream().mapToLong(Safetensors.Tensor::length).sum());
+        return Math.toIntExact(
+                tensors.stream().mapToLong(Safetensors.Tensor::length).sum());
     }
 
     /** Writes parameters and buffers as safetensors, under their names in the module. */
     void write(OutputStream out, Model model) throws IOException {
-        float[] values = FloatBuffer.allocate(length(tensors())).put(model.parameters().hostValues()).put(model.statistics().hostValues()).array();
+        float[] values = FloatBuffer.allocate(length(tensors()))
+                .put(model.parameters().hostValues())
+                .put(model.statistics().hostValues())
+                .array();
         Safetensors.write(out, tensors(), Map.of("format", "pt"), values);
     }
 

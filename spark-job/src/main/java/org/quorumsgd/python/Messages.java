@@ -1,26 +1,23 @@
 package org.quorumsgd.python;
 
-import java.util.ArrayList;
+import com.fasterxml.jackson.core.json.JsonReadFeature;
+import com.fasterxml.jackson.core.json.JsonWriteFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.ByteArrayOutputStream;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import org.quorumsgd.config.InvalidInputException;
-import com.fasterxml.jackson.databind.JsonNode;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
-
-import com.fasterxml.jackson.core.json.JsonReadFeature;
-import com.fasterxml.jackson.core.json.JsonWriteFeature;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import java.io.BufferedOutputStream;
-import java.io.DataInputStream;
-import java.io.EOFException;
+import org.quorumsgd.config.InvalidInputException;
 
 /**
  * The format of the messages to and from a worker, whose other half is {@code channel.py}. A message is one line of JSON. An array of
@@ -36,7 +33,8 @@ final class Messages {
 
     private final DataInputStream in;
     private final OutputStream out;
-    private final ByteBuffer chunk = ByteBuffer.allocate(Float.BYTES * CHUNK_FLOATS).order(ByteOrder.nativeOrder());
+    private final ByteBuffer chunk =
+            ByteBuffer.allocate(Float.BYTES * CHUNK_FLOATS).order(ByteOrder.nativeOrder());
 
     Messages(InputStream in, OutputStream out) {
         this.in = new DataInputStream(in);
@@ -47,9 +45,10 @@ final class Messages {
     void write(String function, boolean answered, @Nullable Object... arguments) throws IOException {
         List<@Nullable Object> line = new ArrayList<>(List.of(function, answered));
         for (Object argument : arguments) {
-            line.add(argument instanceof float[] floats
-                    ? Map.of("floats", floats.length)
-                    : argument instanceof byte[] bytes ? Map.of("bytes", bytes.length) : argument);
+            line.add(
+                    argument instanceof float[] floats
+                            ? Map.of("floats", floats.length)
+                            : argument instanceof byte[] bytes ? Map.of("bytes", bytes.length) : argument);
         }
         out.write(JSON.writeValueAsBytes(line));
         out.write('\n');

@@ -1,28 +1,27 @@
 package org.quorumsgd.python;
 
-import java.util.UUID;
-import java.util.ArrayList;
-import java.util.Arrays;
-import org.quorumsgd.arrow.ArrowInput;
-import org.quorumsgd.arrow.ArrowOutput;
-import org.apache.spark.broadcast.Broadcast;
-import java.util.Collections;
-import java.util.stream.IntStream;
-import org.apache.spark.sql.catalyst.InternalRow;
-import java.util.Iterator;
-import org.quorumsgd.config.Keys;
-import java.util.List;
-import java.io.Serializable;
-import org.apache.spark.sql.types.StructType;
-import org.apache.spark.TaskContext;
-
 import com.esotericsoftware.kryo.DefaultSerializer;
 import com.esotericsoftware.kryo.serializers.JavaSerializer;
+import java.io.Serializable;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.IntStream;
+import org.apache.spark.TaskContext;
 import org.apache.spark.api.java.function.FlatMapFunction;
+import org.apache.spark.broadcast.Broadcast;
+import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.expressions.JoinedRow;
 import org.apache.spark.sql.catalyst.expressions.UnsafeProjection;
 import org.apache.spark.sql.catalyst.expressions.UnsafeRow;
+import org.apache.spark.sql.types.StructType;
 import org.apache.spark.util.TaskCompletionListener;
+import org.quorumsgd.arrow.ArrowInput;
+import org.quorumsgd.arrow.ArrowOutput;
+import org.quorumsgd.config.Keys;
 
 /**
  * Appends a model's predictions to the rows of a partition.
@@ -50,7 +49,10 @@ record Predictions(Broadcast<Sent> sent, Interpreter interpreter, StructType inp
         TrainedModule trained = sent.value().trained;
         return Worker.start(interpreter, worker -> {
             trained.model().build(worker);
-            worker.send("restore", trained.values().parameters().hostValues(), trained.values().statistics().hostValues());
+            worker.send(
+                    "restore",
+                    trained.values().parameters().hostValues(),
+                    trained.values().statistics().hostValues());
             return worker;
         });
     }
@@ -110,16 +112,21 @@ record Predictions(Broadcast<Sent> sent, Interpreter interpreter, StructType inp
             do {
                 InternalRow row = rows.next();
                 UnsafeRow keptRow = copyKept.apply(row).copy();
-                UnsafeRow sentRow = copyValues.apply(row.getStruct(kept, values.size())).copy();
+                UnsafeRow sentRow =
+                        copyValues.apply(row.getStruct(kept, values.size())).copy();
                 keptRows.add(keptRow);
                 sentRows.add(sentRow);
                 bytes += keptRow.getSizeInBytes() + sentRow.getSizeInBytes();
-            } while (rows.hasNext() && (sentRows.size() % batchSize != 0 || (bytes < CALL_BYTES && sentRows.size() < CALL_ROWS)));
+            } while (rows.hasNext()
+                    && (sentRows.size() % batchSize != 0 || (bytes < CALL_BYTES && sentRows.size() < CALL_ROWS)));
             sound = false;
-            byte[] answer = worker.ask(byte[].class, "predict", ArrowOutput.bytes(values, sentRows), batchSize, predictionSchema);
+            byte[] answer = worker.ask(
+                    byte[].class, "predict", ArrowOutput.bytes(values, sentRows), batchSize, predictionSchema);
             sound = true;
             List<UnsafeRow> predicted = ArrowInput.rows(answer, copyPrediction);
-            return IntStream.range(0, keptRows.size()).<InternalRow>mapToObj(i -> new JoinedRow(keptRows.get(i), predicted.get(i))).iterator();
+            return IntStream.range(0, keptRows.size())
+                    .<InternalRow>mapToObj(i -> new JoinedRow(keptRows.get(i), predicted.get(i)))
+                    .iterator();
         }
     }
 }

@@ -1,18 +1,17 @@
 package org.quorumsgd.python;
 
-import org.quorumsgd.config.Configuration;
 import java.io.IOException;
 import java.io.InputStream;
-import org.quorumsgd.config.InvalidInputException;
-import org.quorumsgd.config.Keys;
+import java.io.Serializable;
 import java.util.List;
-import java.util.regex.Matcher;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.io.Serializable;
-
 import org.apache.hadoop.fs.Path;
+import org.quorumsgd.config.Configuration;
+import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.config.Keys;
 
 /**
  * The user's code, as {@code model.python} names it.
@@ -36,10 +35,12 @@ public record PythonCode(String reference, byte[] content, List<String> argument
         try {
             Path path = new Path(Objects.requireNonNullElse(file.group(1), given));
             try (InputStream in = path.getFileSystem(hadoop).open(path)) {
-                return new PythonCode(path.getName() + Objects.requireNonNullElse(file.group(2), ""), in.readAllBytes(), arguments);
+                return new PythonCode(
+                        path.getName() + Objects.requireNonNullElse(file.group(2), ""), in.readAllBytes(), arguments);
             }
         } catch (IOException | IllegalArgumentException e) {
-            throw InvalidInputException.of("Invalid " + Keys.MODEL_PYTHON.name() + ": " + given + " (expected a file that can be read; " + e.getMessage() + ")");
+            throw InvalidInputException.of("Invalid " + Keys.MODEL_PYTHON.name() + ": " + given
+                    + " (expected a file that can be read; " + e.getMessage() + ")");
         }
     }
 

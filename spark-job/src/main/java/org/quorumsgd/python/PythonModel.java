@@ -1,20 +1,19 @@
 package org.quorumsgd.python;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.io.InputStream;
-import org.quorumsgd.config.InvalidInputException;
-import com.fasterxml.jackson.databind.JsonNode;
+import java.io.Serializable;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.quorumsgd.run.ModelCard;
-import org.quorumsgd.model.ModelWriter;
 import java.util.Optional;
-import org.quorumsgd.model.SavedRun;
-import java.io.Serializable;
 import org.apache.spark.sql.types.StructType;
-
 import org.quorumsgd.agent.Model;
+import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.model.ModelWriter;
+import org.quorumsgd.model.SavedRun;
+import org.quorumsgd.run.ModelCard;
 
 /**
  * A PyTorch model without its trained values.
@@ -23,7 +22,8 @@ import org.quorumsgd.agent.Model;
  * @param predictions the columns that its {@code predict} returns; none if it has no such function
  * @param versions of Python and PyTorch in the trial
  */
-public record PythonModel(PythonCode code, Layout layout, List<String> columns, StructType predictions, Map<String, String> versions)
+public record PythonModel(
+        PythonCode code, Layout layout, List<String> columns, StructType predictions, Map<String, String> versions)
         implements Serializable {
     /** The family in {@code model.json}. */
     public static final String FAMILY = "python";
@@ -34,7 +34,13 @@ public record PythonModel(PythonCode code, Layout layout, List<String> columns, 
 
     /** The content of {@code python.json}, which {@code saved.py} reads too. */
     record Description(
-            int version, String code, List<String> arguments, Layout layout, List<String> columns, String predictions, Map<String, String> versions) {}
+            int version,
+            String code,
+            List<String> arguments,
+            Layout layout,
+            List<String> columns,
+            String predictions,
+            Map<String, String> versions) {}
 
     /** Lets an agent's worker build the model. It refuses if its versions or its model differ from those of the trial. */
     void open(Worker worker) {
@@ -50,12 +56,26 @@ public record PythonModel(PythonCode code, Layout layout, List<String> columns, 
     /** Returns what writes each of a run's model files, by the file's name. The card comes last, so a directory with a card is complete. */
     public Map<String, ModelWriter> files() {
         Map<String, ModelWriter> files = new LinkedHashMap<>();
-        PythonCode.savedAs(code.reference()).ifPresent(name -> files.put(name, (out, parameters, statistics) -> out.write(code.content())));
+        PythonCode.savedAs(code.reference())
+                .ifPresent(name -> files.put(name, (out, parameters, statistics) -> out.write(code.content())));
         files.put(WEIGHTS, (out, parameters, statistics) -> layout.write(out, new Model(parameters, statistics)));
-        files.put(DESCRIPTION, (out, parameters, statistics) -> out.write(Messages.JSON.writerWithDefaultPrettyPrinter().writeValueAsBytes(
-                new Description(VERSION, code.reference(), code.arguments(), layout, columns, predictions.toDDL(), versions))));
-        files.put(ModelCard.NAME, (out, parameters, statistics) -> out.write(
-                ModelCard.ofTable(WEIGHTS, columns.size(), List.of()).describing(FAMILY, 1, null).toJson()));
+        files.put(
+                DESCRIPTION,
+                (out, parameters, statistics) -> out.write(Messages.JSON
+                        .writerWithDefaultPrettyPrinter()
+                        .writeValueAsBytes(new Description(
+                                VERSION,
+                                code.reference(),
+                                code.arguments(),
+                                layout,
+                                columns,
+                                predictions.toDDL(),
+                                versions))));
+        files.put(
+                ModelCard.NAME,
+                (out, parameters, statistics) -> out.write(ModelCard.ofTable(WEIGHTS, columns.size(), List.of())
+                        .describing(FAMILY, 1, null)
+                        .toJson()));
         return files;
     }
 
@@ -70,11 +90,13 @@ public record PythonModel(PythonCode code, Layout layout, List<String> columns, 
         try (InputStream in = run.directory().open(DESCRIPTION)) {
             JsonNode json = Messages.JSON.readTree(in);
             if (json.path("version").asInt() != VERSION) {
-                throw InvalidInputException.of("Invalid version of " + path + ": " + json.path("version") + " (expected " + VERSION + "; a later Quorum reads it)");
+                throw InvalidInputException.of("Invalid version of " + path + ": " + json.path("version")
+                        + " (expected " + VERSION + "; a later Quorum reads it)");
             }
             saved = Messages.JSON.treeToValue(json, Description.class);
         } catch (com.fasterxml.jackson.core.JacksonException | java.io.FileNotFoundException e) {
-            throw InvalidInputException.of("Invalid " + path + ": missing or damaged (expected the file that training wrote)");
+            throw InvalidInputException.of(
+                    "Invalid " + path + ": missing or damaged (expected the file that training wrote)");
         }
         byte[] content = new byte[0];
         Optional<String> file = PythonCode.savedAs(saved.code);
@@ -94,7 +116,8 @@ public record PythonModel(PythonCode code, Layout layout, List<String> columns, 
     /** @throws InvalidInputException if the run has not saved the parameters and buffers of this model */
     Model values(SavedRun run) throws IOException {
         if (!FAMILY.equals(run.card().family())) {
-            throw InvalidInputException.of("Invalid run: " + run.directory().path() + " (expected one that was trained with model.python)");
+            throw InvalidInputException.of(
+                    "Invalid run: " + run.directory().path() + " (expected one that was trained with model.python)");
         }
         try (InputStream in = run.directory().open(WEIGHTS)) {
             return layout.read(run.directory().path() + "/" + WEIGHTS, in);

@@ -1,28 +1,27 @@
 package org.quorumsgd.python;
 
-import org.quorumsgd.arrow.ArrowPartitions;
-import org.quorumsgd.data.BatchSampler;
-import org.quorumsgd.config.Configuration;
-import org.quorumsgd.data.io.DataFile;
-import org.quorumsgd.data.DistinctRows;
-import org.quorumsgd.agent.EvaluationSums;
-import java.nio.file.Files;
 import java.io.IOException;
 import java.io.InputStream;
-import org.quorumsgd.config.Keys;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
+import org.apache.spark.SparkEnv;
+import org.quorumsgd.agent.EvaluationSums;
+import org.quorumsgd.agent.Model;
 import org.quorumsgd.agent.Objective;
 import org.quorumsgd.agent.ParameterBlock;
+import org.quorumsgd.agent.Residence;
+import org.quorumsgd.agent.Split;
+import org.quorumsgd.arrow.ArrowPartitions;
+import org.quorumsgd.config.Configuration;
+import org.quorumsgd.config.Keys;
+import org.quorumsgd.data.BatchSampler;
+import org.quorumsgd.data.DistinctRows;
+import org.quorumsgd.data.io.DataFile;
 import org.quorumsgd.random.Purpose;
 import org.quorumsgd.random.RandomStreams;
-import org.quorumsgd.agent.Residence;
-import org.apache.spark.SparkEnv;
-import org.quorumsgd.agent.Split;
-import java.io.UncheckedIOException;
-
 import org.quorumsgd.vector.Vector;
-import org.quorumsgd.agent.Model;
-import java.nio.file.Path;
 
 /** The loss of a PyTorch model on an agent's rows. Java chooses the minibatches and the random keys, and the worker computes. */
 final class PythonObjective implements Objective {
@@ -49,7 +48,8 @@ final class PythonObjective implements Objective {
         this.residence = new WorkerResidence(worker, problem.usesOwnOptimiser());
         this.streams = new RandomStreams(configuration.value(Keys.SEED));
         problem.trial().model().open(worker);
-        int size = map(TRAINING, problem.partitionsOf(agent).mapToObj(rows::training).toList());
+        int size = map(
+                TRAINING, problem.partitionsOf(agent).mapToObj(rows::training).toList());
         for (Split split : Split.values()) {
             map(split.label(), List.of(rows.heldOut(agent, split)));
         }
@@ -60,7 +60,8 @@ final class PythonObjective implements Objective {
                 epoch -> streams.stream(Purpose.SAMPLING, agent, epoch),
                 rows.agents(),
                 configuration.value(Keys.SHUFFLE));
-        int probed = (int) Math.min(size, (configuration.value(Keys.PROBE_BATCH_SIZE) + rows.agents() - 1L) / rows.agents());
+        int probed =
+                (int) Math.min(size, (configuration.value(Keys.PROBE_BATCH_SIZE) + rows.agents() - 1L) / rows.agents());
         this.probeRows = DistinctRows.of(streams.stream(Purpose.PROBE, agent, 0), size, probed);
     }
 
@@ -68,7 +69,12 @@ final class PythonObjective implements Objective {
     private int map(String name, List<DataFile> files) {
         int rows = 0;
         for (DataFile file : files) {
-            Path copy = SparkEnv.get().blockManager().diskBlockManager().createTempLocalBlock()._2().toPath();
+            Path copy = SparkEnv.get()
+                    .blockManager()
+                    .diskBlockManager()
+                    .createTempLocalBlock()
+                    ._2()
+                    .toPath();
             try (InputStream in = file.open()) {
                 try {
                     Files.copy(in, copy);
@@ -85,13 +91,15 @@ final class PythonObjective implements Objective {
 
     @Override
     public double gradient(long step, Vector parameters, Vector statistics, Vector gradient) {
-        return gradient(sampler.batch(step), step, streams.key(Purpose.LAYERS, agent, step), parameters, statistics, gradient);
+        return gradient(
+                sampler.batch(step), step, streams.key(Purpose.LAYERS, agent, step), parameters, statistics, gradient);
     }
 
     @Override
     public double probe(Vector parameters, Vector statistics, Vector gradient) {
         Vector moved = statistics.copy();
-        double loss = gradient(probeRows, 0, streams.key(Purpose.PROBE, agent, PROBE_LAYERS), parameters, moved, gradient);
+        double loss =
+                gradient(probeRows, 0, streams.key(Purpose.PROBE, agent, PROBE_LAYERS), parameters, moved, gradient);
         moved.free();
         return loss;
     }
@@ -99,7 +107,15 @@ final class PythonObjective implements Objective {
     private double gradient(int[] rows, long step, long key, Vector parameters, Vector statistics, Vector gradient) {
         WorkerVector buffers = statistics instanceof WorkerVector here ? here : residence.copyOf(statistics);
         WorkerVector result = gradient instanceof WorkerVector here ? here : residence.zeros(gradient.length());
-        double loss = worker.ask(Double.class, "gradient", rows, step, key, residence.operand(parameters), buffers.number(), result.number());
+        double loss = worker.ask(
+                Double.class,
+                "gradient",
+                rows,
+                step,
+                key,
+                residence.operand(parameters),
+                buffers.number(),
+                result.number());
         bringBack(buffers, statistics);
         bringBack(result, gradient);
         return loss;

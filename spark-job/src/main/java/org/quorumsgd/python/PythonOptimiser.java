@@ -1,9 +1,8 @@
 package org.quorumsgd.python;
 
-import org.quorumsgd.optimise.Optimiser;
-
-import org.quorumsgd.vector.Vector;
 import org.quorumsgd.optimise.Memory;
+import org.quorumsgd.optimise.Optimiser;
+import org.quorumsgd.vector.Vector;
 
 /** Lets the model's own {@code torch.optim} optimiser take the steps. Its state is in the worker, and in {@link AgentState#optimiserState}. */
 public record PythonOptimiser() implements Optimiser {

@@ -1,37 +1,43 @@
 package org.quorumsgd.python;
 
+import java.util.List;
+import java.util.stream.IntStream;
 import org.quorumsgd.agent.AgentState;
+import org.quorumsgd.agent.Model;
+import org.quorumsgd.agent.Objective;
+import org.quorumsgd.agent.ParameterBlock;
+import org.quorumsgd.agent.Problem;
 import org.quorumsgd.arrow.ArrowPartitions;
 import org.quorumsgd.config.Assignment;
 import org.quorumsgd.config.Configuration;
-import org.quorumsgd.vector.HeapVector;
-import java.util.stream.IntStream;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
-import java.util.List;
-import org.quorumsgd.agent.Objective;
 import org.quorumsgd.config.OptimiserName;
-import org.quorumsgd.agent.ParameterBlock;
-import org.quorumsgd.agent.Problem;
-
-import org.quorumsgd.agent.Model;
-import org.quorumsgd.vector.Vector;
+import org.quorumsgd.vector.HeapVector;
 
 /** A PyTorch model that is trained on Arrow rows, by one Python worker for each agent. */
-public record PythonProblem(Configuration configuration, Interpreter interpreter, Trial trial, ArrowPartitions rows) implements Problem {
+public record PythonProblem(Configuration configuration, Interpreter interpreter, Trial trial, ArrowPartitions rows)
+        implements Problem {
 
     /** @throws InvalidInputException if an agent would have no training row */
     public PythonProblem checked() {
-        if (IntStream.range(0, rows.agents()).anyMatch(agent -> partitionsOf(agent).mapToLong(rows::trainingRows).sum() == 0)) {
-            long all = IntStream.range(0, rows.agents()).mapToLong(rows::trainingRows).sum();
-            throw InvalidInputException.of("Invalid " + Keys.AGENTS.name() + ": " + rows.agents() + " (expected fewer for " + all + " training rows: one agent has none)");
+        if (IntStream.range(0, rows.agents())
+                .anyMatch(agent ->
+                        partitionsOf(agent).mapToLong(rows::trainingRows).sum() == 0)) {
+            long all = IntStream.range(0, rows.agents())
+                    .mapToLong(rows::trainingRows)
+                    .sum();
+            throw InvalidInputException.of("Invalid " + Keys.AGENTS.name() + ": " + rows.agents()
+                    + " (expected fewer for " + all + " training rows: one agent has none)");
         }
         return this;
     }
 
     /** Returns the partitions from which an agent draws its minibatches. */
     IntStream partitionsOf(int agent) {
-        return configuration.value(Keys.DATA_ASSIGNMENT) == Assignment.REPLICATE ? IntStream.range(0, rows.agents()) : IntStream.of(agent);
+        return configuration.value(Keys.DATA_ASSIGNMENT) == Assignment.REPLICATE
+                ? IntStream.range(0, rows.agents())
+                : IntStream.of(agent);
     }
 
     boolean usesOwnOptimiser() {
@@ -51,7 +57,12 @@ public record PythonProblem(Configuration configuration, Interpreter interpreter
     @Override
     public AgentState start(int agent) {
         Model start = trial.starts().get(agent % trial.starts().size());
-        return new AgentState(agent, 0, start.parameters(), HeapVector.zeros(usesOwnOptimiser() ? 0 : dimension()), start.statistics());
+        return new AgentState(
+                agent,
+                0,
+                start.parameters(),
+                HeapVector.zeros(usesOwnOptimiser() ? 0 : dimension()),
+                start.statistics());
     }
 
     @Override

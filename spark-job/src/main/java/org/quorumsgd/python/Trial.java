@@ -1,29 +1,28 @@
 package org.quorumsgd.python;
 
+import com.esotericsoftware.kryo.DefaultSerializer;
+import com.esotericsoftware.kryo.serializers.JavaSerializer;
+import java.io.IOException;
+import java.io.Serializable;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.apache.spark.api.java.JavaSparkContext;
+import org.apache.spark.sql.types.StructType;
+import org.jspecify.annotations.Nullable;
+import org.quorumsgd.agent.Model;
 import org.quorumsgd.arrow.ArrowInput;
 import org.quorumsgd.arrow.ArrowTable;
 import org.quorumsgd.config.Configuration;
-import org.quorumsgd.vector.HeapVector;
-import java.io.IOException;
 import org.quorumsgd.config.InvalidInputException;
-import org.apache.spark.api.java.JavaSparkContext;
 import org.quorumsgd.config.Keys;
-import java.util.List;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
+import org.quorumsgd.config.StartPoint;
+import org.quorumsgd.model.SavedRun;
 import org.quorumsgd.random.Purpose;
 import org.quorumsgd.random.RandomStreams;
-import org.quorumsgd.model.SavedRun;
-import java.io.Serializable;
-import org.quorumsgd.config.StartPoint;
-import java.util.stream.Stream;
-import org.apache.spark.sql.types.StructType;
-import java.io.UncheckedIOException;
-
-import com.esotericsoftware.kryo.DefaultSerializer;
-import com.esotericsoftware.kryo.serializers.JavaSerializer;
-import org.quorumsgd.agent.Model;
+import org.quorumsgd.vector.HeapVector;
 
 /**
  * What an executor finds when it builds the user's model and tries it on a few rows, before any training.
@@ -64,7 +63,14 @@ public record Trial(PythonModel model, Findings findings, List<Model> starts) im
     /** Returns what a trial depends on beside the table. One trial serves all configurations that are equal in it. */
     public static List<Object> keyOf(Configuration configuration) {
         return List.of(
-                Stream.of(Keys.MODEL_PYTHON, Keys.PYTHON_ARGUMENTS, Keys.PYTHON_THREADS, Keys.PYTHON_DEVICE, Keys.SEED, Keys.BATCH_SIZE, Keys.BATCH_SIZES)
+                Stream.of(
+                                Keys.MODEL_PYTHON,
+                                Keys.PYTHON_ARGUMENTS,
+                                Keys.PYTHON_THREADS,
+                                Keys.PYTHON_DEVICE,
+                                Keys.SEED,
+                                Keys.BATCH_SIZE,
+                                Keys.BATCH_SIZES)
                         .map(configuration::value)
                         .toList(),
                 starts(configuration));
@@ -79,18 +85,32 @@ public record Trial(PythonModel model, Findings findings, List<Model> starts) im
      *
      * @throws InvalidInputException if Python cannot be started, or the model is rejected or raises an exception
      */
-    public static Trial run(JavaSparkContext context, Configuration configuration, Interpreter interpreter, PythonCode code, ArrowTable table) {
+    public static Trial run(
+            JavaSparkContext context,
+            Configuration configuration,
+            Interpreter interpreter,
+            PythonCode code,
+            ArrowTable table) {
         byte[] sample = table.sample();
         List<String> columns = List.of(table.schema().fieldNames());
         Answer answer = context.parallelize(List.of(0), 1)
                 .map(task -> {
                     try {
-                        return new Answer(Worker.start(interpreter, worker -> here(worker, configuration, code, sample, columns)), List.of());
+                        return new Answer(
+                                Worker.start(interpreter, worker -> here(worker, configuration, code, sample, columns)),
+                                List.of());
                     } catch (InvalidInputException e) {
                         return new Answer(null, e.problems());
                     } catch (PythonException e) {
-                        String first = "Invalid model: " + e.getMessage().lines().reduce((before, last) -> last).orElse("") + " (expected code that runs on the training rows)";
-                        return new Answer(null, Stream.concat(Stream.of(first), e.getMessage().lines()).toList());
+                        String first = "Invalid model: "
+                                + e.getMessage()
+                                        .lines()
+                                        .reduce((before, last) -> last)
+                                        .orElse("") + " (expected code that runs on the training rows)";
+                        return new Answer(
+                                null,
+                                Stream.concat(Stream.of(first), e.getMessage().lines())
+                                        .toList());
                     }
                 })
                 .collect()
@@ -101,25 +121,35 @@ public record Trial(PythonModel model, Findings findings, List<Model> starts) im
         return answer.trial;
     }
 
-    private static Trial here(Worker worker, Configuration configuration, PythonCode code, byte[] sample, List<String> columns) {
+    private static Trial here(
+            Worker worker, Configuration configuration, PythonCode code, byte[] sample, List<String> columns) {
         RandomStreams streams = new RandomStreams(configuration.value(Keys.SEED));
-        int batchSize = configuration.value(Keys.BATCH_SIZES).stream().max(Integer::compare).orElse(configuration.value(Keys.BATCH_SIZE));
+        int batchSize = configuration.value(Keys.BATCH_SIZES).stream()
+                .max(Integer::compare)
+                .orElse(configuration.value(Keys.BATCH_SIZE));
         try (worker) {
             worker.send("build", code.reference(), code.content(), code.arguments(), streams.key(Purpose.START, 0, 0));
-            Findings findings = worker.ask(Findings.class, "trial", sample, batchSize, configuration.value(Keys.DATA_LABEL_COLUMN));
+            Findings findings =
+                    worker.ask(Findings.class, "trial", sample, batchSize, configuration.value(Keys.DATA_LABEL_COLUMN));
             StructType predictions = findings.predicts
                     ? ArrowInput.schema(worker.ask(byte[].class, "predict", sample, batchSize, null))
                     : new StructType();
             List<Model> starts = new ArrayList<>();
             for (int agent = 0; agent < starts(configuration); agent++) {
                 if (agent > 0) {
-                    worker.send("build", code.reference(), code.content(), code.arguments(), streams.key(Purpose.START, agent, 0));
+                    worker.send(
+                            "build",
+                            code.reference(),
+                            code.content(),
+                            code.arguments(),
+                            streams.key(Purpose.START, agent, 0));
                 }
                 starts.add(new Model(
                         HeapVector.owning(worker.ask(float[].class, "initial", findings.layout.parameters())),
                         HeapVector.owning(worker.ask(float[].class, "initial", findings.layout.buffers()))));
             }
-            return new Trial(new PythonModel(code, findings.layout, columns, predictions, findings.versions), findings, starts);
+            return new Trial(
+                    new PythonModel(code, findings.layout, columns, predictions, findings.versions), findings, starts);
         }
     }
 

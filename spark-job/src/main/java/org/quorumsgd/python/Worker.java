@@ -1,19 +1,18 @@
 package org.quorumsgd.python;
 
 import java.io.BufferedReader;
-import java.util.concurrent.CancellationException;
-import java.util.function.Function;
 import java.io.IOException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import org.quorumsgd.agent.LostObjectiveException;
-import org.jspecify.annotations.Nullable;
-import java.nio.charset.StandardCharsets;
-import java.util.concurrent.TimeUnit;
 import java.io.UncheckedIOException;
-
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.quorumsgd.agent.LostObjectiveException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A Python process that runs {@code worker.py} and is called through its standard input and output. It ends as soon as its input is
@@ -110,11 +109,13 @@ final class Worker implements AutoCloseable {
         }
         String message = "The Python worker " + process.pid() + " (" + executable + ") ended unexpectedly";
         if (!process.isAlive()) {
-            message += " with exit code " + process.exitValue() + (process.exitValue() == KILLED ? "; it was killed, perhaps for lack of memory" : "");
+            message += " with exit code " + process.exitValue()
+                    + (process.exitValue() == KILLED ? "; it was killed, perhaps for lack of memory" : "");
         }
         LOG.warn(message);
         synchronized (lastLines) {
-            return new LostObjectiveException(message + (lastLines.isEmpty() ? "" : ". Its last output:\n" + String.join("\n", lastLines)));
+            return new LostObjectiveException(
+                    message + (lastLines.isEmpty() ? "" : ". Its last output:\n" + String.join("\n", lastLines)));
         }
     }
 

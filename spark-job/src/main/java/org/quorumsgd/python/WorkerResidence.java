@@ -1,13 +1,12 @@
 package org.quorumsgd.python;
 
-import org.quorumsgd.agent.AgentState;
-import org.quorumsgd.vector.HeapVector;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
-import org.quorumsgd.agent.Residence;
-
-import org.quorumsgd.vector.Vector;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+import org.quorumsgd.agent.AgentState;
+import org.quorumsgd.agent.Residence;
+import org.quorumsgd.vector.HeapVector;
+import org.quorumsgd.vector.Vector;
 
 /**
  * An agent's vectors and the state of its optimiser on a worker's device. The result of a round stays there beside the copy that leaves. A
@@ -36,7 +35,12 @@ final class WorkerResidence implements Residence {
             return kept.here;
         }
         AgentState here = new AgentState(
-                state.agent(), state.step(), copyOf(state.position()), copyOf(state.velocity()), copyOf(state.squares()), copyOf(state.statistics()));
+                state.agent(),
+                state.step(),
+                copyOf(state.position()),
+                copyOf(state.velocity()),
+                copyOf(state.squares()),
+                copyOf(state.statistics()));
         if (ownOptimiser) {
             worker.send("load_optimizer", operand(state.optimiserState()));
         }
@@ -55,7 +59,9 @@ final class WorkerResidence implements Residence {
                 onHost(next.squares()),
                 onHost(next.statistics()),
                 HeapVector.zeros(0),
-                ownOptimiser ? HeapVector.owning(crossed(worker.ask(float[].class, "save_optimizer"))) : HeapVector.zeros(0));
+                ownOptimiser
+                        ? HeapVector.owning(crossed(worker.ask(float[].class, "save_optimizer")))
+                        : HeapVector.zeros(0));
         keep(left, next);
         return left;
     }
@@ -68,7 +74,9 @@ final class WorkerResidence implements Residence {
 
     private void keep(AgentState host, AgentState here) {
         if (kept != null) {
-            vectors(kept.here).stream().filter(old -> !vectors(here).contains(old)).forEach(Vector::free);
+            vectors(kept.here).stream()
+                    .filter(old -> !vectors(here).contains(old))
+                    .forEach(Vector::free);
         }
         kept = new Kept(host, here);
         stepped = false;
@@ -107,7 +115,9 @@ final class WorkerResidence implements Residence {
 
     /** Returns what stands for a vector in a call: its number if it is in this worker, and otherwise its values. */
     Object operand(Vector vector) {
-        return vector instanceof WorkerVector here && here.home() == this ? (Object) here.number() : crossed(vector.hostValues());
+        return vector instanceof WorkerVector here && here.home() == this
+                ? (Object) here.number()
+                : crossed(vector.hostValues());
     }
 
     float[] crossed(float[] values) {

@@ -1,7 +1,6 @@
 package org.quorumsgd.python;
 
 import org.quorumsgd.vector.HeapVector;
-
 import org.quorumsgd.vector.Vector;
 
 /** A vector that is a tensor on a worker's device, known here by its number. The operations are those of {@code vectors.py}. */

@@ -1,37 +1,36 @@
 package org.quorumsgd.score;
 
-import java.util.ArrayList;
-import org.quorumsgd.arrow.ArrowTable;
-import java.util.Collection;
-import java.util.stream.Collectors;
-import java.util.function.Consumer;
-import org.apache.spark.sql.types.DataTypes;
-import org.apache.spark.sql.Dataset;
-import org.quorumsgd.agent.EvaluationSums;
 import java.io.IOException;
-import org.apache.spark.sql.types.IntegralType;
-import org.apache.spark.sql.catalyst.InternalRow;
+import java.io.Serializable;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
-import org.jspecify.annotations.Nullable;
-import org.quorumsgd.reading.OpenedTable;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.apache.spark.TaskContext;
+import org.apache.spark.sql.Column;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Row;
+import org.apache.spark.sql.SaveMode;
+import org.apache.spark.sql.SparkSession;
+import org.apache.spark.sql.catalyst.InternalRow;
+import org.apache.spark.sql.functions;
+import org.apache.spark.sql.types.DataTypes;
+import org.apache.spark.sql.types.IntegralType;
+import org.apache.spark.sql.types.StructType;
+import org.apache.spark.util.CollectionAccumulator;
+import org.jspecify.annotations.Nullable;
+import org.quorumsgd.agent.EvaluationSums;
+import org.quorumsgd.arrow.ArrowTable;
+import org.quorumsgd.compat.SparkLine;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.model.SavedRun;
-import java.io.Serializable;
-import org.quorumsgd.compat.SparkLine;
-import org.apache.spark.sql.SparkSession;
-import org.apache.spark.sql.types.StructType;
-import org.quorumsgd.reading.TableOpener;
-import org.apache.spark.TaskContext;
 import org.quorumsgd.python.TrainedModule;
-
-import org.apache.spark.sql.Column;
-import org.apache.spark.sql.Row;
-import org.apache.spark.sql.functions;
-import org.apache.spark.sql.SaveMode;
-import org.apache.spark.util.CollectionAccumulator;
+import org.quorumsgd.reading.OpenedTable;
+import org.quorumsgd.reading.TableOpener;
 
 /** Applies the model of a run with {@code model.python} to a table, and counts the rows and a classifier's errors. */
 public final class PythonScoring {
@@ -53,7 +52,8 @@ public final class PythonScoring {
 
     /** Reads new rows as training read its own. */
     public Dataset<Row> read(SparkSession session, Table table, String format, Consumer<String> notes) {
-        OpenedTable opened = table.read(session, format, TableOpener.options(run.configuration(), format), run.reading());
+        OpenedTable opened =
+                table.read(session, format, TableOpener.options(run.configuration(), format), run.reading());
         opened.notes().forEach(notes);
         return opened.typed();
     }
@@ -63,27 +63,38 @@ public final class PythonScoring {
      *
      * @param keep the columns to write beside them; null keeps all but the binary ones
      */
-    public List<String> score(Dataset<Row> rows, @Nullable List<String> keep, Optional<ScoreDestination> destination) throws IOException {
+    public List<String> score(Dataset<Row> rows, @Nullable List<String> keep, Optional<ScoreDestination> destination)
+            throws IOException {
         List<String> present = List.of(rows.columns());
         List<String> names = keep != null
                 ? keep
-                : present.stream().filter(name -> !rows.schema().apply(name).dataType().equals(DataTypes.BinaryType)).toList();
+                : present.stream()
+                        .filter(name -> !rows.schema().apply(name).dataType().equals(DataTypes.BinaryType))
+                        .toList();
         Problems problems = new Problems();
-        names.stream().filter(name -> !present.contains(name)).forEach(name -> problems.invalid("column", name, "one of " + String.join(", ", present)));
+        names.stream()
+                .filter(name -> !present.contains(name))
+                .forEach(name -> problems.invalid("column", name, "one of " + String.join(", ", present)));
         problems.throwIfAny();
         Column label = Optional.ofNullable(trained.model().layout().label())
-                .filter(name -> present.contains(name) && rows.schema().apply(name).dataType() instanceof IntegralType)
+                .filter(name ->
+                        present.contains(name) && rows.schema().apply(name).dataType() instanceof IntegralType)
                 .map(Names::column)
                 .orElse(functions.lit(null));
         List<Column> kept = new ArrayList<>(List.of(label.cast("long").as(LABEL)));
         names.stream().distinct().map(Names::column).forEach(kept::add);
         Dataset<Row> scored = trained.apply(rows, kept, TrainedModule.PREDICTION);
 
-        CollectionAccumulator<Counts> counts = rows.sparkSession().sparkContext().collectionAccumulator();
+        CollectionAccumulator<Counts> counts =
+                rows.sparkSession().sparkContext().collectionAccumulator();
         StructType schema = scored.schema();
         Dataset<Row> counted = SparkLine.table(
                         rows.sparkSession(),
-                        scored.queryExecution().toRdd().toJavaRDD().mapPartitions(own -> counting(own, schema, counts)).rdd(),
+                        scored.queryExecution()
+                                .toRdd()
+                                .toJavaRDD()
+                                .mapPartitions(own -> counting(own, schema, counts))
+                                .rdd(),
                         schema)
                 .drop(LABEL);
         if (destination.isPresent()) {
@@ -105,7 +116,8 @@ public final class PythonScoring {
     }
 
     /** The label is the first column, and a classifier's scores are the last. */
-    private static Iterator<InternalRow> counting(Iterator<InternalRow> rows, StructType schema, CollectionAccumulator<Counts> all) {
+    private static Iterator<InternalRow> counting(
+            Iterator<InternalRow> rows, StructType schema, CollectionAccumulator<Counts> all) {
         Counts counts = new Counts();
         all.add(counts);
         int last = schema.size() - 1;
@@ -121,7 +133,8 @@ public final class PythonScoring {
                 counts.rows++;
                 if (!row.isNullAt(0)) {
                     counts.labelled++;
-                    counts.errors += EvaluationSums.mostProbable(row.getArray(last).toFloatArray()) == row.getLong(0) ? 0 : 1;
+                    counts.errors +=
+                            EvaluationSums.mostProbable(row.getArray(last).toFloatArray()) == row.getLong(0) ? 0 : 1;
                 }
                 return row;
             }
@@ -130,15 +143,21 @@ public final class PythonScoring {
 
     /** A partition that Spark has computed twice counts once. */
     private static List<String> report(List<Counts> all) {
-        Collection<Counts> distinct = all.stream().collect(Collectors.toMap(counts -> counts.partition, counts -> counts, (first, again) -> again)).values();
+        Collection<Counts> distinct = all.stream()
+                .collect(Collectors.toMap(counts -> counts.partition, counts -> counts, (first, again) -> again))
+                .values();
         long labelled = distinct.stream().mapToLong(counts -> counts.labelled).sum();
         List<String> lines = new ArrayList<>();
         if (labelled > 0) {
-            double error = distinct.stream().mapToDouble(counts -> counts.errors).sum() / labelled;
+            double error =
+                    distinct.stream().mapToDouble(counts -> counts.errors).sum() / labelled;
             lines.add(String.format(Locale.ROOT, "%,d rows with a label", labelled));
             lines.add(String.format(Locale.ROOT, "  %-18s %.4f", "error", error));
         }
-        lines.add(String.format(Locale.ROOT, "%,d rows scored", distinct.stream().mapToLong(counts -> counts.rows).sum()));
+        lines.add(String.format(
+                Locale.ROOT,
+                "%,d rows scored",
+                distinct.stream().mapToLong(counts -> counts.rows).sum()));
         return lines;
     }
 }

@@ -1,9 +1,8 @@
 package org.quorumsgd.session;
 
-import java.util.LinkedHashMap;
-
 import java.io.IOException;
 import java.time.Instant;
+import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;

@@ -18,7 +18,6 @@ import quorumsgd  # noqa: F401 (adds the jar to the session)
 ROOT = Path(__file__).resolve().parents[2]
 CONNECT = os.environ.get("QUORUM_TEST_SESSION") == "connect"
 
-os.environ.pop("SPARK_HOME", None)
 os.environ.update(
     PYSPARK_PYTHON=sys.executable,
     SPARK_LOCAL_IP="127.0.0.1",

@@ -162,9 +162,13 @@ public final class JobProcess implements AutoCloseable {
 
     /** Waits for the end. */
     public int exitCode() {
+        return exitCodeWithin(LIMIT);
+    }
+
+    int exitCodeWithin(Duration limit) {
         try {
-            if (!process.waitFor(LIMIT.toSeconds(), TimeUnit.SECONDS)) {
-                fail("still running after " + LIMIT + "\n" + logs());
+            if (!process.waitFor(limit.toSeconds(), TimeUnit.SECONDS)) {
+                fail("still running after " + limit + "\n" + logs());
             }
             return process.exitValue();
         } catch (InterruptedException e) {

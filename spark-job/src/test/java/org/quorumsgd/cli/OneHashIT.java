@@ -4,15 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.quorumsgd.driver.ExitCode;
 import org.quorumsgd.engine.SparkDefaults;
 
 /**
@@ -33,6 +35,9 @@ final class OneHashIT {
     private static final String OPTIMISED = SparkDefaults.OPTIMIZES_LATE
             + " -XX:CompileCommand=BackgroundCompilation,org.quorumsgd.cpu.*::*,false -XX:+UseSerialGC";
 
+    private static final int EMULATION_MINUTES = 40;
+
+    @Timeout(value = EMULATION_MINUTES, unit = TimeUnit.MINUTES)
     @ParameterizedTest
     @CsvSource({
         "17,  --add-modules=jdk.incubator.vector",
@@ -41,6 +46,7 @@ final class OneHashIT {
         "17,  ''",
         "25,  --add-modules=jdk.incubator.vector",
         "25,  --add-modules=jdk.incubator.vector -XX:UseAVX=2",
+        "25,  --add-modules=jdk.incubator.vector -XX:UseAVX=0",
         "25,  ''",
         "arm, --add-modules=jdk.incubator.vector"
     })
@@ -48,8 +54,15 @@ final class OneHashIT {
         List<String> java = new ArrayList<>(List.of(Objects.requireNonNull(JAVA.get(jvm))));
         java.addAll(List.of((OPTIMISED + " " + options).strip().split(" ", -1)));
         try (JobProcess job = PlainJava.start(directory, java, PlainJava.coreJar(), PlainJava.pinnedRun(directory))) {
-            job.endsWith(ExitCode.DONE);
+            assertThat(job.exitCodeWithin(Duration.ofMinutes(EMULATION_MINUTES)))
+                    .as(job.logs())
+                    .isZero();
             assertThat(job.out()).as(job.logs()).contains("train ends with 0");
+            // Without AVX there is no fused multiply-add for vectors.
+            boolean plain = options.isEmpty() || options.endsWith("UseAVX=0");
+            assertThat(job.out().contains("Java computes the network in plain loops"))
+                    .as(job.logs())
+                    .isEqualTo(plain);
         }
         assertThat(new RunFiles(directory.resolve("pinned")).summary().quorumSha256())
                 .isEqualTo(TablePresetTest.PINNED_SHA256);

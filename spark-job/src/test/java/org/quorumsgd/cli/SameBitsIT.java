@@ -142,6 +142,7 @@ final class SameBitsIT {
         assertThat(byLibtorch).as("it rounds otherwise").isNotEqualTo(byDeeplearning4j);
     }
 
+    @Tag("long")
     @Test
     void plainSparkSubmitGivesTheBitsOfTheOracle() throws IOException {
         Path configuration = write(LARGE);

@@ -91,7 +91,7 @@ final class YarnIT {
                 .isPositive();
     }
 
-    /** With the jar that YARN hands out. */
+    @Tag("long")
     @Test
     void clusterModeReadsIncludedFilesAndGivesTheBitsOfTheOracle() throws IOException {
         write("nightly/common.inc", SHORT);
@@ -103,14 +103,17 @@ final class YarnIT {
         assertThat(sha256("included")).isEqualTo(Oracle.sha256(configuration));
     }
 
+    /** Training uses the jar that YARN hands out, and a configuration that includes a file. */
     @Test
     void clusterModeTrainsOnATableAndScoresItAsLocalModeDoes() throws IOException {
         String model = "model { preset = mlp, hidden = [8] }";
         cluster.put(ClusterTable.write(directory.resolve("customers.csv")), "/data/customers.csv");
         String table = cluster.uri("/data/customers.csv");
-        Path configuration = write("table.conf", ClusterTable.configuration(table, model));
+        write("tables/common.inc", ClusterTable.configuration(table, model));
+        Path configuration = write("tables/run.conf", "include \"common.inc\"");
 
-        try (JobProcess job = quorum(ONE_EXECUTOR, train(configuration.toString(), "table"))) {
+        try (JobProcess job =
+                quorum(JobProcess.sparkOptions(), ONE_EXECUTOR, train(configuration.toString(), "table"))) {
             cluster.endsWith(job, ExitCode.DONE);
         }
         try (JobProcess job =

@@ -79,7 +79,17 @@ final class FaultMatrixIT {
     private Path directory;
 
     @Test
-    void executorsKilledAtWorkAfterACutAfterACheckpointAndTogether() throws IOException {
+    void executorsKilledAtWorkAndTogether() throws IOException {
+        killExecutorsAtWorkAndTogetherAround(List.of());
+    }
+
+    @Tag("long")
+    @Test
+    void soAfterACutAndAfterACheckpoint() throws IOException {
+        killExecutorsAtWorkAndTogetherAround(List.of(new KilledAfterCut(), new KilledAfterCheckpoint()));
+    }
+
+    private void killExecutorsAtWorkAndTogetherAround(List<Fault> between) throws IOException {
         Path configuration = write(SMALL, WITHOUT_END, "checkpoint.every-rounds = 10");
         try (FaultyRun run = FaultyRun.start(directory, configuration)) {
             run.awaitRound(9);
@@ -90,7 +100,7 @@ final class FaultMatrixIT {
                 run.job().await("Spark has seen it", () -> run.executorsEnded() > ended);
                 run.awaitRound(run.roundsSoFar() + 2);
             }
-            for (Fault fault : List.of(new KilledAfterCut(), new KilledAfterCheckpoint())) {
+            for (Fault fault : between) {
                 run.awaitExecutors(2);
                 long lost = run.executorsEnded();
                 fault.strike(run, random);

@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 import org.quorumsgd.coupling.ElasticPull;
 import org.quorumsgd.optimise.Memory;
 import org.quorumsgd.optimise.Optimiser;
+import org.quorumsgd.vector.Ranges;
 import org.quorumsgd.vector.Vector;
 
 /**
@@ -56,7 +57,8 @@ public final class AgentRound {
             if (point != position) {
                 point.free();
             }
-            double gradientNorm = gradient.norm();
+            Ranges support = GradientSupport.of(gradient, objective.blocks());
+            double gradientNorm = support.norm(gradient);
             Divergence early = firstNonFinite(step, "training loss", loss, "gradient norm", gradientNorm);
             if (early != null) {
                 Divergence where = early.in(NonFiniteBlocks.of(gradient, objective.blocks()));
@@ -65,13 +67,14 @@ public final class AgentRound {
             rules.clip().apply(gradient, gradientNorm);
             double learningRate = rules.learningRate().at(step) * plan.learningRateFactor(state.agent());
             if (rules.decay().rate() != 0) {
-                rules.decay().apply(position, objective.blocks(), learningRate);
+                rules.decay().apply(position, objective.blocks(), support, learningRate);
             }
             Memory memory = new Memory(velocity, squares, step);
+            Runnable descend = () -> rules.optimiser().step(position, memory, gradient, learningRate, support);
             if (local == 0) {
-                exchangeAndStep(position, memory, gradient, learningRate, plan, signal, rules.optimiser());
+                exchangeAndStep(position, velocity, plan, signal, descend);
             } else {
-                rules.optimiser().step(position, memory, gradient, learningRate);
+                descend.run();
             }
             lossSum += loss;
             gradientNormSum += gradientNorm;
@@ -115,20 +118,14 @@ public final class AgentRound {
     }
 
     private static void exchangeAndStep(
-            Vector position,
-            Memory memory,
-            Vector gradient,
-            double learningRate,
-            RoundPlan plan,
-            CommonSignal signal,
-            Optimiser optimiser) {
+            Vector position, Vector velocity, RoundPlan plan, CommonSignal signal, Runnable descend) {
         ElasticPull.apply(position, signal.position(), plan.strength());
         if (plan.velocityStrength() == 0) {
-            optimiser.step(position, memory, gradient, learningRate);
+            descend.run();
         } else {
-            Vector pull = ElasticPull.of(memory.velocity(), signal.velocity(), plan.velocityStrength());
-            optimiser.step(position, memory, gradient, learningRate);
-            memory.velocity().axpy(1f, pull);
+            Vector pull = ElasticPull.of(velocity, signal.velocity(), plan.velocityStrength());
+            descend.run();
+            velocity.axpy(1f, pull);
             position.axpy(1f, pull);
             pull.free();
         }

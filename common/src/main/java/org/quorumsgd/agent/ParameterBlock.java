@@ -7,13 +7,19 @@ import java.io.Serializable;
  *
  * @param name unique among the blocks of a model
  * @param length how many parameters
+ * @param sparseRow for a large embedding, the length of its rows, of which a step updates only those that have a gradient; otherwise 0
  */
-public record ParameterBlock(String name, int length, Kind kind) implements Serializable {
+public record ParameterBlock(String name, int length, Kind kind, int sparseRow) implements Serializable {
     /** What decay tells apart. */
     public enum Kind {
         WEIGHT,
         /** A bias, a scale or shift of a norm, or what is not trained. */
         OTHER
+    }
+
+    /** Makes a block that every step updates as a whole. */
+    public ParameterBlock(String name, int length, Kind kind) {
+        this(name, length, kind, 0);
     }
 
     /** A block of weights. */

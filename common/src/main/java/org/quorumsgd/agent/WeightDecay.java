@@ -2,6 +2,7 @@ package org.quorumsgd.agent;
 
 import java.io.Serializable;
 import java.util.List;
+import org.quorumsgd.vector.Ranges;
 import org.quorumsgd.vector.Vector;
 
 /**
@@ -13,12 +14,21 @@ import org.quorumsgd.vector.Vector;
 public record WeightDecay(double rate) implements Serializable {
     public static final WeightDecay NONE = new WeightDecay(0);
 
-    void apply(Vector position, List<ParameterBlock> blocks, double learningRate) {
+    void apply(Vector position, List<ParameterBlock> blocks, Ranges support, double learningRate) {
         int begin = 0;
+        int first = 0;
         for (ParameterBlock block : blocks) {
             int end = begin + block.length();
-            if (block.kind() == ParameterBlock.Kind.WEIGHT) {
-                position.scale((float) (1 - learningRate * rate), begin, end);
+            while (first < support.count() && support.end(first) <= begin) {
+                first++;
+            }
+            for (int range = first;
+                    block.kind() == ParameterBlock.Kind.WEIGHT && range < support.count() && support.begin(range) < end;
+                    range++) {
+                position.scale(
+                        (float) (1 - learningRate * rate),
+                        Math.max(begin, support.begin(range)),
+                        Math.min(end, support.end(range)));
             }
             begin = end;
         }

@@ -2,6 +2,8 @@ package org.quorumsgd.network;
 
 import java.io.Serializable;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.quorumsgd.agent.Model;
 import org.quorumsgd.agent.ParameterBlock;
 import org.quorumsgd.config.InvalidInputException;
@@ -18,6 +20,9 @@ import org.quorumsgd.vector.HeapVector;
  * @param nodes the operations, each after those whose outputs it takes
  */
 public record Architecture(List<Input> inputs, List<Node> nodes) implements Serializable {
+    /** A step updates all rows of an embedding that has at most so many. */
+    private static final int MOST_DENSELY_UPDATED = 8192;
+
     /** @throws InvalidInputException if the nodes do not fit together */
     public Architecture {
         inputs = List.copyOf(inputs);
@@ -89,6 +94,11 @@ public record Architecture(List<Input> inputs, List<Node> nodes) implements Seri
 
     /** Returns the arrays of the parameter vector as optimizers see them. */
     public List<ParameterBlock> blocks() {
+        Set<ParameterSpec> sparse = layers().stream()
+                .filter(layer -> layer.op() instanceof Op.Embedding)
+                .map(layer -> layer.parameter("weight"))
+                .filter(spec -> spec.shape().get(0) > MOST_DENSELY_UPDATED)
+                .collect(Collectors.toSet());
         return parameters().stream()
                 .filter(spec -> !spec.isStatistic())
                 .map(spec -> new ParameterBlock(
@@ -96,7 +106,8 @@ public record Architecture(List<Input> inputs, List<Node> nodes) implements Seri
                         spec.length(),
                         spec.kind() == ParameterSpec.Kind.WEIGHT
                                 ? ParameterBlock.Kind.WEIGHT
-                                : ParameterBlock.Kind.OTHER))
+                                : ParameterBlock.Kind.OTHER,
+                        sparse.contains(spec) ? spec.shape().get(1) : 0))
                 .toList();
     }
 

@@ -1,5 +1,7 @@
 package org.quorumsgd.optimise;
 
+import org.quorumsgd.vector.AdamUpdate;
+import org.quorumsgd.vector.Ranges;
 import org.quorumsgd.vector.Vector;
 
 /**
@@ -32,11 +34,16 @@ public record Adam(double beta1, double beta2, double epsilon) implements Optimi
 
     @Override
     public void step(Vector position, Memory memory, Vector gradient, double learningRate) {
-        memory.velocity().axpby((float) (1 - beta1), gradient, (float) beta1);
-        memory.squares().addSquares((float) (1 - beta2), gradient, (float) beta2);
+        step(position, memory, gradient, learningRate, Ranges.whole(position.length()));
+    }
+
+    /** Leaves the other coordinates alone, as PyTorch's SparseAdam does. */
+    @Override
+    public void step(Vector position, Memory memory, Vector gradient, double learningRate, Ranges support) {
         long t = memory.steps() + 1;
         double root = Math.sqrt(1 - StrictMath.pow(beta2, t));
         double rate = learningRate * root / (1 - StrictMath.pow(beta1, t));
-        position.addOverRoots((float) -rate, memory.velocity(), memory.squares(), (float) (epsilon * root));
+        new AdamUpdate(beta1, beta2, (float) -rate, (float) (epsilon * root))
+                .apply(position, memory.velocity(), memory.squares(), gradient, support);
     }
 }

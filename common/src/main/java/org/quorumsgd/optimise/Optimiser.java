@@ -1,6 +1,7 @@
 package org.quorumsgd.optimise;
 
 import java.io.Serializable;
+import org.quorumsgd.vector.Ranges;
 import org.quorumsgd.vector.Vector;
 
 /**
@@ -25,4 +26,9 @@ public interface Optimiser extends Serializable {
 
     /** Moves position and memory in place, against the gradient. */
     void step(Vector position, Memory memory, Vector gradient, double learningRate);
+
+    /** Takes a step for a gradient that is 0 outside of some coordinates. An optimiser may leave the others and their memory as they are. */
+    default void step(Vector position, Memory memory, Vector gradient, double learningRate, Ranges support) {
+        step(position, memory, gradient, learningRate);
+    }
 }

@@ -76,28 +76,33 @@ public final class HeapVector implements Vector, Serializable {
 
     @Override
     public void axpby(float a, Vector x, float b) {
-        float[] y = values;
-        float[] xs = sameLength(x);
-        for (int j = 0; j < y.length; j++) {
+        axpby(a, sameLength(x), b, values, 0, values.length);
+    }
+
+    static void axpby(float a, float[] xs, float b, float[] y, int begin, int end) {
+        for (int j = begin; j < end; j++) {
             y[j] = a * xs[j] + b * y[j];
         }
     }
 
     @Override
     public void addSquares(float a, Vector x, float b) {
-        float[] y = values;
-        float[] xs = sameLength(x);
-        for (int j = 0; j < y.length; j++) {
+        addSquares(a, sameLength(x), b, values, 0, values.length);
+    }
+
+    static void addSquares(float a, float[] xs, float b, float[] y, int begin, int end) {
+        for (int j = begin; j < end; j++) {
             y[j] = a * (xs[j] * xs[j]) + b * y[j];
         }
     }
 
     @Override
     public void addOverRoots(float a, Vector x, Vector squares, float epsilon) {
-        float[] y = values;
-        float[] xs = sameLength(x);
-        float[] ss = sameLength(squares);
-        for (int j = 0; j < y.length; j++) {
+        addOverRoots(a, sameLength(x), sameLength(squares), epsilon, values, 0, values.length);
+    }
+
+    static void addOverRoots(float a, float[] xs, float[] ss, float epsilon, float[] y, int begin, int end) {
+        for (int j = begin; j < end; j++) {
             y[j] += a * xs[j] / ((float) Math.sqrt(ss[j]) + epsilon);
         }
     }
@@ -151,7 +156,7 @@ public final class HeapVector implements Vector, Serializable {
         return Arrays.toString(values);
     }
 
-    private float[] sameLength(Vector x) {
+    float[] sameLength(Vector x) {
         requireLength(x.length());
         return x.hostValues();
     }

@@ -9,7 +9,8 @@ import java.util.Arrays;
  * <ul>
  *   <li>The dense feature is {@code softClip((x - median) / scale)}.
  *   <li>Bin j has the piecewise-linear feature clamp((x - e_j) / (e_(j+1) - e_j), 0, 1) - [j &lt; origin] (Gorishniy, Rubachev &amp;
- *       Babenko 2022). The last term makes all of them 0 at the edge e_origin, so only the bins between that edge and x are looked up.
+ *       Babenko 2022). The last term makes all of them 0 at the edge e_origin, so the bins on either side of that edge form a {@link
+ *       SparseRows#chain chain} that ends there, and x needs at most two entries.
  *   <li>Each point has a feature that is 1 where x equals it.
  *   <li>A missing x makes all these 0. It has a feature of its own if training had gaps.
  * </ul>
@@ -55,13 +56,10 @@ public record BinnedNumber(
             }
             return;
         }
-        to.dense(Transform.softClip(((double) x - median) / scale));
+        to.dense(Transform.softClip((double) x - median, scale));
         int bins = bins();
-        for (int j = origin; j < bins && x > edges[j]; j++) {
-            to.lookup(first + j, x >= edges[j + 1] ? 1 : share(x, j));
-        }
-        for (int j = origin - 1; j >= 0 && x < edges[j + 1]; j--) {
-            to.lookup(first + j, x <= edges[j] ? -1 : share(x, j) - 1);
+        if (bins > 0) {
+            writeBins(x < edges[0] ? edges[0] : x > edges[bins] ? edges[bins] : x, first, to);
         }
         int point = points.length == 0 ? -1 : Arrays.binarySearch(points, x + 0f);
         if (point >= 0) {
@@ -69,7 +67,26 @@ public record BinnedNumber(
         }
     }
 
-    private float share(float x, int bin) {
-        return (float) (((double) x - edges[bin]) / ((double) edges[bin + 1] - edges[bin]));
+    /** Takes an x from e_0 to e_B. Where it falls is unpredictable, so arithmetic stands in for branches. */
+    private void writeBins(float x, int first, FeatureWriter to) {
+        int bin = 0;
+        for (int left = edges.length - 1; left > 1; left -= left >> 1) {
+            int half = left >> 1;
+            bin += half & ~(Float.floatToRawIntBits(x - edges[bin + half]) >> 31);
+        }
+        int below = (bin - origin) >> 31; // -1 or 0
+        int sign = below | 1;
+        float feature = (float) (((double) x - edges[bin]) / ((double) edges[bin + 1] - edges[bin])) + below;
+        to.lookup(first + bin, feature);
+        if (bin != origin + below) {
+            to.lookup(first + bin - sign, sign - feature);
+        }
+    }
+
+    /** Writes the {@link SparseRows#chain links} of the bins, which begin at {@code first}. */
+    void link(byte[] links, int first) {
+        for (int bin = 0; bin < bins(); bin++) {
+            links[first + bin] = (byte) (bin > origin ? -1 : bin < origin - 1 ? 1 : 0);
+        }
     }
 }

@@ -9,11 +9,14 @@ public final class FeatureWriter {
 
     private int nextDense;
     private int column;
+    private int firstLookup;
 
     FeatureWriter(RecordLayout layout, InputBatch batch) {
         this.layout = layout;
         dense = batch.dense();
         lookups = batch.sparse().getOrDefault(Preprocessing.LOOKUPS, new SparseRows());
+        lookups.chain(layout.links());
+        lookups.reserve(2 * dense.length + dense.length / 2); // a number has two entries, and categories need some too
         own = new SparseRows[layout.columns()];
         for (int i : layout.withOwnInput()) {
             own[i] = batch.sparse(Preprocessing.ownInput(i));
@@ -23,6 +26,7 @@ public final class FeatureWriter {
     /** Writes the next example, whose record begins at {@code from}. */
     public void write(float[] record, int from) {
         for (column = 0; column < own.length; column++) {
+            firstLookup = layout.firstLookup(column);
             layout.transform(column).write(record, layout.begin(column, record, from), this);
         }
         lookups.endRow();
@@ -37,7 +41,7 @@ public final class FeatureWriter {
 
     /** Adds a shared sparse feature, counted from the column's first one. */
     void lookup(int index, float value) {
-        lookups.add(layout.firstLookup(column) + index, value);
+        lookups.add(firstLookup + index, value);
     }
 
     void own(int index, float value) {

@@ -14,6 +14,7 @@ public final class RecordLayout {
     private final int[] firstLookups;
     private final int[] withOwnInput;
     private final int numbers;
+    private final byte[] links;
 
     RecordLayout(List<Column> columns) {
         this.columns = columns;
@@ -28,6 +29,10 @@ public final class RecordLayout {
             firstLookups[i + 1] = firstLookups[i] + transforms[i].lookups();
         }
         numbers = next;
+        links = new byte[firstLookups[transforms.length]];
+        for (int i = 0; i < transforms.length; i++) {
+            transforms[i].link(links, firstLookups[i]);
+        }
         withOwnInput = IntStream.range(0, transforms.length)
                 .filter(i -> transforms[i].ownInput("").isPresent())
                 .toArray();
@@ -83,6 +88,10 @@ public final class RecordLayout {
 
     int firstLookup(int column) {
         return firstLookups[column];
+    }
+
+    byte[] links() {
+        return links;
     }
 
     int[] withOwnInput() {

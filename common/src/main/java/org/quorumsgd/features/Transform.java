@@ -25,6 +25,9 @@ public sealed interface Transform extends Serializable {
         return lookups() == 0 ? List.of() : List.of(lookups());
     }
 
+    /** Writes the {@link SparseRows#chain links} of its features of the shared sparse input, which begin at {@code first}. */
+    default void link(byte[] links, int first) {}
+
     /** Returns the input that the column has to itself, if any, under the given name. */
     default Optional<Input> ownInput(String name) {
         return Optional.empty();
@@ -37,9 +40,9 @@ public sealed interface Transform extends Serializable {
      */
     void write(float[] record, int from, FeatureWriter to);
 
-    /** Limits a value smoothly to the interval (-3, 3): z / sqrt(1 + (z / 3)^2) (Holzm&uuml;ller, Grinsztajn &amp; Steinwart 2024). */
-    static float softClip(double z) {
-        return (float) (z / Math.sqrt(1 + z * z / 9));
+    /** Limits z = x / scale smoothly to the interval (-3, 3): z / sqrt(1 + (z / 3)^2) (Holzm&uuml;ller, Grinsztajn &amp; Steinwart 2024). */
+    static float softClip(double x, double scale) {
+        return (float) (x / Math.sqrt(scale * scale + x * x * (1.0 / 9)));
     }
 
     /**
@@ -101,6 +104,15 @@ public sealed interface Transform extends Serializable {
                     .map(BinnedNumber::lookups)
                     .filter(size -> size > 0)
                     .toList();
+        }
+
+        @Override
+        public void link(byte[] links, int first) {
+            int next = first;
+            for (BinnedNumber number : binned) {
+                number.link(links, next);
+                next += number.lookups();
+            }
         }
 
         @Override
@@ -166,7 +178,7 @@ public sealed interface Transform extends Serializable {
         @Override
         public void write(float[] record, int from, FeatureWriter to) {
             for (int entry = 0; entry < record[from]; entry++) {
-                to.own((int) record[from + 1 + 2 * entry], softClip((double) record[from + 2 + 2 * entry] / scale));
+                to.own((int) record[from + 1 + 2 * entry], softClip(record[from + 2 + 2 * entry], scale));
             }
         }
     }

@@ -57,7 +57,7 @@ final class PreprocessingTest {
 
     /** Returns three bins, a point and the gap of x, then other, missing, Graz and Lyon. */
     private static float[] lookups(float x, float city) {
-        SparseRows rows = batch(TABLE, x, city, 0).sparse(Preprocessing.LOOKUPS);
+        SparseRows rows = batch(TABLE, x, city, 0).sparse(Preprocessing.LOOKUPS).unchained();
         float[] features = new float[9];
         for (int entry = 0; entry < rows.begin(1); entry++) {
             features[rows.indices()[entry]] += rows.values()[entry];

@@ -1,20 +1,14 @@
 package org.quorumsgd.cpu;
 
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import org.quorumsgd.agent.Model;
-import org.quorumsgd.features.Input;
 import org.quorumsgd.learning.CrossEntropy;
 import org.quorumsgd.learning.ExampleBatch;
 import org.quorumsgd.learning.NetworkComputation;
 import org.quorumsgd.learning.NetworkLoss;
 import org.quorumsgd.learning.OutputGradient;
 import org.quorumsgd.network.Architecture;
-import org.quorumsgd.network.Layer;
 import org.quorumsgd.network.ParameterSpec;
 import org.quorumsgd.random.RandomStreams;
 import org.quorumsgd.vector.HeapVector;
@@ -25,7 +19,7 @@ final class JavaComputation implements NetworkComputation {
     private final NetworkLoss loss;
     private final double l2;
     private final Kernels kernels;
-    private final List<Step> steps = new ArrayList<>();
+    private final Step network;
     private final List<ParameterSpec> weights;
     private float[] loaded = new float[0];
 
@@ -34,14 +28,7 @@ final class JavaComputation implements NetworkComputation {
         this.loss = loss;
         this.l2 = l2;
         this.kernels = kernels;
-        Input dense = Input.dense(architecture.inputs());
-        Map<String, Step> byName = new HashMap<>(Map.of(dense.name(), new Steps.Source(dense.size())));
-        steps.addAll(byName.values());
-        for (Layer layer : architecture.layers()) {
-            Step step = Steps.of(layer, name -> Objects.requireNonNull(byName.get(name), name));
-            byName.put(layer.name(), step);
-            steps.add(step);
-        }
+        network = Steps.of(architecture);
         weights = architecture.penalized();
     }
 
@@ -54,12 +41,10 @@ final class JavaComputation implements NetworkComputation {
         for (int j = 0; j < mean.length; j++) {
             mean[j] /= batch.size();
         }
-        steps.get(steps.size() - 1).receive(mean, batch.size());
+
         float[] found = ((HeapVector) gradient)
                 .hostValues(); // the heap is this computation's residence, and the vector is ours to overwrite
-        for (int i = steps.size() - 1; i >= 0; i--) {
-            steps.get(i).backward(pass, found);
-        }
+        network.backward(pass, mean, found);
         return ofOutputs.lossSum() / batch.size() + (l2 == 0 ? 0 : addPenalty(pass.parameters(), found));
     }
 
@@ -68,7 +53,7 @@ final class JavaComputation implements NetworkComputation {
         for (ParameterSpec spec : weights) {
             int end = spec.offset() + spec.length();
             float coefficient = (float) l2;
-            squares += kernels.dot(parameters, parameters, spec.offset(), end);
+            squares += kernels.dot(parameters, spec.offset(), parameters, spec.offset(), spec.length());
             for (int j = spec.offset(); j < end; j++) {
                 gradient[j] += coefficient * parameters[j];
             }
@@ -77,8 +62,7 @@ final class JavaComputation implements NetworkComputation {
     }
 
     private float[] forward(Step.Pass pass) {
-        steps.forEach(step -> step.run(pass));
-        return Arrays.copyOf(steps.get(steps.size() - 1).output, pass.size() * loss.outputs());
+        return Arrays.copyOf(network.forward(pass), pass.size() * loss.outputs());
     }
 
     @Override

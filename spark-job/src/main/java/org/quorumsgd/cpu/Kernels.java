@@ -16,14 +16,17 @@ interface Kernels {
         return ProcessorVectors.areFast() && LaneKernels.fitProcessor() ? new LaneKernels() : new PlainKernels();
     }
 
-    /** Computes c = a b, overwriting c. The matrices b and c are stored row by row without gaps. */
+    /** Computes c = a b, overwriting c. The matrix c is stored row by row without gaps. */
     void multiply(Matrix a, Matrix b, Matrix c);
 
-    /**
-     * Returns the sum of x_j y_j from {@code begin} to {@code end - 1}. Term begin + j goes to the partial sum j mod {@link #PARTIAL_SUMS},
-     * and these are then added in order.
-     */
-    float dot(float[] x, float[] y, int begin, int end);
+    /** Computes z_j = a x_j + y_j for n values from the given offsets on. The range of z may be that of x or of y. */
+    void multiplyAdd(float a, float[] x, int xAt, float[] y, int yAt, float[] z, int zAt, int n);
+
+    /** Sets each of the first n values to 0 where the sign at the same index is at most 0. A sign of NaN keeps its value. */
+    void zeroUnlessPositive(float[] values, float[] signs, int n);
+
+    /** Returns the sum of n terms x_j y_j from the given offsets on. Term j goes to the partial sum j mod {@link #PARTIAL_SUMS}, and these are then added in order. */
+    float dot(float[] x, int xAt, float[] y, int yAt, int n);
 
     /** Sets row r of {@code sums} to the sum of value x table[index] over the entries of row r, in their order. */
     void gather(SparseRows rows, Matrix table, float[] sums);

@@ -1,6 +1,7 @@
 package org.quorumsgd.cpu;
 
 import jdk.incubator.vector.FloatVector;
+import jdk.incubator.vector.VectorOperators;
 import jdk.incubator.vector.VectorSpecies;
 import org.quorumsgd.features.SparseRows;
 
@@ -9,12 +10,8 @@ final class LaneKernels implements Kernels {
     private static final VectorSpecies<Float> LANES = FloatVector.SPECIES_PREFERRED;
     private static final int L = LANES.length();
 
-    /** Whether the processor has the 32 vector registers that a block of four by four needs. */
-    private static final boolean WIDE = L == 16;
-
     private final PlainKernels plain = new PlainKernels();
-    private float[] paddedB = new float[0];
-    private float[] paddedC = new float[0];
+    private final LaneProduct product = new LaneProduct();
 
     /** Returns whether the processor has vectors with a fused multiply-add: AVX2 on x86-64, or any 64-bit ARM. */
     static boolean fitProcessor() {
@@ -23,209 +20,52 @@ final class LaneKernels implements Kernels {
 
     @Override
     public void multiply(Matrix a, Matrix b, Matrix c) {
-        int n = c.columns();
-        if (n % L == 0) {
-            product(a, b.values(), b.offset(), n, c.values(), c.offset());
-            return;
-        }
-        int padded = n + L - n % L;
-        paddedB = paddedB.length < b.rows() * padded ? new float[b.rows() * padded] : paddedB;
-        paddedC = paddedC.length < c.rows() * padded ? new float[c.rows() * padded] : paddedC;
-        for (int k = 0; k < b.rows(); k++) {
-            System.arraycopy(b.values(), b.offset() + k * n, paddedB, k * padded, n);
-        }
-        product(a, paddedB, 0, padded, paddedC, 0);
-        for (int i = 0; i < c.rows(); i++) {
-            System.arraycopy(paddedC, i * padded, c.values(), c.offset() + i * n, n);
-        }
-    }
-
-    /** Computes c = a b in blocks of rows by vectors that stay in registers; n is a multiple of the vectors' length. */
-    private static void product(Matrix a, float[] b, int bOffset, int n, float[] c, int cOffset) {
-        int whole = a.rows() - a.rows() % 4;
-        int j = 0;
-        for (; WIDE && j + 4 * L <= n; j += 4 * L) {
-            for (int i = 0; i < whole; i += 4) {
-                block4x4(a, i, b, bOffset + j, n, c, cOffset + i * n + j);
-            }
-        }
-        for (; j + 2 * L <= n; j += 2 * L) {
-            for (int i = 0; i < whole; i += 4) {
-                block4x2(a, i, b, bOffset + j, n, c, cOffset + i * n + j);
-            }
-        }
-        for (; j < n; j += L) {
-            for (int i = 0; i < whole; i += 4) {
-                block4x1(a, i, b, bOffset + j, n, c, cOffset + i * n + j);
-            }
-        }
-        for (int i = whole; i < a.rows(); i++) {
-            for (j = 0; j < n; j += L) {
-                block1x1(a, i, b, bOffset + j, n, c, cOffset + i * n + j);
-            }
-        }
-    }
-
-    private static void block4x4(Matrix a, int i, float[] b, int bFirst, int n, float[] c, int cAt) {
-        float[] x = a.values();
-        int rowStride = a.rowStride();
-        int step = a.columnStride();
-        int aAt = a.offset() + i * a.rowStride();
-        int bAt = bFirst;
-        FloatVector c00 = FloatVector.zero(LANES);
-        FloatVector c01 = FloatVector.zero(LANES);
-        FloatVector c02 = FloatVector.zero(LANES);
-        FloatVector c03 = FloatVector.zero(LANES);
-        FloatVector c10 = FloatVector.zero(LANES);
-        FloatVector c11 = FloatVector.zero(LANES);
-        FloatVector c12 = FloatVector.zero(LANES);
-        FloatVector c13 = FloatVector.zero(LANES);
-        FloatVector c20 = FloatVector.zero(LANES);
-        FloatVector c21 = FloatVector.zero(LANES);
-        FloatVector c22 = FloatVector.zero(LANES);
-        FloatVector c23 = FloatVector.zero(LANES);
-        FloatVector c30 = FloatVector.zero(LANES);
-        FloatVector c31 = FloatVector.zero(LANES);
-        FloatVector c32 = FloatVector.zero(LANES);
-        FloatVector c33 = FloatVector.zero(LANES);
-        for (int k = a.columns(); k > 0; k--, aAt += step, bAt += n) {
-            FloatVector b0 = FloatVector.fromArray(LANES, b, bAt);
-            FloatVector b1 = FloatVector.fromArray(LANES, b, bAt + L);
-            FloatVector b2 = FloatVector.fromArray(LANES, b, bAt + 2 * L);
-            FloatVector b3 = FloatVector.fromArray(LANES, b, bAt + 3 * L);
-            FloatVector a0 = FloatVector.broadcast(LANES, x[aAt]);
-            c00 = a0.fma(b0, c00);
-            c01 = a0.fma(b1, c01);
-            c02 = a0.fma(b2, c02);
-            c03 = a0.fma(b3, c03);
-            FloatVector a1 = FloatVector.broadcast(LANES, x[aAt + rowStride]);
-            c10 = a1.fma(b0, c10);
-            c11 = a1.fma(b1, c11);
-            c12 = a1.fma(b2, c12);
-            c13 = a1.fma(b3, c13);
-            FloatVector a2 = FloatVector.broadcast(LANES, x[aAt + 2 * rowStride]);
-            c20 = a2.fma(b0, c20);
-            c21 = a2.fma(b1, c21);
-            c22 = a2.fma(b2, c22);
-            c23 = a2.fma(b3, c23);
-            FloatVector a3 = FloatVector.broadcast(LANES, x[aAt + 3 * rowStride]);
-            c30 = a3.fma(b0, c30);
-            c31 = a3.fma(b1, c31);
-            c32 = a3.fma(b2, c32);
-            c33 = a3.fma(b3, c33);
-        }
-        c00.intoArray(c, cAt);
-        c01.intoArray(c, cAt + L);
-        c02.intoArray(c, cAt + 2 * L);
-        c03.intoArray(c, cAt + 3 * L);
-        c10.intoArray(c, cAt + n);
-        c11.intoArray(c, cAt + n + L);
-        c12.intoArray(c, cAt + n + 2 * L);
-        c13.intoArray(c, cAt + n + 3 * L);
-        c20.intoArray(c, cAt + 2 * n);
-        c21.intoArray(c, cAt + 2 * n + L);
-        c22.intoArray(c, cAt + 2 * n + 2 * L);
-        c23.intoArray(c, cAt + 2 * n + 3 * L);
-        c30.intoArray(c, cAt + 3 * n);
-        c31.intoArray(c, cAt + 3 * n + L);
-        c32.intoArray(c, cAt + 3 * n + 2 * L);
-        c33.intoArray(c, cAt + 3 * n + 3 * L);
-    }
-
-    private static void block4x2(Matrix a, int i, float[] b, int bFirst, int n, float[] c, int cAt) {
-        float[] x = a.values();
-        int rowStride = a.rowStride();
-        int step = a.columnStride();
-        int aAt = a.offset() + i * a.rowStride();
-        int bAt = bFirst;
-        FloatVector c00 = FloatVector.zero(LANES);
-        FloatVector c01 = FloatVector.zero(LANES);
-        FloatVector c10 = FloatVector.zero(LANES);
-        FloatVector c11 = FloatVector.zero(LANES);
-        FloatVector c20 = FloatVector.zero(LANES);
-        FloatVector c21 = FloatVector.zero(LANES);
-        FloatVector c30 = FloatVector.zero(LANES);
-        FloatVector c31 = FloatVector.zero(LANES);
-        for (int k = a.columns(); k > 0; k--, aAt += step, bAt += n) {
-            FloatVector b0 = FloatVector.fromArray(LANES, b, bAt);
-            FloatVector b1 = FloatVector.fromArray(LANES, b, bAt + L);
-            FloatVector a0 = FloatVector.broadcast(LANES, x[aAt]);
-            c00 = a0.fma(b0, c00);
-            c01 = a0.fma(b1, c01);
-            FloatVector a1 = FloatVector.broadcast(LANES, x[aAt + rowStride]);
-            c10 = a1.fma(b0, c10);
-            c11 = a1.fma(b1, c11);
-            FloatVector a2 = FloatVector.broadcast(LANES, x[aAt + 2 * rowStride]);
-            c20 = a2.fma(b0, c20);
-            c21 = a2.fma(b1, c21);
-            FloatVector a3 = FloatVector.broadcast(LANES, x[aAt + 3 * rowStride]);
-            c30 = a3.fma(b0, c30);
-            c31 = a3.fma(b1, c31);
-        }
-        c00.intoArray(c, cAt);
-        c01.intoArray(c, cAt + L);
-        c10.intoArray(c, cAt + n);
-        c11.intoArray(c, cAt + n + L);
-        c20.intoArray(c, cAt + 2 * n);
-        c21.intoArray(c, cAt + 2 * n + L);
-        c30.intoArray(c, cAt + 3 * n);
-        c31.intoArray(c, cAt + 3 * n + L);
-    }
-
-    private static void block4x1(Matrix a, int i, float[] b, int bFirst, int n, float[] c, int cAt) {
-        float[] x = a.values();
-        int rowStride = a.rowStride();
-        int step = a.columnStride();
-        int aAt = a.offset() + i * a.rowStride();
-        int bAt = bFirst;
-        FloatVector c00 = FloatVector.zero(LANES);
-        FloatVector c10 = FloatVector.zero(LANES);
-        FloatVector c20 = FloatVector.zero(LANES);
-        FloatVector c30 = FloatVector.zero(LANES);
-        for (int k = a.columns(); k > 0; k--, aAt += step, bAt += n) {
-            FloatVector b0 = FloatVector.fromArray(LANES, b, bAt);
-            FloatVector a0 = FloatVector.broadcast(LANES, x[aAt]);
-            c00 = a0.fma(b0, c00);
-            FloatVector a1 = FloatVector.broadcast(LANES, x[aAt + rowStride]);
-            c10 = a1.fma(b0, c10);
-            FloatVector a2 = FloatVector.broadcast(LANES, x[aAt + 2 * rowStride]);
-            c20 = a2.fma(b0, c20);
-            FloatVector a3 = FloatVector.broadcast(LANES, x[aAt + 3 * rowStride]);
-            c30 = a3.fma(b0, c30);
-        }
-        c00.intoArray(c, cAt);
-        c10.intoArray(c, cAt + n);
-        c20.intoArray(c, cAt + 2 * n);
-        c30.intoArray(c, cAt + 3 * n);
-    }
-
-    private static void block1x1(Matrix a, int i, float[] b, int bFirst, int n, float[] c, int cAt) {
-        float[] x = a.values();
-
-        int step = a.columnStride();
-        int aAt = a.offset() + i * a.rowStride();
-        int bAt = bFirst;
-        FloatVector c00 = FloatVector.zero(LANES);
-        for (int k = a.columns(); k > 0; k--, aAt += step, bAt += n) {
-            FloatVector b0 = FloatVector.fromArray(LANES, b, bAt);
-            FloatVector a0 = FloatVector.broadcast(LANES, x[aAt]);
-            c00 = a0.fma(b0, c00);
-        }
-        c00.intoArray(c, cAt);
+        product.multiply(a, b, c);
     }
 
     @Override
-    public float dot(float[] x, float[] y, int begin, int end) {
-        float[] partial = new float[PARTIAL_SUMS];
-        int whole = end - (end - begin) % PARTIAL_SUMS;
-        for (int lane = 0; lane < PARTIAL_SUMS; lane += L) {
-            FloatVector sum = FloatVector.zero(LANES);
-            for (int j = begin + lane; j < whole; j += PARTIAL_SUMS) {
-                sum = FloatVector.fromArray(LANES, x, j).fma(FloatVector.fromArray(LANES, y, j), sum);
-            }
-            sum.intoArray(partial, lane);
+    public void multiplyAdd(float a, float[] x, int xAt, float[] y, int yAt, float[] z, int zAt, int n) {
+        FloatVector factor = FloatVector.broadcast(LANES, a);
+        int j = 0;
+        for (; j < n - L + 1; j += L) {
+            factor.fma(FloatVector.fromArray(LANES, x, xAt + j), FloatVector.fromArray(LANES, y, yAt + j))
+                    .intoArray(z, zAt + j);
         }
-        return PlainKernels.finishDot(partial, x, y, whole, end);
+        for (; j < n; j++) {
+            z[zAt + j] = Math.fma(a, x[xAt + j], y[yAt + j]);
+        }
+    }
+
+    @Override
+    public void zeroUnlessPositive(float[] values, float[] signs, int n) {
+        FloatVector zero = FloatVector.zero(LANES);
+        int j = 0;
+        for (; j < n - L + 1; j += L) {
+            FloatVector.fromArray(LANES, values, j)
+                    .blend(zero, FloatVector.fromArray(LANES, signs, j).compare(VectorOperators.LE, zero))
+                    .intoArray(values, j);
+        }
+        for (; j < n; j++) {
+            values[j] = signs[j] <= 0 ? 0 : values[j];
+        }
+    }
+
+    @Override
+    public float dot(float[] x, int xAt, float[] y, int yAt, int n) {
+        float[] partial = new float[PARTIAL_SUMS];
+        int whole = n - n % PARTIAL_SUMS;
+        for (int lane = 0; lane < PARTIAL_SUMS; lane += L) {
+            addProducts(x, xAt + lane, y, yAt + lane, whole, partial, lane);
+        }
+        return PlainKernels.finishDot(partial, x, xAt + whole, y, yAt + whole, n - whole);
+    }
+
+    private static void addProducts(float[] x, int xAt, float[] y, int yAt, int n, float[] partial, int lane) {
+        FloatVector sum = FloatVector.zero(LANES);
+        for (int j = 0; j < n; j += PARTIAL_SUMS) {
+            sum = FloatVector.fromArray(LANES, x, xAt + j).fma(FloatVector.fromArray(LANES, y, yAt + j), sum);
+        }
+        sum.intoArray(partial, lane);
     }
 
     @Override
@@ -237,8 +77,8 @@ final class LaneKernels implements Kernels {
         }
         for (int r = 0; r < rows.rows(); r++) {
             int j = 0;
-            for (; j + 4 * L <= n; j += 4 * L) {
-                gather4(rows, r, table.values(), table.offset() + j, n, sums, r * n + j);
+            for (; j + 8 * L <= n; j += 8 * L) {
+                gather8(rows, r, table.values(), table.offset() + j, n, sums, r * n + j);
             }
             for (; j < n; j += L) {
                 gather1(rows, r, table.values(), table.offset() + j, n, sums, r * n + j);
@@ -246,13 +86,17 @@ final class LaneKernels implements Kernels {
         }
     }
 
-    private static void gather4(SparseRows rows, int r, float[] table, int first, int n, float[] sums, int sumAt) {
+    private static void gather8(SparseRows rows, int r, float[] table, int first, int n, float[] sums, int sumAt) {
         int[] indices = rows.indices();
         float[] values = rows.values();
         FloatVector s0 = FloatVector.zero(LANES);
         FloatVector s1 = FloatVector.zero(LANES);
         FloatVector s2 = FloatVector.zero(LANES);
         FloatVector s3 = FloatVector.zero(LANES);
+        FloatVector s4 = FloatVector.zero(LANES);
+        FloatVector s5 = FloatVector.zero(LANES);
+        FloatVector s6 = FloatVector.zero(LANES);
+        FloatVector s7 = FloatVector.zero(LANES);
         for (int entry = rows.begin(r), end = rows.begin(r + 1); entry < end; entry++) {
             int at = first + indices[entry] * n;
             FloatVector value = FloatVector.broadcast(LANES, values[entry]);
@@ -260,11 +104,19 @@ final class LaneKernels implements Kernels {
             s1 = value.fma(FloatVector.fromArray(LANES, table, at + L), s1);
             s2 = value.fma(FloatVector.fromArray(LANES, table, at + 2 * L), s2);
             s3 = value.fma(FloatVector.fromArray(LANES, table, at + 3 * L), s3);
+            s4 = value.fma(FloatVector.fromArray(LANES, table, at + 4 * L), s4);
+            s5 = value.fma(FloatVector.fromArray(LANES, table, at + 5 * L), s5);
+            s6 = value.fma(FloatVector.fromArray(LANES, table, at + 6 * L), s6);
+            s7 = value.fma(FloatVector.fromArray(LANES, table, at + 7 * L), s7);
         }
         s0.intoArray(sums, sumAt);
         s1.intoArray(sums, sumAt + L);
         s2.intoArray(sums, sumAt + 2 * L);
         s3.intoArray(sums, sumAt + 3 * L);
+        s4.intoArray(sums, sumAt + 4 * L);
+        s5.intoArray(sums, sumAt + 5 * L);
+        s6.intoArray(sums, sumAt + 6 * L);
+        s7.intoArray(sums, sumAt + 7 * L);
     }
 
     private static void gather1(SparseRows rows, int r, float[] table, int first, int n, float[] sums, int sumAt) {
@@ -288,8 +140,8 @@ final class LaneKernels implements Kernels {
         }
         for (int r = 0; r < rows.rows(); r++) {
             int j = 0;
-            for (; j + 4 * L <= n; j += 4 * L) {
-                scatter4(rows, r, gradients, r * n + j, table.values(), table.offset() + j, n);
+            for (; j + 8 * L <= n; j += 8 * L) {
+                scatter8(rows, r, gradients, r * n + j, table.values(), table.offset() + j, n);
             }
             for (; j < n; j += L) {
                 scatter1(rows, r, gradients, r * n + j, table.values(), table.offset() + j, n);
@@ -297,13 +149,17 @@ final class LaneKernels implements Kernels {
         }
     }
 
-    private static void scatter4(SparseRows rows, int r, float[] gradients, int from, float[] table, int first, int n) {
+    private static void scatter8(SparseRows rows, int r, float[] gradients, int from, float[] table, int first, int n) {
         int[] indices = rows.indices();
         float[] values = rows.values();
         FloatVector g0 = FloatVector.fromArray(LANES, gradients, from);
         FloatVector g1 = FloatVector.fromArray(LANES, gradients, from + L);
         FloatVector g2 = FloatVector.fromArray(LANES, gradients, from + 2 * L);
         FloatVector g3 = FloatVector.fromArray(LANES, gradients, from + 3 * L);
+        FloatVector g4 = FloatVector.fromArray(LANES, gradients, from + 4 * L);
+        FloatVector g5 = FloatVector.fromArray(LANES, gradients, from + 5 * L);
+        FloatVector g6 = FloatVector.fromArray(LANES, gradients, from + 6 * L);
+        FloatVector g7 = FloatVector.fromArray(LANES, gradients, from + 7 * L);
         for (int entry = rows.begin(r), end = rows.begin(r + 1); entry < end; entry++) {
             int at = first + indices[entry] * n;
             FloatVector value = FloatVector.broadcast(LANES, values[entry]);
@@ -311,6 +167,10 @@ final class LaneKernels implements Kernels {
             value.fma(g1, FloatVector.fromArray(LANES, table, at + L)).intoArray(table, at + L);
             value.fma(g2, FloatVector.fromArray(LANES, table, at + 2 * L)).intoArray(table, at + 2 * L);
             value.fma(g3, FloatVector.fromArray(LANES, table, at + 3 * L)).intoArray(table, at + 3 * L);
+            value.fma(g4, FloatVector.fromArray(LANES, table, at + 4 * L)).intoArray(table, at + 4 * L);
+            value.fma(g5, FloatVector.fromArray(LANES, table, at + 5 * L)).intoArray(table, at + 5 * L);
+            value.fma(g6, FloatVector.fromArray(LANES, table, at + 6 * L)).intoArray(table, at + 6 * L);
+            value.fma(g7, FloatVector.fromArray(LANES, table, at + 7 * L)).intoArray(table, at + 7 * L);
         }
     }
 

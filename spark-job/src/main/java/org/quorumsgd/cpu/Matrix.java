@@ -12,14 +12,4 @@ record Matrix(float[] values, int offset, int rows, int columns, int rowStride, 
     Matrix transposed() {
         return new Matrix(values, offset, columns, rows, columnStride, rowStride);
     }
-
-    /** Copies the matrix into an array, row by row, and returns the view of the copy. */
-    Matrix copyTo(float[] target) {
-        for (int i = 0; i < rows; i++) {
-            for (int j = 0; j < columns; j++) {
-                target[i * columns + j] = values[offset + i * rowStride + j * columnStride];
-            }
-        }
-        return of(target, 0, rows, columns);
-    }
 }

@@ -72,15 +72,33 @@ final class PlainKernels implements Kernels {
     }
 
     @Override
-    public float dot(float[] x, float[] y, int begin, int end) {
-        return finishDot(new float[PARTIAL_SUMS], x, y, begin, end);
+    public void multiplyAdd(float a, float[] x, int xAt, float[] y, int yAt, float[] z, int zAt, int n) {
+        reserve(0, n);
+        System.arraycopy(x, xAt, row, 0, n);
+        System.arraycopy(y, yAt, sum, 0, n);
+        add(a, row, sum, n);
+        System.arraycopy(sum, 0, z, zAt, n);
     }
 
-    /** Adds the remaining terms to the partial sums of {@link #dot} and returns their total. */
-    static float finishDot(float[] partial, float[] x, float[] y, int begin, int end) {
-        for (int j = begin; j < end; j++) {
-            int lane = (j - begin) & PARTIAL_SUMS - 1;
-            partial[lane] = Math.fma(x[j], y[j], partial[lane]);
+    @Override
+    public void zeroUnlessPositive(float[] values, float[] signs, int n) {
+        for (int j = 0; j < n; j++) {
+            // A mask, because a branch would be mispredicted half of the time.
+            int kept = signs[j] <= 0 ? 0 : -1;
+            values[j] = Float.intBitsToFloat(Float.floatToRawIntBits(values[j]) & kept);
+        }
+    }
+
+    @Override
+    public float dot(float[] x, int xAt, float[] y, int yAt, int n) {
+        return finishDot(new float[PARTIAL_SUMS], x, xAt, y, yAt, n);
+    }
+
+    /** Adds the remaining n terms to the partial sums of {@link #dot} and returns their total. */
+    static float finishDot(float[] partial, float[] x, int xAt, float[] y, int yAt, int n) {
+        for (int j = 0; j < n; j++) {
+            int lane = j & PARTIAL_SUMS - 1;
+            partial[lane] = Math.fma(x[xAt + j], y[yAt + j], partial[lane]);
         }
         float total = 0;
         for (float sum : partial) {

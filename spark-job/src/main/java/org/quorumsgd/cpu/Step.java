@@ -4,15 +4,11 @@ import org.apache.commons.rng.UniformRandomProvider;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.features.InputBatch;
 
-/** One layer as Java computes it, with its outputs and their gradients for a batch, example after example. */
-abstract class Step {
-    final int width;
-    float[] output = new float[0];
-
-    /** Holds d loss / d output once all steps that take the output have gone backward. */
-    float[] gradient = new float[0];
-
-    private boolean hasGradient;
+/**
+ * One layer as Java computes it, for a batch, example after example. A step runs the steps of its inputs, which no other step may use, and
+ * works in their arrays where it can, so that a batch stays in the processor's cache.
+ */
+interface Step {
 
     /**
      * What all steps of a pass share.
@@ -27,41 +23,26 @@ abstract class Step {
             Kernels kernels,
             @Nullable UniformRandomProvider random) {}
 
-    Step(int width) {
-        this.width = width;
+    /** Returns the number of outputs for one example. */
+    int width();
+
+    /** Returns the outputs, in an array that may be longer. The caller may change them in place. */
+    float[] forward(Pass pass);
+
+    /**
+     * Writes the gradient of the parameters of this step and its inputs into their places in the flat vector.
+     *
+     * @param gradient d loss / d output; only a step that {@link #worksInPlace} may change it
+     */
+    void backward(Pass pass, float[] gradient, float[] parameterGradient);
+
+    /** Returns whether the step changes its input's values and gradient in place. */
+    default boolean worksInPlace() {
+        return false;
     }
 
-    final void run(Pass pass) {
-        if (output.length < pass.size() * width) {
-            output = new float[pass.size() * width];
-            gradient = new float[output.length];
-        }
-        hasGradient = false;
-        forward(pass);
-    }
-
-    /** Computes the output. */
-    abstract void forward(Pass pass);
-
-    /** Writes the gradient of the step's own parameters into its place in the flat vector, and passes the gradient on to its inputs. */
-    abstract void backward(Pass pass, float[] parameterGradient);
-
-    /** Returns whether anything before this step is trained. */
-    boolean needsGradient() {
-        return true;
-    }
-
-    /** Adds one user's share of d loss / d output. */
-    final void receive(float[] share, int size) {
-        float[] sum = gradient;
-        int n = size * width;
-        if (hasGradient) {
-            for (int j = 0; j < n; j++) {
-                sum[j] += share[j];
-            }
-        } else {
-            System.arraycopy(share, 0, sum, 0, n);
-        }
-        hasGradient = true;
+    /** Returns the array if it has room for so many values, and else a new one. */
+    static float[] reserved(float[] array, int length) {
+        return array.length < length ? new float[length] : array;
     }
 }

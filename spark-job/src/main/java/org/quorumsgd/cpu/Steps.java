@@ -1,9 +1,14 @@
 package org.quorumsgd.cpu;
 
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
-import org.apache.commons.rng.UniformRandomProvider;
+import org.quorumsgd.features.Input;
+import org.quorumsgd.features.SparseRows;
+import org.quorumsgd.network.Architecture;
 import org.quorumsgd.network.Layer;
 import org.quorumsgd.network.Op;
 
@@ -11,8 +16,23 @@ import org.quorumsgd.network.Op;
 final class Steps {
     private Steps() {}
 
-    /** Returns the step of a layer, given those of the earlier layers and of the dense input by name. */
-    static Step of(Layer layer, Function<String, Step> earlier) {
+    /** Returns the step of a network's last layer. */
+    static Step of(Architecture architecture) {
+        Map<String, Step> unused = new HashMap<>();
+        List<Layer> layers = architecture.layers();
+        for (Layer layer : layers) {
+            unused.put(
+                    layer.name(),
+                    of(
+                            layer,
+                            name -> Objects.requireNonNull(
+                                    unused.remove(name),
+                                    () -> "Java does not compute " + layer.name() + " from " + name)));
+        }
+        return Objects.requireNonNull(unused.get(layers.get(layers.size() - 1).name()));
+    }
+
+    private static Step of(Layer layer, Function<String, Step> take) {
         Op op = layer.op();
         if (op instanceof Op.Embedding) {
             return new Embedding(layer);
@@ -20,18 +40,18 @@ final class Steps {
         if (op instanceof Op.GatedEmbedding gated) {
             return new GatedEmbedding(layer, gated);
         }
-        List<Step> inputs = layer.inputs().stream().map(earlier).toList();
+        if (op instanceof Op.Gate gate && layer.inputs().equals(List.of(Input.DENSE))) {
+            return new InputGate(layer, gate);
+        }
+        List<Step> inputs = layer.inputs().stream().map(take).toList();
         if (op instanceof Op.Linear) {
             return new Linear(layer, inputs.get(0));
         }
-        if (op instanceof Op.Gate gate) {
-            return new Gate(layer, gate, inputs.get(0));
-        }
-        if (op instanceof Op.Add) {
+        if (op instanceof Op.Add && inputs.stream().noneMatch(Step::worksInPlace)) {
             return new Add(inputs);
         }
         if (op instanceof Op.Dropout dropout) {
-            return new Dropout(dropout.probability(), inputs.get(0));
+            return dropout.probability() == 0 ? inputs.get(0) : new Dropout(dropout.probability(), inputs.get(0));
         }
         if (op.equals(Op.Activation.RELU)) {
             return new Relu(inputs.get(0));
@@ -39,261 +59,138 @@ final class Steps {
         throw new IllegalArgumentException("Java does not compute the layer " + layer.name() + ": " + op);
     }
 
-    /** The dense input. */
-    static final class Source extends Step {
-        Source(int width) {
-            super(width);
-        }
-
-        @Override
-        void forward(Pass pass) {
-            System.arraycopy(pass.inputs().dense(), 0, output, 0, pass.size() * width);
-        }
-
-        @Override
-        void backward(Pass pass, float[] parameterGradient) {}
-
-        @Override
-        boolean needsGradient() {
-            return false;
-        }
-    }
-
-    private static final class Linear extends Step {
-        private static final float[] ONE = {1};
-
-        private final Step input;
-        private final int weights;
-        private final int bias;
-        private final float[] transposed;
-        private float[] passed = new float[0];
-
-        Linear(Layer layer, Step input) {
-            super(layer.size());
-            this.input = input;
-            weights = layer.parameter("weight").offset();
-            bias = layer.parameter("bias").offset();
-            transposed = new float[width * input.width];
-        }
-
-        @Override
-        void forward(Pass pass) {
-            Matrix w = Matrix.of(pass.parameters(), weights, width, input.width)
-                    .transposed()
-                    .copyTo(transposed);
-            pass.kernels()
-                    .multiply(
-                            Matrix.of(input.output, 0, pass.size(), input.width),
-                            w,
-                            Matrix.of(output, 0, pass.size(), width));
-            float[] y = output;
-            float[] repeated = gradient; // it is not needed before the backward pass
-            for (int b = 0; b < pass.size(); b++) {
-                System.arraycopy(pass.parameters(), bias, repeated, b * width, width);
-            }
-            for (int j = 0, n = pass.size() * width; j < n; j++) {
-                y[j] += repeated[j];
-            }
-        }
-
-        @Override
-        void backward(Pass pass, float[] parameterGradient) {
-            int size = pass.size();
-            Matrix dy = Matrix.of(gradient, 0, size, width);
-            Kernels kernels = pass.kernels();
-            kernels.multiply(
-                    dy.transposed(),
-                    Matrix.of(input.output, 0, size, input.width),
-                    Matrix.of(parameterGradient, weights, width, input.width));
-            kernels.multiply(new Matrix(ONE, 0, 1, size, 0, 0), dy, Matrix.of(parameterGradient, bias, 1, width));
-            if (input.needsGradient()) {
-                passed = passed.length < size * input.width ? new float[size * input.width] : passed;
-                kernels.multiply(
-                        dy,
-                        Matrix.of(pass.parameters(), weights, width, input.width),
-                        Matrix.of(passed, 0, size, input.width));
-                input.receive(passed, size);
-            }
-        }
-    }
-
-    private static final class Embedding extends Step {
+    private static final class Embedding implements Step {
         private final String input;
+        private final int width;
         private final int weights;
         private final int rows;
+        private float[] output = new float[0];
 
         Embedding(Layer layer) {
-            super(layer.size());
             input = layer.inputs().get(0);
+            width = layer.size();
             weights = layer.parameter("weight").offset();
             rows = layer.inputShapes().get(0).get(0);
         }
 
         @Override
-        void forward(Pass pass) {
-            pass.kernels()
-                    .gather(pass.inputs().sparse(input), Matrix.of(pass.parameters(), weights, rows, width), output);
+        public int width() {
+            return width;
         }
 
         @Override
-        void backward(Pass pass, float[] parameterGradient) {
+        public float[] forward(Pass pass) {
+            output = Step.reserved(output, pass.size() * width);
+            pass.kernels().gather(entries(pass), Matrix.of(pass.parameters(), weights, rows, width), output);
+            return output;
+        }
+
+        @Override
+        public void backward(Pass pass, float[] gradient, float[] parameterGradient) {
             Arrays.fill(parameterGradient, weights, weights + rows * width, 0);
-            pass.kernels()
-                    .scatter(pass.inputs().sparse(input), gradient, Matrix.of(parameterGradient, weights, rows, width));
+            pass.kernels().scatter(entries(pass), gradient, Matrix.of(parameterGradient, weights, rows, width));
+        }
+
+        private SparseRows entries(Pass pass) {
+            return pass.inputs().sparse(input).unchained();
         }
     }
 
-    private static final class Gate extends Step {
-        private final Step input;
+    /** The dense input, each feature times its gate. */
+    private static final class InputGate implements Step {
+        private final int width;
         private final int gates;
         private final float gain;
+        private float[] output = new float[0];
 
-        Gate(Layer layer, Op.Gate op, Step input) {
-            super(input.width);
-            this.input = input;
+        InputGate(Layer layer, Op.Gate op) {
+            width = layer.size();
             gates = layer.parameter("gate").offset();
             gain = (float) op.gain();
         }
 
         @Override
-        void forward(Pass pass) {
-            scale(input.output, output, pass);
+        public int width() {
+            return width;
         }
 
-        private void scale(float[] from, float[] to, Pass pass) {
+        @Override
+        public float[] forward(Pass pass) {
+            output = Step.reserved(output, pass.size() * width);
+            float[] x = pass.inputs().dense();
+            float[] y = output;
             float[] parameters = pass.parameters();
             for (int at = 0; at < pass.size() * width; at += width) {
                 for (int j = 0; j < width; j++) {
-                    to[at + j] = from[at + j] * (gain * parameters[gates + j]);
+                    y[at + j] = x[at + j] * (gain * parameters[gates + j]);
                 }
             }
+            return y;
         }
 
         @Override
-        void backward(Pass pass, float[] parameterGradient) {
+        public void backward(Pass pass, float[] gradient, float[] parameterGradient) {
+            float[] x = pass.inputs().dense();
             Arrays.fill(parameterGradient, gates, gates + width, 0);
             for (int at = 0; at < pass.size() * width; at += width) {
                 for (int j = 0; j < width; j++) {
-                    parameterGradient[gates + j] += gain * gradient[at + j] * input.output[at + j];
+                    parameterGradient[gates + j] += gain * gradient[at + j] * x[at + j];
                 }
-            }
-            if (input.needsGradient()) {
-                scale(gradient, gradient, pass);
-                input.receive(gradient, pass.size());
             }
         }
     }
 
-    private static final class Add extends Step {
-        private final List<Step> inputs;
-
-        Add(List<Step> inputs) {
-            super(inputs.get(0).width);
-            this.inputs = inputs;
+    private record Add(List<Step> inputs) implements Step {
+        @Override
+        public int width() {
+            return inputs.get(0).width();
         }
 
         @Override
-        void forward(Pass pass) {
-            float[] y = output;
-            int n = pass.size() * width;
-            System.arraycopy(inputs.get(0).output, 0, y, 0, n);
+        public float[] forward(Pass pass) {
+            float[] y = inputs.get(0).forward(pass);
             for (Step input : inputs.subList(1, inputs.size())) {
-                float[] x = input.output;
-                for (int j = 0; j < n; j++) {
-                    y[j] += x[j];
-                }
+                pass.kernels().multiplyAdd(1, input.forward(pass), 0, y, 0, y, 0, pass.size() * width());
             }
+            return y;
         }
 
         @Override
-        void backward(Pass pass, float[] parameterGradient) {
-            inputs.forEach(input -> input.receive(gradient, pass.size()));
+        public void backward(Pass pass, float[] gradient, float[] parameterGradient) {
+            inputs.forEach(input -> input.backward(pass, gradient, parameterGradient));
         }
     }
 
-    private static final class Relu extends Step {
+    /** Dropout may follow in the same array: where it makes a value 0, it also makes the gradient 0. */
+    private static final class Relu implements Step {
         private final Step input;
+        private float[] output = new float[0];
 
         Relu(Step input) {
-            super(input.width);
             this.input = input;
         }
 
         @Override
-        void forward(Pass pass) {
-            float[] x = input.output;
-            float[] y = output;
-            for (int j = 0, n = pass.size() * width; j < n; j++) {
-                y[j] = Math.max(x[j], 0);
-            }
+        public int width() {
+            return input.width();
         }
 
         @Override
-        void backward(Pass pass, float[] parameterGradient) {
-            float[] y = output;
-            float[] dy = gradient;
-            for (int j = 0, n = pass.size() * width; j < n; j++) {
-                dy[j] *= Math.min(y[j] * 0x1p100f * 0x1p49f, 1); // 1 for every y above 0, without a branch
-            }
-            input.receive(dy, pass.size());
-        }
-    }
-
-    /** Each value takes 16 random bits, so the probability is rounded to a multiple of 2^-16. */
-    private static final class Dropout extends Step {
-        private static final int DRAWS = 1 << Short.SIZE;
-
-        private final Step input;
-        private final int threshold;
-
-        /** The factor of a value that is kept, and of one that is dropped. */
-        private final float[] factors;
-
-        private float[] mask = new float[0];
-
-        Dropout(double probability, Step input) {
-            super(input.width);
-            this.input = input;
-            threshold = (int) Math.min(DRAWS - 1, Math.round(probability * DRAWS));
-            factors = new float[] {(float) DRAWS / (DRAWS - threshold), 0};
+        public boolean worksInPlace() {
+            return true;
         }
 
         @Override
-        void forward(Pass pass) {
-            int n = pass.size() * width;
-            UniformRandomProvider random = pass.random();
-            if (random == null) {
-                System.arraycopy(input.output, 0, output, 0, n);
-                return;
-            }
-            mask = mask.length < n + 3 ? new float[n + 3] : mask;
-            float[] m = mask;
-            for (int j = 0; j < n; j += 4) {
-                long bits = random.nextLong();
-                m[j] = factor(bits);
-                m[j + 1] = factor(bits >>> 16);
-                m[j + 2] = factor(bits >>> 32);
-                m[j + 3] = factor(bits >>> 48);
-            }
-            float[] x = input.output;
-            float[] y = output;
-            for (int j = 0; j < n; j++) {
-                y[j] = x[j] * m[j];
-            }
-        }
-
-        private float factor(long bits) {
-            return factors[(((int) bits & DRAWS - 1) - threshold) >>> 31];
+        public float[] forward(Pass pass) {
+            output = input.forward(pass);
+            pass.kernels().zeroUnlessPositive(output, output, pass.size() * width());
+            return output;
         }
 
         @Override
-        void backward(Pass pass, float[] parameterGradient) {
-            float[] m = mask;
-            float[] dy = gradient;
-            for (int j = 0, n = pass.size() * width; j < n; j++) {
-                dy[j] *= m[j];
-            }
-            input.receive(dy, pass.size());
+        public void backward(Pass pass, float[] gradient, float[] parameterGradient) {
+            pass.kernels().zeroUnlessPositive(gradient, output, pass.size() * width());
+            input.backward(pass, gradient, parameterGradient);
         }
     }
 }

@@ -17,7 +17,8 @@ record TorchInputs(Tensor dense, Map<String, Bags> sparse) {
      * @param offsets the first entry of each row, [batch]
      */
     record Bags(Tensor indices, Tensor offsets, Tensor values) {
-        static Bags of(SparseRows rows, DeviceMemory memory) {
+        static Bags of(SparseRows given, DeviceMemory memory) {
+            SparseRows rows = given.unchained();
             int entries = rows.begin(rows.rows());
             // A batch without entries gets one of value 0, because a tensor cannot be made from an empty array.
             long[] indices = new long[Math.max(entries, 1)];

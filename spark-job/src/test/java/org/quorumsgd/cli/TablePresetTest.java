@@ -24,7 +24,7 @@ final class TablePresetTest {
             "agents = 6, groups = 2, batch-size = 8, model.hidden = [16], epochs = 24, coupling.period = 1";
 
     /** The hash of the run with that table and those settings, which {@link CoreJarIT} and {@link OneHashIT} expect of other JVMs. */
-    static final String PINNED_SHA256 = "f821ec6b7008ac07332536fdf9b14fa3f38e8b60f7507c53ee963191ae84ffee";
+    static final String PINNED_SHA256 = "2b753eb1d556c7c5626183a967162f37e452a51eb603ab7e811d5b6059a5a531";
 
     private static final String SMALL =
             "agents = 2, groups = 1, batch-size = 32, model.hidden = [16], coupling.period = 20\n";

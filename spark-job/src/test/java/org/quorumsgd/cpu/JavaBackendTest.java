@@ -48,6 +48,7 @@ final class JavaBackendTest {
     private static ExampleBatch batch() {
         UniformRandomProvider random = RandomStreams.ofKey(2);
         InputBatch inputs = InputBatch.empty(INPUTS, BATCH);
+        inputs.sparse(Preprocessing.LOOKUPS).chain(new byte[] {0, -1, -1, 0, 0, 1, 1, 0, 0, -1, -1, 0});
         float[] targets = new float[BATCH];
         for (int b = 0; b < BATCH; b++) {
             for (int j = 0; j < 5; j++) {

@@ -42,11 +42,11 @@ final class KernelsTest {
     @MethodSource("kernels")
     void products(Kernels kernels) {
         for (int trial = 0; trial < 30; trial++) {
-            int m = random.nextInt(1, 11);
+            int m = random.nextInt(1, 40);
             int inner = random.nextInt(1, 11);
             int n = trial % 3 == 0 ? 16 * random.nextInt(1, 8) : random.nextInt(1, 40);
             Matrix a = trial % 2 == 0 ? matrix(m, inner) : matrix(inner, m).transposed();
-            Matrix b = matrix(inner, n);
+            Matrix b = trial % 4 < 2 ? matrix(inner, n) : matrix(n, inner).transposed();
             Matrix c = matrix(m, n);
             float[] expected = c.values().clone();
             for (int cell = 0; cell < m * n; cell++) {
@@ -64,7 +64,7 @@ final class KernelsTest {
     @ParameterizedTest
     @MethodSource("kernels")
     void lookups(Kernels kernels) {
-        for (int width : new int[] {5, 16, 80}) {
+        for (int width : new int[] {5, 16, 144}) {
             Matrix table = matrix(6, width);
             float[] gradients = values(4 * width);
             float[] sums = new float[4 * width];
@@ -91,6 +91,27 @@ final class KernelsTest {
         }
     }
 
+    @ParameterizedTest
+    @MethodSource("kernels")
+    void elementwiseOperations(Kernels kernels) {
+        float[] x = values(40);
+        float[] y = values(40);
+        x[2] = Float.NaN;
+        x[3] = -0f;
+        x[36] = 0;
+        float[] sums = y.clone();
+        float[] masked = y.clone();
+        for (int j = 0; j < 37; j++) {
+            sums[1 + j] = Math.fma(0.3f, x[OFFSET + j], y[1 + j]);
+            masked[j] = x[j] <= 0 ? 0 : y[j];
+        }
+        float[] found = y.clone();
+        kernels.multiplyAdd(0.3f, x, OFFSET, found, 1, found, 1, 37);
+        assertThat(found).isEqualTo(sums);
+        kernels.zeroUnlessPositive(y, x, 37);
+        assertThat(y).isEqualTo(masked);
+    }
+
     @Test
     void innerProducts() {
         float[] x = values(100);
@@ -98,8 +119,8 @@ final class KernelsTest {
         double exact = IntStream.range(OFFSET, 94)
                 .mapToDouble(j -> (double) x[j] * y[j])
                 .sum();
-        assertThat(new LaneKernels().dot(x, y, OFFSET, 94))
-                .isEqualTo(new PlainKernels().dot(x, y, OFFSET, 94))
+        assertThat(new LaneKernels().dot(x, OFFSET, y, OFFSET, 91))
+                .isEqualTo(new PlainKernels().dot(x, OFFSET, y, OFFSET, 91))
                 .isCloseTo((float) exact, within(1e-5f));
     }
 }

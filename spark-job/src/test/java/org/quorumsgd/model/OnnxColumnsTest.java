@@ -222,7 +222,7 @@ final class OnnxColumnsTest {
             if (input instanceof Input.Floats) {
                 System.arraycopy(batch.dense(), row * input.size(), features, first, input.size());
             } else {
-                SparseRows rows = batch.sparse(input.name());
+                SparseRows rows = batch.sparse(input.name()).unchained();
                 for (int j = rows.begin(row); j < rows.begin(row + 1); j++) {
                     features[first + rows.indices()[j]] += rows.values()[j];
                 }

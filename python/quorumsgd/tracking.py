@@ -14,7 +14,7 @@ import re
 import sys
 import tempfile
 import threading
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
 from datetime import datetime
 from pathlib import Path
@@ -22,6 +22,11 @@ from typing import Any
 
 _LOG = logging.getLogger(__name__)
 _VARIABLES = ("MLFLOW_TRACKING_URI", "MLFLOW_EXPERIMENT_NAME", "MLFLOW_EXPERIMENT_ID", "MLFLOW_RUN_ID")
+
+_SERVING = ("serving.onnx", "quorum_serving.py", "conda.yaml")
+_MODEL = ("model.json", "preparation.json", "MLmodel")
+_ARTIFACTS = ("report.html", "model.zip", "model.onnx", *_SERVING, *_MODEL)
+_FILES = ("manifest.json", "summary.json", "evaluation.json", "rounds.csv", *_ARTIFACTS)
 
 # An MLflow run that has this tag holds a training run already.
 _DIRECTORY_TAG = "quorum.directory"
@@ -46,17 +51,17 @@ def is_wanted() -> bool:
     return mlflow is not None and mlflow.active_run() is not None
 
 
-def log_fit(files: Mapping[str, bytes]) -> str | None:
-    """Logs a finished run, given its files by name. Returns the id of the MLflow run, or None after a failure."""
+def log_fit(read: Callable[[str], bytes | None]) -> None:
+    """Logs a finished run. `read` returns one of its files, or None if it has no such file."""
     try:
+        files = {name: content for name in _FILES if (content := read(name)) is not None}
         with _ONE_AT_A_TIME:
-            return _log(files)
+            _log(files)
     except Exception as error:
         _LOG.warning("The fit is not logged to MLflow: %s", " ".join(str(error).split()))
-        return None
 
 
-def _log(files: Mapping[str, bytes]) -> str:
+def _log(files: Mapping[str, bytes]) -> None:
     import mlflow
     from mlflow.entities import Metric, Param, RunTag
 
@@ -82,7 +87,6 @@ def _log(files: Mapping[str, bytes]) -> str:
             client.log_artifacts(run_id, folder)
     if "MLmodel" in files and (name := os.environ.get("MLFLOW_REGISTERED_MODEL")):
         mlflow.register_model(f"runs:/{run_id}/model", name)
-    return run_id
 
 
 @contextmanager
@@ -117,7 +121,7 @@ def _params(section: Mapping[str, Any], prefix: str = "") -> Iterator[tuple[str,
 
 
 def _metrics(files: Mapping[str, bytes]) -> Iterator[tuple[str, float, float, int]]:
-    """Gives the name, value, seconds and step of each metric: those of the rounds, then those of the delivered model."""
+    """Gives the name, value, seconds and step of each metric of the rounds, and then of the delivered model."""
     rows = list(csv.DictReader(io.StringIO(files.get("rounds.csv", b"").decode())))
     every = 1 + (len(rows) - 1) // _MOST_ROUNDS
     for place, row in enumerate(rows):
@@ -139,12 +143,10 @@ def _metrics(files: Mapping[str, bytes]) -> Iterator[tuple[str, float, float, in
 
 def _write_artifacts(files: Mapping[str, bytes], folder: Path) -> None:
     """Puts the model into `model`, where MLflow's users look for it, and at the root, where scripts for 0.1 do."""
-    onnx = ["serving.onnx", "quorum_serving.py", "conda.yaml"] if "serving.onnx" in files else ["model.onnx"]
-    model = ["model.json", "preparation.json", *onnx, "MLmodel"]
-    paths = {"report.html", "model.zip", "model.onnx", *model}
+    paths = list(_ARTIFACTS)
     if "MLmodel" in files:
         (folder / "model").mkdir()
-        paths.update(f"model/{name}" for name in model)
+        paths += [f"model/{name}" for name in (*_SERVING, *_MODEL)]
     for path in map(folder.joinpath, paths):
         if path.name in files:
             path.write_bytes(files[path.name])

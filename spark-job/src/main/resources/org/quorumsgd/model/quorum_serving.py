@@ -1,7 +1,7 @@
-"""Applies the serving.onnx of a Quorum run to a pandas DataFrame. MLflow loads this file as the run's MLmodel tells it to.
+"""Applies the serving.onnx of a Quorum run to a pandas DataFrame. The run's MLmodel names this file as its loader.
 
-It needs NumPy, pandas and ONNX Runtime, but neither Quorum nor Spark. It only converts each column to the type of its input,
-as `quorum score` would read it. A value whose meaning is not certain raises a ValueError.
+It needs NumPy, pandas and ONNX Runtime, but neither Quorum nor Spark. It only converts each column to the type of
+its input, as `quorum score` would read it. A value whose meaning is not certain raises a ValueError.
 """
 
 import json

@@ -164,8 +164,12 @@ final class ServingSchema {
         if (read != null) {
             ArrayNode missing = node.putArray("missing");
             read.missing().forEach(missing::add);
-            if (!reading.separator().isEmpty() && !column.categories().contains("")) {
-                missing.add(""); // an empty field of a CSV file
+            // Training trims the fields of a CSV file and takes empty ones as missing, unless the categories show
+            // otherwise.
+            boolean csv = !reading.separator().isEmpty();
+            node.put("trim", csv && column.categories().stream().allMatch(name -> name.equals(name.trim())));
+            if (csv && !column.categories().contains("")) {
+                missing.add("");
             }
             read.booleans().forEach(node.putArray("booleans")::add);
             node.put("digits", read.digits())

@@ -58,6 +58,7 @@ class _Column:
     missing: list[str] = field(default_factory=list)
     booleans: list[str] = field(default_factory=list)
     digits: int = 0
+    trim: bool = False
     decimal_comma: bool = False
 
     def tensors(self, values: pd.Series) -> dict[str, NDArray[Any]]:
@@ -127,7 +128,7 @@ class _Column:
             text = str(int(float(value)) if str(value).endswith(".0") else value).lstrip("+")
             text = text.rjust(self.digits, "0") if text.isdigit() else text
         elif isinstance(value, str | date):
-            text = unicodedata.normalize("NFC", str(value))
+            text = unicodedata.normalize("NFC", str(value).strip(" \t\r\n") if self.trim else str(value))
         else:
             raise self._invalid(value, "text")
         return None if text in self.missing else text

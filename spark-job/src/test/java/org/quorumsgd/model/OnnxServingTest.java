@@ -1,19 +1,5 @@
 package org.quorumsgd.model;
 
-import org.quorumsgd.network.Architecture;
-import org.quorumsgd.network.ArchitectureBuilder;
-import java.io.ByteArrayOutputStream;
-import org.quorumsgd.reading.ColumnReading;
-import org.quorumsgd.reading.ColumnType;
-import org.quorumsgd.learning.CrossEntropy;
-import java.io.IOException;
-import org.quorumsgd.network.Initializer;
-import java.util.Map;
-import org.quorumsgd.features.Preprocessing;
-import org.quorumsgd.reading.TableReading;
-import org.quorumsgd.config.TrainingLoss;
-import org.quorumsgd.reading.WrittenForm;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
@@ -21,15 +7,28 @@ import ai.onnxruntime.OnnxTensor;
 import ai.onnxruntime.OrtEnvironment;
 import ai.onnxruntime.OrtException;
 import ai.onnxruntime.OrtSession;
-import org.quorumsgd.features.Column;
-import org.quorumsgd.features.Input;
-import org.quorumsgd.features.Transform;
-import org.quorumsgd.network.Op;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.lang.reflect.Array;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import java.lang.reflect.Array;
-import java.util.List;
+import org.quorumsgd.config.TrainingLoss;
+import org.quorumsgd.features.Column;
+import org.quorumsgd.features.Input;
+import org.quorumsgd.features.Preprocessing;
+import org.quorumsgd.features.Transform;
+import org.quorumsgd.learning.CrossEntropy;
+import org.quorumsgd.network.Architecture;
+import org.quorumsgd.network.ArchitectureBuilder;
+import org.quorumsgd.network.Initializer;
+import org.quorumsgd.network.Op;
+import org.quorumsgd.reading.ColumnReading;
+import org.quorumsgd.reading.ColumnType;
+import org.quorumsgd.reading.TableReading;
+import org.quorumsgd.reading.WrittenForm;
 
 /** The served graph in ONNX Runtime, without the Python loader. The Python tests compare it with {@code score} and {@code transform}. */
 final class OnnxServingTest {
@@ -75,7 +74,9 @@ final class OnnxServingTest {
                     .allMatch(value -> value.getClass().getSimpleName().equals(javaType))
                     .map(Object::toString)
                     .containsExactly(shownFirst, shownSecond);
-            assertThat((float[]) result.get("probability_" + shownFirst).orElseThrow().getValue())
+            assertThat((float[]) result.get("probability_" + shownFirst)
+                            .orElseThrow()
+                            .getValue())
                     .containsExactly(new float[] {0.880797f, 0.047426f, 0.5f}, within(1e-6f));
         }
     }

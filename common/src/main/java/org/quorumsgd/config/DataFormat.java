@@ -1,5 +1,6 @@
 package org.quorumsgd.config;
 
+
 /** Where examples and labels come from. */
 public enum DataFormat implements Choice {
     /** The UCI digits shipped with the program. */
@@ -12,7 +13,7 @@ public enum DataFormat implements Choice {
     CIFAR10,
     /** The binary version of CIFAR-100. */
     CIFAR100,
-    /** PNG, JPEG, GIF and BMP files in a folder for each class. */
+    /** Image files, in a folder for each class or with a CSV file of names and labels. */
     FOLDER,
     /** A table with an image and a label column. */
     PARQUET,

@@ -1,5 +1,6 @@
 package org.quorumsgd.config;
 
+
 import static org.quorumsgd.config.ValueType.flag;
 import static org.quorumsgd.config.ValueType.integerAtLeast;
 import static org.quorumsgd.config.ValueType.listOf;
@@ -462,11 +463,15 @@ public final class Keys {
             .text(
                     "Share of the examples held out for testing if the data has no test split; the same examples for all seeds.")
             .onlyWith(DATA_FORMAT, DataFormat.AUTO, DataFormat.FOLDER, DataFormat.PARQUET, DataFormat.TABLE);
+    public static final Key<Decoding> DATA_DECODING = choice("data.decoding", Decoding.VIEWER)
+            .text("How image files are read: as a viewer shows them, or basic, which ignores orientation, transparency, bits beyond 8 and label files. A run keeps the value that it started with.")
+            .free()
+            .onlyWith(DATA_FORMAT, DataFormat.AUTO, DataFormat.FOLDER, DataFormat.PARQUET);
     public static final Key<String> DATA_IMAGE_COLUMN = key("data.image-column", column(), "image")
             .text("Column of the images; parquet only.")
             .onlyWith(DATA_FORMAT, DataFormat.AUTO, DataFormat.PARQUET);
     public static final Key<String> DATA_LABEL_COLUMN = key("data.label-column", column(), "label")
-            .text("Label column: the class or the number to predict; parquet and table only.");
+            .text("Label column: the class or the number to predict. For a folder of images it is a column of the CSV file of labels.");
     public static final Key<Optional<Integer>> DATA_CHANNELS = optionalKey("data.channels", integerAtLeast(1))
             .unit("channels")
             .text(

@@ -1,5 +1,6 @@
 package org.quorumsgd.run;
 
+
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonPropertyOrder;
@@ -80,13 +81,18 @@ public record Manifest(
     public static final String KERNELS = "kernels";
 
     /**
-     * Returns the overrides with which the run's table is read as it was when the run began. Manifests without the key
-     * {@code data.detection} come from versions that had only the basic detection.
+     * Returns the overrides with which the run's data are read as they were when the run began. Manifests without the key
+     * {@code data.detection} or {@code data.decoding} come from versions that had only the basic way.
      */
     public List<String> readingOverrides() {
-        return configuration.get("data") instanceof Map<?, ?> data && "table".equals(data.get("format"))
-                ? List.of("data.detection=" + Objects.toString(data.get("detection"), "basic"))
-                : List.of();
+        if (!(configuration.get("data") instanceof Map<?, ?> data)) {
+            return List.of();
+        }
+        return switch (String.valueOf(data.get("format"))) {
+            case "table" -> List.of("data.detection=" + Objects.toString(data.get("detection"), "basic"));
+            case "auto", "folder", "parquet" -> List.of("data.decoding=" + Objects.toString(data.get("decoding"), "basic"));
+            default -> List.of();
+        };
     }
 
     public Manifest {

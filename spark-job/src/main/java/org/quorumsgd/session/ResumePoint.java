@@ -1,5 +1,6 @@
 package org.quorumsgd.session;
 
+
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
@@ -119,16 +120,15 @@ record ResumePoint(
         }
     }
 
-    /** Returns the configuration with the table preset's choices, the order of rows and the detection that the run started with; earlier versions always stored that order. */
+    /** Returns the configuration with the table preset's choices, the order of rows and the way of reading that the run started with; earlier versions always stored that order. */
     static Configuration asBegun(Manifest manifest, Configuration given) throws JsonProcessingException {
         Configuration configuration = given.withChoicesOf(configuration(manifest));
-        if (configuration.value(Keys.DATA_FORMAT) != DataFormat.TABLE) {
-            return configuration;
-        }
         List<String> overrides = new ArrayList<>(manifest.readingOverrides());
-        overrides.add(Keys.SHUFFLE.name() + "="
+        if (configuration.value(Keys.DATA_FORMAT) == DataFormat.TABLE) {
+            overrides.add(Keys.SHUFFLE.name() + "="
                 + manifest.configuration().getOrDefault(Keys.SHUFFLE.name(), Shuffle.STORED.label()));
-        Stream.of(Keys.DATA_DETECTION, Keys.SHUFFLE)
+        }
+        Stream.of(Keys.DATA_DETECTION, Keys.DATA_DECODING, Keys.SHUFFLE)
                 .forEach(key -> overrides.remove(
                         key.name() + "=" + configuration.value(key).label()));
         return overrides.isEmpty()

@@ -1,5 +1,7 @@
 package org.quorumsgd.data.image;
 
+import org.quorumsgd.config.Decoding;
+
 import java.util.Optional;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.DataFormat;
@@ -16,7 +18,7 @@ import org.quorumsgd.config.Problems;
  * @param classes number of classes, if the files do not say it
  * @param extents shape of the images, as far as the files do not say it
  * @param imageColumn Parquet: binary, a list of numbers, or a struct with the bytes of an image
- * @param labelColumn Parquet: a number or a text
+ * @param labelColumn a column of numbers or texts, in Parquet or in the CSV file of a folder
  * @param pixelOrder Parquet: of a column that holds nothing but pixels
  * @param testFraction part of the images that is for test where the files do not say which
  */
@@ -29,7 +31,7 @@ public record DataSettings(
         String imageColumn,
         String labelColumn,
         Optional<PixelOrder> pixelOrder,
-        double testFraction) {
+        double testFraction, Decoding decoding) {
     static final int USUAL_CLASSES = 10;
 
     private DataSettings(DataFormat format, String path, Optional<Integer> classes) {
@@ -42,10 +44,10 @@ public record DataSettings(
                 "",
                 "",
                 Optional.empty(),
-                Keys.DATA_TEST_FRACTION.defaultValue());
-    }
+                Keys.DATA_TEST_FRACTION.defaultValue(), Decoding.VIEWER);
+}
 
-    public static DataSettings digits() {
+public static DataSettings digits() {
         return new DataSettings(DataFormat.DIGITS, "", Optional.empty());
     }
 
@@ -68,10 +70,10 @@ public record DataSettings(
                 imageColumn,
                 labelColumn,
                 Optional.empty(),
-                Keys.DATA_TEST_FRACTION.defaultValue());
-    }
+                Keys.DATA_TEST_FRACTION.defaultValue(), Decoding.VIEWER);
+}
 
-    /** The settings of the data.* keys; throws {@link InvalidInputException} if they do not go together. */
+/** The settings of the data.* keys; throws {@link InvalidInputException} if they do not go together. */
     public static DataSettings of(Configuration configuration) {
         DataFormat format = configuration.value(Keys.DATA_FORMAT);
         Optional<Integer> classes = configuration.value(Keys.DATA_CLASSES);
@@ -97,6 +99,6 @@ public record DataSettings(
                 configuration.value(Keys.DATA_IMAGE_COLUMN),
                 configuration.value(Keys.DATA_LABEL_COLUMN),
                 configuration.value(Keys.DATA_PIXEL_ORDER),
-                configuration.value(Keys.DATA_TEST_FRACTION));
+                configuration.value(Keys.DATA_TEST_FRACTION), configuration.value(Keys.DATA_DECODING));
     }
 }

@@ -1,5 +1,6 @@
 package org.quorumsgd.data.image;
 
+
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Predicate;
@@ -28,7 +29,10 @@ final class DetectedFormat {
         if (has(found, name -> name.equals("train.bin"))) {
             return DataFormat.CIFAR100;
         }
-        if (has(found, name -> name.endsWith(".parquet") || name.contains("="))
+        if (2 * found.stream().filter(file -> ImageFolder.isImageName(file.getName())).count() > found.size()) {
+return DataFormat.FOLDER;
+}
+if (has(found, name -> name.endsWith(".parquet") || name.contains("="))
                 || found.stream()
                         .anyMatch(folder -> files.isDirectory(folder)
                                 && has(
@@ -42,7 +46,7 @@ final class DetectedFormat {
             return DataFormat.FOLDER;
         }
         throw InvalidInputException.of("Invalid data.path: " + path
-                + " (expected IDX files, CIFAR's binary version, Parquet files, or a folder of images for each class)");
+                + " (expected IDX files, CIFAR's binary version, Parquet files, or a folder of images)");
     }
 
     private static boolean has(List<Path> files, Predicate<String> name) {

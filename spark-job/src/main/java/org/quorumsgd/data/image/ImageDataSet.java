@@ -1,5 +1,6 @@
 package org.quorumsgd.data.image;
 
+
 import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,8 +12,16 @@ import org.quorumsgd.data.io.DataFile;
 import org.quorumsgd.data.io.DataFingerprint;
 import org.quorumsgd.data.io.DataProblems;
 
-/** A data set of a training and a test split of the same image shape and classes. */
-public record ImageDataSet(String name, ImageSource train, ImageSource test) implements Serializable {
+/**
+ * A data set of a training and a test split of the same image shape and classes.
+ *
+ * @param unused warnings about the files that belong to neither split
+ */
+public record ImageDataSet(String name, ImageSource train, ImageSource test, List<String> unused) implements Serializable {
+    public ImageDataSet(String name, ImageSource train, ImageSource test) {
+        this(name, train, test, List.of());
+    }
+
     public ImageShape shape() {
         return train.shape();
     }
@@ -39,11 +48,10 @@ public record ImageDataSet(String name, ImageSource train, ImageSource test) imp
     public List<String> warnings() {
         List<DataFile> tested = test.files();
         boolean isOneSource = train instanceof RowSelection; // whose rows are dealt out
-        return train.files().stream()
-                .filter(file -> tested.contains(file) && !isOneSource)
+        Stream<String> shared = train.files().stream().filter(file -> tested.contains(file) && !isOneSource)
                 .map(file -> "test images are training images: " + file.name() + " is in both")
-                .limit(1)
-                .toList();
+                .limit(1);
+return Stream.concat(shared, unused.stream()).toList();
     }
 
     /**

@@ -1,5 +1,7 @@
 package org.quorumsgd.data.image;
 
+import java.util.stream.Stream;
+
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
@@ -151,32 +153,21 @@ public final class ImageDataSets {
         });
     }
 
-    /** Splits have folders of their names or of the user's choice; else the images are all there are. */
     private static ImageDataSet folder(HadoopFiles files, DataSettings settings) {
-        Path root = files.directory(settings.path());
-        Map<NamedSplit, Path> folders = new EnumMap<>(NamedSplit.class);
-        for (FileStatus entry : files.entries(root)) {
-            if (entry.isDirectory()) {
-                NamedSplit.of(entry.getPath().getName()).ifPresent(named -> folders.put(named, entry.getPath()));
-            }
-        }
-        Path train = folders.getOrDefault(NamedSplit.TRAIN, root);
-        Path test = settings.testPath().isEmpty()
-                ? folders.getOrDefault(NamedSplit.TEST, folders.get(NamedSplit.VALIDATION))
-                : files.directory(settings.testPath());
-        if (test == null) {
-            return heldOut(files, settings, KeptSource.of(FolderSource.open(files, train, settings, null), null));
-        }
-        if (train.equals(root) && settings.testPath().isEmpty()) {
-            throw InvalidInputException.of("Invalid data directory: " + root + " (expected a folder train beside "
-                    + test.getName() + ", or " + Keys.DATA_TEST_PATH.name() + ")");
-        }
-        return bothSplits(files, settings, (split, training) -> {
-            ImageSource ofTraining = training instanceof KeptSource kept ? kept.source() : null;
-            Path ofSplit = split == NamedSplit.TRAIN ? train : test;
-            return KeptSource.of(FolderSource.open(files, ofSplit, settings, (FolderSource) ofTraining), null);
-        });
-    }
+    FolderLayout layout = layout(files, settings.path(), settings);
+    Optional<FolderLayout> elsewhere = settings.testPath().isEmpty() ? Optional.empty() : Optional.of(layout(files, settings.testPath(), settings));
+    FolderSource train = FolderSource.open(layout.training(elsewhere.isPresent()), settings, null);
+    Optional<LabelledImages> test = elsewhere.map(FolderLayout::all).or(layout::test);
+    ImageDataSet both = test.isEmpty()
+        ? heldOut(files, settings, KeptSource.of(train, null))
+        : new ImageDataSet(name(files, settings), KeptSource.of(train, null), KeptSource.of(FolderSource.open(test.get(), settings, train), null));
+    List<String> unused = Stream.concat(Stream.of(layout), elsewhere.stream()).flatMap(each -> each.unused().stream()).toList();
+    return new ImageDataSet(both.name(), both.train(), both.test(), unused);
+}
+
+private static FolderLayout layout(HadoopFiles files, String path, DataSettings settings) {
+    return new FolderLayout(ImageFolder.of(files, files.directory(path)), settings.decoding(), settings.labelColumn());
+}
 
     /** Test images drawn from the only images there are, the same for all seeds of a run. */
     private static ImageDataSet heldOut(HadoopFiles files, DataSettings settings, ImageSource all) {

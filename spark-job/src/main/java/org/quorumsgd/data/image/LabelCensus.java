@@ -1,5 +1,6 @@
 package org.quorumsgd.data.image;
 
+
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -98,7 +99,10 @@ final class LabelCensus {
                 .distinct()
                 .sorted()
                 .toList();
-        if (asked.isPresent() && names.size() > asked.get()) {
+        if (names.size() == 1) {
+problems.invalid("classes in " + firsts.values().iterator().next().file(), "only " + names.get(0), "at least 2");
+}
+if (asked.isPresent() && names.size() > asked.get()) {
             problems.invalid(
                     Keys.DATA_CLASSES.name(),
                     asked.get(),

@@ -1,5 +1,6 @@
 package org.quorumsgd.data.image;
 
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -29,11 +30,14 @@ record ParquetColumns(
         /** A list of numbers, also of lists. */
         NUMBERS,
         /** The struct of Spark's image source. */
-        OPENCV
-    }
+        OPENCV,
+/** A vector of Spark ML, dense or sparse. */
+VECTOR
+}
 
     private static final List<String> OPENCV_FIELDS = List.of("height", "width", "mode", "data");
-    private static final List<PrimitiveTypeName> BINARIES =
+    private static final List<String> VECTOR_FIELDS = List.of("size", "indices", "values");
+private static final List<PrimitiveTypeName> BINARIES =
             List.of(PrimitiveTypeName.BINARY, PrimitiveTypeName.FIXED_LEN_BYTE_ARRAY);
     private static final List<PrimitiveTypeName> NUMBERS = List.of(
             PrimitiveTypeName.FLOAT, PrimitiveTypeName.DOUBLE, PrimitiveTypeName.INT32, PrimitiveTypeName.INT64);
@@ -70,9 +74,11 @@ record ParquetColumns(
         }
         problems.throwIfAny();
         MessageType projection = new MessageType(schema.getName(), columns);
-        boolean isOpenCv = image.orElseThrow() instanceof GroupType group && group.getFieldCount() == 4;
-        ColumnDescriptor pixels = column(projection, imageName, isOpenCv ? "data" : "");
-        Form form = isOpenCv ? Form.OPENCV : BINARIES.contains(primitive(pixels)) ? Form.BYTES : Form.NUMBERS;
+        int fields = image.orElseThrow() instanceof GroupType group ? group.getFieldCount() : 0;
+boolean isOpenCv = fields == OPENCV_FIELDS.size();
+boolean isVector = fields == VECTOR_FIELDS.size();
+ColumnDescriptor pixels = column(projection, imageName, isOpenCv ? "data" : isVector ? "values" : "");
+Form form = isOpenCv ? Form.OPENCV : isVector ? Form.VECTOR : BINARIES.contains(primitive(pixels)) ? Form.BYTES : Form.NUMBERS;
         return new ParquetColumns(projection, form, pixels, hasLabel ? column(projection, labelName, "") : null);
     }
 
@@ -84,7 +90,7 @@ record ParquetColumns(
                 .orElseThrow();
     }
 
-    /** A field of {@link Form#OPENCV}. */
+    /** A field of {@link Form#OPENCV} or {@link Form#VECTOR}. */
     ColumnDescriptor field(String name) {
         return column(projection, image.getPath()[0], name);
     }
@@ -101,10 +107,11 @@ record ParquetColumns(
     private static Optional<Type> pixels(Type type) {
         if (!type.isPrimitive() && !type.isRepetition(Type.Repetition.REPEATED)) {
             GroupType struct = type.asGroupType();
-            if (OPENCV_FIELDS.stream().allMatch(struct::containsField)) {
-                return Optional.of(struct.withNewFields(
-                        OPENCV_FIELDS.stream().map(struct::getType).toList()));
-            }
+            for (List<String> fields : List.of(OPENCV_FIELDS, VECTOR_FIELDS)) {
+if (fields.stream().allMatch(struct::containsField)) {
+return Optional.of(struct.withNewFields(fields.stream().map(struct::getType).toList()));
+}
+}
             if (struct.containsField("bytes") && isBinary(struct.getType("bytes"))) {
                 return Optional.of(struct.withNewFields(struct.getType("bytes")));
             }
@@ -143,7 +150,7 @@ record ParquetColumns(
     }
 
     PixelType pixelType() {
-        return form == Form.NUMBERS ? PixelType.FLOAT : PixelType.UNSIGNED_BYTE;
+        return form == Form.NUMBERS || form == Form.VECTOR ? PixelType.FLOAT : PixelType.UNSIGNED_BYTE;
     }
 
     PrimitiveTypeName number() {

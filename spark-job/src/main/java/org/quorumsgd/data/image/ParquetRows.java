@@ -1,5 +1,8 @@
 package org.quorumsgd.data.image;
 
+import java.util.Arrays;
+import org.quorumsgd.config.Decoding;
+
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
@@ -78,15 +81,21 @@ final class ParquetRows {
                 if (readFloats(images, row) && label >= 0) {
                     consumer.floats(fileStart + row, label, floats);
                 }
-            } else {
-                byte[] value = value(images);
-                boolean isRead = columns.form() == ParquetColumns.Form.OPENCV
-                        ? readOpenCv(readers, value, row)
-                        : stored.isFile() ? readFile(value, row) : readPixels(value, row);
-                if (isRead && label >= 0) {
-                    consumer.bytes(fileStart + row, label, bytes);
-                }
-            }
+            } else if (columns.form() == ParquetColumns.Form.VECTOR) {
+    if (readVector(readers, row) && label >= 0) {
+        consumer.floats(fileStart + row, label, floats);
+    }
+} else if (stored.isFile()) {
+    byte[] value = value(images);
+    String problem = columns.form() == ParquetColumns.Form.OPENCV
+        ? handOpenCv(readers, value, fileStart + row, label, consumer)
+        : stored.hand(value, fileStart + row, label, consumer);
+    if (problem != null) {
+        problems.add("images", "Invalid image " + row + " in " + file + ": " + problem);
+    }
+} else if (readPixels(value(images), row) && label >= 0) {
+    consumer.bytes(fileStart + row, label, bytes);
+}
         }
     }
 
@@ -129,26 +138,20 @@ final class ParquetRows {
         return checkLength(value.length, row);
     }
 
-    private boolean readFile(byte[] value, int row) {
-        return checkImage(stored.fit(value, bytes), row);
+    private @Nullable String handOpenCv(Map<ColumnDescriptor, ColumnReader> readers, byte[] data, int row, int label, RowConsumer consumer) {
+    try {
+        return stored.hand(openCv(readers, columns, data, Objects.requireNonNull(stored.decoding())), row, label, consumer);
+    } catch (IOException e) {
+        return e.getMessage() + " (expected an image of Spark's image source)";
     }
-
-    private boolean readOpenCv(Map<ColumnDescriptor, ColumnReader> readers, byte[] data, int row) {
-        try {
-            return checkImage(stored.fit(openCv(readers, columns, data), bytes), row);
-        } catch (IOException e) {
-            return checkImage(e.getMessage() + " (expected an image of Spark's image source)", row);
-        }
-    }
+}
 
     /** The image at which the readers of height, width and mode stand, which move on. */
-    static Picture openCv(Map<ColumnDescriptor, ColumnReader> readers, ParquetColumns columns, byte[] data)
-            throws IOException {
+    static Picture openCv(Map<ColumnDescriptor, ColumnReader> readers, ParquetColumns columns, byte[] data, Decoding decoding) throws IOException {
         return Picture.ofOpenCv(
                 integer(readers.get(columns.field("height"))),
                 integer(readers.get(columns.field("width"))),
-                integer(readers.get(columns.field("mode"))),
-                data);
+                integer(readers.get(columns.field("mode"))), data, decoding);
     }
 
     private static int integer(@Nullable ColumnReader column) {
@@ -157,12 +160,28 @@ final class ParquetRows {
         return value;
     }
 
-    private boolean checkImage(@Nullable String problem, int row) {
-        if (problem != null) {
-            problems.add("images", "Invalid image " + row + " in " + file + ": " + problem);
-        }
-        return problem == null;
+    /** Reads a Spark ML vector. A sparse one has a size and indices, and a dense one has neither. */
+private boolean readVector(Map<ColumnDescriptor, ColumnReader> readers, int row) {
+    int size = integer(readers.get(columns.field("size")));
+    ColumnReader indices = Objects.requireNonNull(readers.get(columns.field("indices")), "indices");
+    ColumnReader values = Objects.requireNonNull(readers.get(columns.image()), "values");
+    if (size < 0) {
+        skipRow(indices);
+        return readFloats(values, row);
     }
+    Arrays.fill(floats, 0);
+    boolean allFinite = true;
+    do {
+        if (!isNull(values)) {
+            int index = indices.getInteger();
+            double value = values.getDouble();
+            allFinite &= index >= pixels || store(value, index, row);
+        }
+        indices.consume();
+        values.consume();
+    } while (values.getCurrentRepetitionLevel() > 0);
+    return checkLength(size, row) && allFinite;
+}
 
     private boolean readFloats(ColumnReader column, int row) {
         int length = 0;

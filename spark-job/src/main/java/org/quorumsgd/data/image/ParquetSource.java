@@ -1,5 +1,6 @@
 package org.quorumsgd.data.image;
 
+
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -86,8 +87,7 @@ record ParquetSource(
         return new ParquetSource(
                 List.copyOf(files),
                 blocks,
-                stored,
-                types.get(0),
+                stored, stored.isDeep() ? PixelType.FLOAT : types.get(0),
                 classes,
                 labels.sorted(),
                 settings.imageColumn(),
@@ -104,16 +104,16 @@ record ParquetSource(
     private static StoredImages first(ParquetFileReader reader, ParquetColumns columns, DataSettings settings)
             throws IOException {
         reader.setRequestedSchema(columns.projection());
-        if (columns.form() != ParquetColumns.Form.NUMBERS) {
+        if (columns.pixelType() == PixelType.UNSIGNED_BYTE) {
             Map<ColumnDescriptor, ColumnReader> readers =
                     ParquetRows.readers(reader.readRowGroup(0), columns.projection());
             byte[] value = ParquetRows.value(Objects.requireNonNull(readers.get(columns.image()), "image"));
             if (columns.form() == ParquetColumns.Form.OPENCV) {
-                return StoredImages.ofPictures(ParquetRows.openCv(readers, columns, value), settings.extents());
+                return StoredImages.ofPictures(ParquetRows.openCv(readers, columns, value, settings.decoding()), settings);
             }
             boolean isPixels = settings.extents().shape().stream().anyMatch(shape -> shape.pixels() == value.length);
-            if (!isPixels && Picture.isEncoded(value)) {
-                return StoredImages.ofPictures(Picture.decode(value), settings.extents());
+            if (!isPixels && FileFormat.of(value).isPresent()) {
+                return StoredImages.ofPictures(PictureDecoder.decode(value, settings.decoding()), settings);
             }
         }
         return StoredImages.ofPixels(

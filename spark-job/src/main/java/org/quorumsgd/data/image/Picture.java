@@ -1,165 +1,139 @@
 package org.quorumsgd.data.image;
 
-import java.awt.image.BufferedImage;
-import java.awt.image.IndexColorModel;
-import java.awt.image.Raster;
-import java.io.ByteArrayInputStream;
+import org.quorumsgd.config.Decoding;
 import java.io.IOException;
-import java.util.Iterator;
-import javax.imageio.ImageIO;
-import javax.imageio.ImageReader;
-import javax.imageio.stream.ImageInputStream;
+import java.util.stream.IntStream;
 
 /**
- * A decoded image of any size: unsigned bytes, row by row, the channels of a pixel side by side.
+ * A decoded image of any size: unsigned values, row by row, with the channels of a pixel side by side.
  *
- * @param channels 1 for grey, or 3 for red, green and blue
+ * @param channels 1 for grey, or 3 for red, green and blue; one more for opacity, until the picture is {@link #flattened}
+ * @param white the largest value, {@link #BYTE} or {@link #DEEP}
  */
-record Picture(int height, int width, int channels, byte[] pixels) {
-    static {
-        ImageIO.setUseCache(false);
-    }
+@SuppressWarnings("ArrayRecordComponent") // pictures are never compared
+record Picture(int height, int width, int channels, int white, char[] pixels) {
+    static final int BYTE = 0xff;
+    static final int DEEP = 0xffff;
 
-    /** What OpenCV, and so Spark's image source, calls unsigned bytes of 1, 3 and 4 channels. */
+    /** OpenCV, and so Spark's image source, numbers its types of unsigned bytes 0, 16 and 24 for 1, 3 and 4 channels. */
     private static final int OPENCV_TYPES = 8;
 
-    /** Above any camera's, and above what formats pack into a byte: a header may claim more than there is memory. */
-    private static final int MOST_PIXELS = 200_000_000;
-
-    private static final int MOST_PIXELS_A_BYTE = 10_000;
-    private static final int[] GREY = {0};
-    private static final int[] FROM_BLUE_GREEN_RED = {2, 1, 0};
-
-    /** Whether the bytes begin as a file of PNG, JPEG, GIF or BMP does. */
-    static boolean isEncoded(byte[] bytes) {
-        return startsWith(bytes, 0x89, 'P', 'N', 'G', '\r', '\n', 0x1a, '\n')
-                || startsWith(bytes, 0xff, 0xd8, 0xff)
-                || startsWith(bytes, 'G', 'I', 'F', '8')
-                || startsWith(bytes, 'B', 'M') && bytes.length > 54;
-    }
-
-    private static boolean startsWith(byte[] bytes, int... start) {
-        for (int i = 0; i < start.length; i++) {
-            if (i >= bytes.length || (bytes[i] & 0xff) != start[i]) {
-                return false;
-            }
-        }
-        return true;
-    }
+    /** A drawing whose values are all above this share of white would vanish on a white background. */
+    private static final double NEARLY_WHITE = 0.94;
 
     /**
-     * Decodes a file of PNG, JPEG, GIF or BMP. Transparency is dropped; of 16 bits the upper 8 are kept.
-     *
-     * @throws IOException saying what is wrong with it
-     */
-    static Picture decode(byte[] encoded) throws IOException {
-        BufferedImage image;
-        try (ImageInputStream in = ImageIO.createImageInputStream(new ByteArrayInputStream(encoded))) {
-            Iterator<ImageReader> readers = ImageIO.getImageReaders(in);
-            if (!readers.hasNext()) {
-                throw new IOException("no PNG, JPEG, GIF or BMP");
-            }
-            ImageReader reader = readers.next();
-            reader.setInput(in, true, true);
-            long pixels = (long) reader.getWidth(0) * reader.getHeight(0);
-            if (pixels > MOST_PIXELS || pixels / MOST_PIXELS_A_BYTE > encoded.length) {
-                throw new IOException(
-                        reader.getHeight(0) + " x " + reader.getWidth(0) + " pixels in " + encoded.length + " bytes");
-            }
-            image = reader.read(0);
-            reader.dispose();
-        } catch (RuntimeException damaged) { // the decoders' way to say so
-            throw new IOException(String.valueOf(damaged.getMessage()), damaged);
-        }
-        int bands = image.getRaster().getNumBands();
-        boolean isGrey = bands <= 2 && !(image.getColorModel() instanceof IndexColorModel);
-        return isGrey ? grey(image) : colour(image);
-    }
-
-    /** As stored: colour conversion would apply a gamma curve. */
-    private static Picture grey(BufferedImage image) {
-        Raster raster = image.getRaster();
-        int shift = Math.max(0, raster.getSampleModel().getSampleSize(0) - 8);
-        int[] samples = raster.getSamples(0, 0, image.getWidth(), image.getHeight(), 0, (int[]) null);
-        byte[] pixels = new byte[samples.length];
-        for (int i = 0; i < samples.length; i++) {
-            pixels[i] = (byte) (samples[i] >> shift);
-        }
-        return new Picture(image.getHeight(), image.getWidth(), 1, pixels);
-    }
-
-    private static Picture colour(BufferedImage image) {
-        int[] colours = image.getRGB(0, 0, image.getWidth(), image.getHeight(), null, 0, image.getWidth());
-        byte[] pixels = new byte[3 * colours.length];
-        boolean isGrey = image.getColorModel() instanceof IndexColorModel;
-        for (int i = 0; i < colours.length; i++) {
-            for (int channel = 0; channel < 3; channel++) {
-                pixels[3 * i + channel] = (byte) (colours[i] >> (16 - 8 * channel));
-            }
-            isGrey &= pixels[3 * i] == pixels[3 * i + 1] && pixels[3 * i] == pixels[3 * i + 2];
-        }
-        Picture picture = new Picture(image.getHeight(), image.getWidth(), 3, pixels);
-        return isGrey ? picture.ofChannels(GREY) : picture;
-    }
-
-    /**
-     * An image as Spark's image source and OpenCV keep it: blue before green before red.
+     * Returns an image as Spark's image source and OpenCV store it: blue, green, red and perhaps opacity.
      *
      * @param mode OpenCV's type
-     * @throws IOException saying what is wrong with it
+     * @throws IOException if these do not describe an image
      */
-    static Picture ofOpenCv(int height, int width, int mode, byte[] data) throws IOException {
+    static Picture ofOpenCv(int height, int width, int mode, byte[] data, Decoding decoding) throws IOException {
         int channels = mode / OPENCV_TYPES + 1;
         boolean isBytes = mode % OPENCV_TYPES == 0 && mode >= 0 && (channels == 1 || channels == 3 || channels == 4);
-        if (!isBytes || (long) height * width * channels != data.length) {
-            throw new IOException(
-                    height + " x " + width + " pixels of OpenCV's type " + mode + " in " + data.length + " bytes");
+        if (!isBytes || height < 1 || width < 1 || (long) height * width * channels != data.length) {
+            throw new IOException(height + " x " + width + " pixels of OpenCV's type " + mode + " in " + data.length + " bytes");
         }
-        Picture picture = new Picture(height, width, channels, data);
-        return channels == 1 ? picture : picture.ofChannels(FROM_BLUE_GREEN_RED);
+        char[] values = new char[data.length];
+        for (int i = 0; i < values.length; i++) {
+            values[i] = (char) (data[i] & 0xff);
+        }
+        Picture stored = new Picture(height, width, channels, BYTE, values);
+        return channels == 1 ? stored : (channels == 3 ? stored.ofChannels(2, 1, 0) : stored.ofChannels(2, 1, 0, 3)).flattened(decoding);
     }
 
-    private Picture ofChannels(int[] wanted) {
-        byte[] chosen = new byte[height * width * wanted.length];
+    /** Returns the picture without its opacity. A viewer lays it on white, or on black if all that it shows is white. */
+    Picture flattened(Decoding decoding) {
+        if (channels % 2 == 1) {
+            return this;
+        }
+        Picture flat = ofChannels(IntStream.range(0, channels - 1).toArray());
+        if (decoding == Decoding.VIEWER) {
+            long background = isWhiteDrawing() ? 0 : white;
+            for (int i = 0; i < flat.pixels.length; i++) {
+                long opacity = pixels[i / flat.channels * channels + flat.channels];
+                flat.pixels[i] = (char) ((flat.pixels[i] * opacity + background * (white - opacity) + white / 2) / white);
+            }
+        }
+        return flat;
+    }
+
+    private boolean isWhiteDrawing() {
+        boolean shows = false;
+        for (int first = 0; first < pixels.length; first += channels) {
+            for (int c = 0; c < channels - 1 && pixels[first + channels - 1] > 0; c++) {
+                if (pixels[first + c] < NEARLY_WHITE * white) {
+                    return false;
+                }
+                shows = true;
+            }
+        }
+        return shows;
+    }
+
+    /** Returns the picture with one channel if its three channels are equal. */
+    Picture greyIfColourless() {
+        for (int i = 0; i < pixels.length; i += channels) {
+            if (channels != 3 || pixels[i] != pixels[i + 1] || pixels[i] != pixels[i + 2]) {
+                return this;
+            }
+        }
+        return ofChannels(0);
+    }
+
+    /** Returns the picture turned and mirrored as an EXIF orientation from 1 to 8 asks. */
+    Picture upright(int orientation) {
+        if (orientation <= 1 || orientation > 8) {
+            return this;
+        }
+        boolean transposed = orientation >= 5;
+        boolean fromRight = orientation == 2 || orientation == 3 || orientation >= 7;
+        boolean fromBottom = orientation == 3 || orientation == 4 || orientation == 6 || orientation == 7;
+        char[] turned = new char[pixels.length];
+        for (int y = 0; y < height; y++) {
+            for (int x = 0; x < width; x++) {
+                int down = fromBottom ? height - 1 - y : y;
+                int across = fromRight ? width - 1 - x : x;
+                int target = transposed ? across * height + down : down * width + across;
+                System.arraycopy(pixels, (y * width + x) * channels, turned, target * channels, channels);
+            }
+        }
+        return new Picture(transposed ? width : height, transposed ? height : width, channels, white, turned);
+    }
+
+    private Picture ofChannels(int... wanted) {
+        char[] chosen = new char[height * width * wanted.length];
         for (int i = 0; i < height * width; i++) {
             for (int channel = 0; channel < wanted.length; channel++) {
                 chosen[i * wanted.length + channel] = pixels[i * channels + wanted[channel]];
             }
         }
-        return new Picture(height, width, wanted.length, chosen);
+        return new Picture(height, width, wanted.length, white, chosen);
     }
 
-    /** In grey by the weights of ITU-R BT.601, or with grey in all three channels. */
-    private Picture in(int wantedChannels) {
-        if (wantedChannels == channels) {
-            return this;
-        }
-        if (channels == 1) {
-            return ofChannels(new int[wantedChannels]);
-        }
-        byte[] grey = new byte[height * width];
+    /** Returns the picture in grey, by the weights of ITU-R BT.601. */
+    private Picture grey() {
+        char[] grey = new char[height * width];
         for (int i = 0; i < grey.length; i++) {
-            int red = pixels[3 * i] & 0xff;
-            int green = pixels[3 * i + 1] & 0xff;
-            int blue = pixels[3 * i + 2] & 0xff;
-            grey[i] = (byte) ((299 * red + 587 * green + 114 * blue + 500) / 1000);
+            grey[i] = (char) ((299 * pixels[3 * i] + 587 * pixels[3 * i + 1] + 114 * pixels[3 * i + 2] + 500) / 1000);
         }
-        return new Picture(height, width, 1, grey);
+        return new Picture(height, width, 1, white, grey);
     }
 
-    /** Writes the image in the shape and its order, channel by channel; resized where it has another size. */
-    void into(ImageShape shape, byte[] target) {
-        Picture fitting = in(shape.channels());
+    /**
+     * Returns the pixels in a shape, channel by channel, resized if the picture has another size. They run from 0 to 255: in whole numbers
+     * for a picture of 8 bits, and with fractions for one of 16.
+     */
+    float[] in(ImageShape shape) {
+        Picture source = channels == 3 && shape.channels() != 3 ? grey() : this;
+        float[] target = new float[shape.pixels()];
         for (int channel = 0; channel < shape.channels(); channel++) {
-            double[] plane = new double[height * width];
-            for (int i = 0; i < plane.length; i++) {
-                plane[i] = fitting.pixels[i * shape.channels() + channel] & 0xff;
-            }
-            double[] resized = Resizing.resize(plane, height, width, shape.height(), shape.width());
+            int first = channel % source.channels;
+            double[] resized = Resizing.resize(i -> source.pixels[i * source.channels + first], height, width, shape.height(), shape.width());
             int from = channel * shape.pixelsPerChannel();
             for (int i = 0; i < resized.length; i++) {
-                target[from + i] = (byte) Math.round(resized[i]);
+                target[from + i] = white == BYTE ? (float) Math.round(resized[i]) : (float) (resized[i] * BYTE / white);
             }
         }
+        return target;
     }
 }

@@ -1,5 +1,9 @@
 package org.quorumsgd.data.image;
 
+import java.util.Arrays;
+
+import java.util.function.IntToDoubleFunction;
+
 /**
  * Resizes one channel by a triangle filter, along one side after the other: bilinear interpolation where it grows, and a
  * weighted mean of all pixels that a new one covers where it shrinks. With s = old / new and r = max(s, 1) the new pixel i is
@@ -9,34 +13,35 @@ package org.quorumsgd.data.image;
 final class Resizing {
     private Resizing() {}
 
-    /** @param plane row by row */
-    static double[] resize(double[] plane, int height, int width, int newHeight, int newWidth) {
-        double[] rows = alongRows(plane, height, width, newWidth);
-        double[] turned = alongRows(transposed(rows, height, newWidth), newWidth, height, newHeight);
-        return transposed(turned, newWidth, newHeight);
+    /** @param plane gives the pixels, row by row */
+    static double[] resize(IntToDoubleFunction plane, int height, int width, int newHeight, int newWidth) {
+        double[] columns = transposed(alongRows(plane, height, width, newWidth), height, newWidth);
+        return transposed(alongRows(i -> columns[i], newWidth, height, newHeight), newWidth, newHeight);
     }
 
-    private static double[] alongRows(double[] plane, int height, int width, int newWidth) {
+    private static double[] alongRows(IntToDoubleFunction plane, int height, int width, int newWidth) {
+        double[] resized = new double[height * newWidth];
         if (newWidth == width) {
-            return plane;
+            Arrays.setAll(resized, plane);
+            return resized;
         }
         double scale = (double) width / newWidth;
         double reach = Math.max(scale, 1);
-        double[] resized = new double[height * newWidth];
         for (int x = 0; x < newWidth; x++) {
             double centre = (x + 0.5) * scale;
             int from = Math.max(0, (int) Math.floor(centre - reach));
-            int to = Math.min(width, (int) Math.ceil(centre + reach));
+            double[] weights = new double[Math.min(width, (int) Math.ceil(centre + reach)) - from];
             double total = 0;
-            for (int j = from; j < to; j++) {
-                double weight = Math.max(0, 1 - Math.abs(j + 0.5 - centre) / reach);
-                total += weight;
-                for (int y = 0; y < height; y++) {
-                    resized[y * newWidth + x] += weight * plane[y * width + j];
-                }
+            for (int j = 0; j < weights.length; j++) {
+                weights[j] = Math.max(0, 1 - Math.abs(from + j + 0.5 - centre) / reach);
+                total += weights[j];
             }
             for (int y = 0; y < height; y++) {
-                resized[y * newWidth + x] /= total;
+                double sum = 0;
+                for (int j = 0; j < weights.length; j++) {
+                    sum += weights[j] * plane.applyAsDouble(y * width + from + j);
+                }
+                resized[y * newWidth + x] = sum / total;
             }
         }
         return resized;

@@ -1,43 +1,56 @@
 package org.quorumsgd.data.image;
 
+import org.quorumsgd.config.Decoding;
 import java.io.IOException;
-import java.io.Serializable;
-import org.jspecify.annotations.Nullable;
+import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
+import org.jspecify.annotations.Nullable;
+import java.util.Objects;
 import org.quorumsgd.config.PixelOrder;
+import java.io.Serializable;
 
 /**
  * How the images of a source, as they are stored, come into one shape.
  *
- * @param isFile whether the bytes of an image are a PNG, JPEG, ... and not its pixels
- * @param order of the pixels where the bytes or numbers are those
- * @param isSizeAsked whether images of another size are resized, and not refused
- * @param isColourAsked whether images of other channels are converted, and not refused
+ * @param decoding how pictures are decoded; null if the source holds plain pixels
+ * @param order the order of plain pixels
+ * @param isDeep whether pictures have more than 8 bits, and so are handed over as floats
+ * @param isSizeAsked whether pictures of another size are resized, and not rejected
+ * @param isColourAsked whether pictures with other channels are converted, and not rejected
  */
-record StoredImages(ImageShape shape, boolean isFile, PixelOrder order, boolean isSizeAsked, boolean isColourAsked)
+record StoredImages(ImageShape shape, @Nullable Decoding decoding, PixelOrder order, boolean isDeep, boolean isSizeAsked, boolean isColourAsked)
         implements Serializable {
-    /** Pixels in the shape. */
+    /** Describes plain pixels in a shape. */
     static StoredImages ofPixels(ImageShape shape, PixelOrder order) {
-        return new StoredImages(shape, false, order, true, true);
+        return new StoredImages(shape, null, order, false, true, true);
     }
 
     /**
-     * Pictures of any size.
+     * Describes pictures of any size.
      *
-     * @param first says what is not asked for
+     * @param first decides what the settings leave open
+     * @throws InvalidInputException if the shape is too large
      */
-    static StoredImages ofPictures(Picture first, ImageExtents asked) {
-        boolean isSizeAsked = asked.height() > 0 || asked.width() > 0;
-        ImageShape shape = new ImageShape(
+    static StoredImages ofPictures(Picture first, DataSettings settings) {
+        ImageExtents asked = settings.extents();
+        ImageExtents whole = new ImageExtents(
                 asked.channels() > 0 ? asked.channels() : first.channels(),
                 asked.height() > 0 ? asked.height() : first.height(),
                 asked.width() > 0 ? asked.width() : first.width());
-        return new StoredImages(shape, true, PixelOrder.CHANNEL_FIRST, isSizeAsked, asked.channels() > 0);
+        ImageShape shape = whole.shape()
+                .orElseThrow(() -> InvalidInputException.of("Invalid size of the first image: " + whole + " (expected " + ImageShape.BOUNDS + "; "
+                        + Keys.DATA_HEIGHT.name() + " and " + Keys.DATA_WIDTH.name() + " resize all)"));
+        return new StoredImages(shape, settings.decoding(), PixelOrder.CHANNEL_FIRST, first.white() == Picture.DEEP, asked.height() > 0 || asked.width() > 0, asked.channels() > 0);
     }
 
-    /** Writes a picture's pixels in the shape; says what is wrong with it, or null. */
+    /** Returns whether the bytes of an image are a PNG, JPEG, ... and not its pixels. */
+    boolean isFile() {
+        return decoding != null;
+    }
+
+    /** Hands over a picture's pixels in the shape. Returns what is wrong with the picture, or null. */
     @Nullable
-    String fit(Picture picture, byte[] target) {
+    String hand(Picture picture, int row, int label, RowConsumer consumer) {
         boolean isSize = picture.height() == shape.height() && picture.width() == shape.width();
         if (!isSize && !isSizeAsked) {
             return picture.height() + " x " + picture.width() + " pixels (expected " + shape.height() + " x "
@@ -48,21 +61,30 @@ record StoredImages(ImageShape shape, boolean isFile, PixelOrder order, boolean 
             return "in colour (expected grey as the first image; " + Keys.DATA_CHANNELS.name()
                     + " = 1 or 3 converts all)";
         }
-        picture.into(shape, target);
+        float[] pixels = picture.in(shape);
+        if (isDeep) {
+            consumer.floats(row, label, pixels);
+        } else {
+            byte[] bytes = new byte[pixels.length];
+            for (int i = 0; i < bytes.length; i++) {
+                bytes[i] = (byte) Math.round(pixels[i]);
+            }
+            consumer.bytes(row, label, bytes);
+        }
         return null;
     }
 
-    /** The same of an image's file. */
+    /** Does the same for an image file. */
     @Nullable
-    String fit(byte[] file, byte[] target) {
+    String hand(byte[] file, int row, int label, RowConsumer consumer) {
         try {
-            return fit(Picture.decode(file), target);
+            return hand(PictureDecoder.decode(file, Objects.requireNonNull(decoding)), row, label, consumer);
         } catch (IOException e) {
-            return e.getMessage() + " (expected a PNG, JPEG, GIF or BMP)";
+            return e.getMessage() + " (expected " + PictureDecoder.EXPECTED + ")";
         }
     }
 
-    /** Where the pixel that is stored at a place belongs in the order of {@link ImageShape}. */
+    /** Returns where the pixel that is stored at a place belongs in the order of {@link ImageShape}. */
     int place(int stored) {
         return order == PixelOrder.CHANNEL_FIRST
                 ? stored

@@ -1,5 +1,6 @@
 package org.quorumsgd.data.image;
 
+
 import java.awt.image.BufferedImage;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -34,7 +35,7 @@ final class Pictures {
         return file(image, format);
     }
 
-    private static byte[] file(BufferedImage image, String format) {
+    static byte[] file(BufferedImage image, String format) {
         ByteArrayOutputStream file = new ByteArrayOutputStream();
         try {
             ImageIO.write(image, format, file);

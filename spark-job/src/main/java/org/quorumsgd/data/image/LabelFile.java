@@ -1,0 +1,137 @@
+package org.quorumsgd.data.image;
+
+import java.util.Comparator;
+import org.quorumsgd.data.ComposedText;
+import org.quorumsgd.data.io.DataProblems;
+import java.util.HashMap;
+import java.util.stream.IntStream;
+import org.quorumsgd.config.Keys;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.nio.charset.StandardCharsets;
+import java.util.stream.Stream;
+
+import com.univocity.parsers.csv.CsvParser;
+import com.univocity.parsers.csv.CsvParserSettings;
+import com.univocity.parsers.common.TextParsingException;
+import org.apache.commons.io.FilenameUtils;
+import java.io.StringReader;
+/**
+ * A CSV file that names image files in one column and gives their labels in another.
+ *
+ * @param name the file's path in the folder of images
+ * @param labels the label of each image that the file names; empty if it has no label column
+ * @param isColumnNamed whether the label column has the name that the configuration gives
+ * @param problems what keeps the file from being used for training, one line each
+ */
+record LabelFile(String name, Map<String, String> labels, boolean isColumnNamed, List<String> problems) {
+    private static final List<String> USUAL_COLUMNS = List.of("label", "labels", "class", "class_name", "category", "target");
+
+    /**
+     * Reads a CSV file. Returns nothing if none of its columns names the images.
+     *
+     * @param images the paths of the images that it may name: in full, by their last parts, or without their extensions
+     */
+    static Optional<LabelFile> read(ImageFolder folder, String name, List<String> images, String labelColumn) {
+        List<String[]> rows = rows(folder.content(name));
+        if (rows.isEmpty() || images.isEmpty()) {
+            return Optional.empty();
+        }
+        Names names = new Names(images);
+        List<String> header = Stream.of(rows.get(0)).map(cell -> Objects.toString(cell, "")).toList();
+        // Numbers in an index column can match files such as 7.png too, so ties go to the column that has a name.
+        long[] matches = IntStream.range(0, header.size())
+                .mapToLong(column -> 2 * rows.stream().flatMap(row -> names.find(cell(row, column)).stream()).distinct().count() + (header.get(column).isEmpty() ? 0 : 1))
+                .toArray();
+        int files = IntStream.range(0, matches.length).reduce((a, b) -> matches[b] > matches[a] ? b : a).orElseThrow();
+        if (matches[files] < Math.max(2, Math.min(rows.size() - 1, images.size()))) {
+            return Optional.empty();
+        }
+        boolean hasHeader = names.find(header.get(files)).isEmpty();
+        int label = labelColumn(header, files, hasHeader, labelColumn);
+        if (label < 0) {
+            String problem = "Invalid " + Keys.DATA_LABEL_COLUMN.name() + ": " + labelColumn + " (expected a column of " + folder.path(name) + ": " + String.join(", ", header) + ")";
+            return Optional.of(new LabelFile(name, Map.of(), false, List.of(problem)));
+        }
+        Map<String, String> labels = new HashMap<>();
+        DataProblems problems = new DataProblems();
+        for (String[] row : rows.subList(hasHeader ? 1 : 0, rows.size())) {
+            Optional<String> image = names.find(cell(row, files));
+            String value = cell(row, label);
+            if (image.isEmpty()) {
+                problems.invalid("file names", "file name in " + folder.path(name), cell(row, files), "the name of exactly one image");
+            } else if (!value.isEmpty() && !value.equals(labels.computeIfAbsent(image.get(), first -> value))) {
+                problems.invalid("labels", "labels of " + cell(row, files) + " in " + folder.path(name), labels.get(image.get()) + " and " + value, "one class for each image");
+            }
+        }
+        return Optional.of(new LabelFile(name, labels, header.get(label).equalsIgnoreCase(labelColumn), problems.lines()));
+    }
+
+    /** Returns the split that the file's name says, as train.csv and trainLabels.csv do. */
+    static Optional<NamedSplit> split(String name) {
+        return NamedSplit.of(name.substring(name.lastIndexOf('/') + 1).replaceAll("(?<=[a-z])(?=[A-Z])", "_"));
+    }
+
+    /** Without a column of the given name, the default name also stands for a usual one, or for the only other column. */
+    private static int labelColumn(List<String> header, int files, boolean hasHeader, String given) {
+        List<Integer> others = IntStream.range(0, header.size()).filter(column -> column != files && !header.get(column).isEmpty()).boxed().toList();
+        boolean isDefault = given.equals(Keys.DATA_LABEL_COLUMN.defaultValue());
+        return (isDefault ? USUAL_COLUMNS : List.of(given)).stream()
+                .flatMap(name -> others.stream().filter(column -> hasHeader && header.get(column).equalsIgnoreCase(name)))
+                .findFirst()
+                .orElse(isDefault && others.size() == 1 ? others.get(0) : -1);
+    }
+
+    private static List<String[]> rows(byte[] file) {
+        String text = new String(file, StandardCharsets.UTF_8).replaceFirst("^\uFEFF", "").replace("\r\n", "\n");
+        String first = text.lines().findFirst().orElse("");
+        CsvParserSettings settings = new CsvParserSettings();
+        settings.getFormat().setDelimiter(Stream.of(",", ";", "\t").max(Comparator.comparingInt(separator -> first.split(separator, -1).length)).orElseThrow());
+        settings.getFormat().setLineSeparator("\n");
+        settings.getFormat().setComment('\0');
+        settings.setMaxCharsPerColumn(-1);
+        try {
+            return new CsvParser(settings).parseAll(new StringReader(text));
+        } catch (TextParsingException noTable) {
+            return List.of();
+        }
+    }
+
+    private static String cell(String[] row, int column) {
+        return column < row.length ? Objects.toString(row[column], "") : "";
+    }
+
+    /** Finds images by the ways in which people write their names. */
+    private static final class Names {
+        private static final String AMBIGUOUS = "";
+
+        private final Map<String, String> byPath = new HashMap<>();
+        private final Map<String, String> byEnding = new HashMap<>();
+
+        Names(List<String> images) {
+            for (String image : images) {
+                byPath.put(ComposedText.of(image), image);
+                for (String ending : endings(image)) {
+                    for (String name : List.of(ending, FilenameUtils.removeExtension(ending))) {
+                        byEnding.merge(name, image, (one, other) -> one.equals(other) ? one : AMBIGUOUS);
+                    }
+                }
+            }
+        }
+
+        /** Returns a path, then the path without its first folder, and so on down to the file's name. */
+        private static List<String> endings(String path) {
+            List<String> parts = List.of(ComposedText.of(path).split("[/\\\\]"));
+            return IntStream.range(0, parts.size()).mapToObj(i -> String.join("/", parts.subList(i, parts.size()))).toList();
+        }
+
+        Optional<String> find(String name) {
+            return endings(name).stream()
+                    .flatMap(ending -> Stream.ofNullable(byPath.getOrDefault(ending, byEnding.get(ending))))
+                    .findFirst()
+                    .filter(image -> !image.equals(AMBIGUOUS));
+        }
+    }
+}

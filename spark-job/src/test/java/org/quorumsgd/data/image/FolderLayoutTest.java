@@ -1,0 +1,140 @@
+package org.quorumsgd.data.image;
+
+import org.quorumsgd.config.ConfigurationLoader;
+import java.nio.file.Files;
+import org.quorumsgd.data.io.HadoopFiles;
+import java.io.IOException;
+import org.quorumsgd.config.InvalidInputException;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.quorumsgd.data.RowOrder;
+import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.Test;
+import java.util.TreeMap;
+import org.junit.jupiter.params.provider.ValueSource;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.nio.file.Path;
+import org.quorumsgd.config.Configuration;
+/** Which files of a folder are images, and where their labels come from. */
+final class FolderLayoutTest {
+    @TempDir
+    private Path directory;
+
+    /** Writes images of one pixel, whose values count from 0. */
+    private void images(String... names) {
+        for (int i = 0; i < names.length; i++) {
+            Pictures.write(directory.resolve(names[i]), Pictures.grey(1, 1, new byte[] {(byte) i}));
+        }
+    }
+
+    private void text(String name, String content) {
+        Pictures.write(directory.resolve(name), content.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private ImageDataSet open(String... overrides) {
+        Configuration configuration = ConfigurationLoader.fromText("data { test-fraction = 0.3, path = \"" + directory + "\" }", "test", List.of(overrides));
+        return ImageDataSets.open(DataSettings.of(configuration), HadoopFiles.ofClassPath());
+    }
+
+    /** Returns the class of each image, in the order in which the images were written. */
+    private static List<String> classesOf(ImageSource... sources) {
+        Map<Byte, String> found = new TreeMap<>();
+        for (ImageSource source : sources) {
+            source.read(RowOrder.natural(source.size()), new RowConsumer() {
+                @Override
+                public void bytes(int row, int label, byte[] pixels) {
+                    found.put(pixels[0], source.labels().all().get(label));
+                }
+
+                @Override
+                public void floats(int row, int label, float[] pixels) {}
+            });
+        }
+        return List.copyOf(found.values());
+    }
+
+    private List<String> classes(String... overrides) {
+        ImageDataSet dataSet = open(overrides);
+        return classesOf(dataSet.train(), dataSet.test());
+    }
+
+    @Test
+    void takesImagesOfAnyNameAndNamesWhatItLeavesOut() {
+        images("a/_DSC1.JPG", "a/no-extension", "a/12:30 50%#1.jfif", "a/.hidden.png", "_b/wow!/x.txt", "_b/y=1.png", "loose.png");
+        text("a/._DSC1.JPG", "an AppleDouble file");
+        text("a/notes.md", "text");
+        assertThat(classes()).containsExactly("a", "a", "a", "a", "_b", "_b");
+        assertThat(open().warnings()).satisfiesExactly(
+            line -> assertThat(line).contains("without a class").endsWith(": loose.png"),
+            line -> assertThat(line).contains("not PNG").endsWith(": a/notes.md"));
+    }
+
+    @Test
+    void basicDecodingFindsImagesByTheirExtensionsAlone() {
+        images("a/1.png", "b/2.png", "b/3.png", "a/_4.png", "b/5");
+        assertThat(classes("data.decoding=basic")).containsExactly("a", "b", "b");
+    }
+
+    @Test
+    void namesABrokenLink() throws IOException {
+        images("a/1.png", "b/2.png", "b/3.png");
+        Files.createSymbolicLink(directory.resolve("b/4.png"), directory.resolve("nowhere"));
+        assertThatThrownBy(() -> open().verify()).isInstanceOf(InvalidInputException.class).hasMessageContaining("b/4.png");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {
+        "file,label\n1.png,x\n2.png,y\n3.png,x\n",
+        "\uFEFFbreed;id\r\nx;1\r\ny;2\r\nx;3",
+        "images/1.png,x\n./images/2.png,y\nC:\\old\\images\\3.png,x\n",
+        ",name,size,Class\n1,3.png,5,x\n2,1.png,5,x\n3,\"2.png\",5,y\n"
+    })
+    void takesLabelsFromACsvFile(String labels) {
+        images("images/1.png", "images/2.png", "images/3.png");
+        text("labels.csv", labels);
+        assertThat(classes()).containsExactly("x", "y", "x");
+        assertThat(open().warnings()).isEmpty();
+    }
+
+    @Test
+    void takesSplitsFromTheNamesOfCsvFiles() {
+        images("1.png", "2.png", "3.png", "4.png");
+        text("train.csv", "file,label\n1.png,x\n2.png,y\n");
+        text("test.csv", "file,label\n3.png,y\n");
+        assertThat(classesOf(open().train())).containsExactly("x", "y");
+        assertThat(classesOf(open().test())).containsExactly("y");
+        assertThat(open().warnings()).singleElement().asString().endsWith(": 4.png");
+    }
+
+    @Test
+    void holdsOutTestImagesIfThoseOfACompetitionHaveNoLabels() {
+        images("train/1.png", "train/2.png", "train/3.png", "test/1.png", "test/2.png");
+        text("trainLabels.csv", "id,label\n1,x\n2,y\n3,y\n");
+        text("sampleSubmission.csv", "id,label\n1,x\n2,x\n");
+        assertThat(classes()).containsExactly("x", "y", "y");
+        assertThat(open().warnings().get(0)).endsWith(": test/1.png, test/2.png");
+    }
+
+    @Test
+    void foldersAreClassesUnlessTheLabelColumnContradictsThem() {
+        images("car/1.png", "car/2.png", "train/3.png");
+        text("about.csv", "file,camera\n1.png,x\n2.png,y\n3.png,x\n");
+        assertThat(classes()).containsExactly("car", "car", "train");
+        assertThat(classes("data.label-column=camera")).containsExactly("x", "y", "x");
+    }
+
+    @Test
+    void rejectsOneClassAMissingFileAndAnUnclearColumn() {
+        images("images/1.png", "images/2.png", "images/3.png");
+        text("README", "text");
+        assertThatThrownBy(this::open).hasMessageContaining("only images (expected at least 2)");
+        text("labels.csv", "file,label\n1.png,x\n2.png,y\n9.png,y\n");
+        assertThatThrownBy(this::open).hasMessageContaining("labels.csv: 9.png (expected the name of exactly one image)");
+        text("labels.csv", "file,colour,size\n1.png,x,1\n2.png,y,1\n");
+        assertThatThrownBy(this::open).hasMessageContaining("Invalid data.label-column: label (expected a column of");
+    }
+}

@@ -1,5 +1,6 @@
 package org.quorumsgd.cli;
 
+
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.ArrayList;
@@ -63,7 +64,7 @@ final class ScoreCommand implements Callable<Integer> {
     @Option(
             names = "--data",
             paramLabel = "TABLE",
-            description = "Rows to score: a path, or a table of Spark's catalog. Default: the run's own test data.")
+            description = "Rows to score: a path, a table of Spark's catalog, or an image or a folder of images. Default: the run's own test data.")
     private @Nullable String data;
 
     @Option(
@@ -138,7 +139,7 @@ final class ScoreCommand implements Callable<Integer> {
                 JavaSparkContext context = RunLauncher.openContext("score " + directory.getName(), logs)) {
             SparkSession session =
                     SparkSession.builder().sparkContext(context.sc()).getOrCreate();
-            Optional<Table> table = Optional.ofNullable(data).map(Table::new);
+            Optional<Table> table = Optional.ofNullable(data).map(new RunRows(saved)::located);
             Footprint input = new RunRows(saved).footprint(session, table);
             if (destination.isPresent()) {
                 destination.get().check(session, input);

@@ -1,5 +1,6 @@
 package org.quorumsgd.experiment;
 
+
 import java.io.Serializable;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -31,6 +32,9 @@ import org.quorumsgd.model.ModelWriter;
 public record ImageWorkload(Configuration configuration, AgentImages images, DataPlan plan, ChosenNetwork network)
         implements Workload, Serializable {
     private static final int SHOWN_CLASSES = 20;
+
+/** Larger data sets ask for no heap, because they move to the local disk wherever the heap is too small for them. */
+private static final long ON_HEAP = 128L << 20;
 
     /** @throws InvalidInputException with every problem of data and model */
     public static ImageWorkload prepare(Configuration configuration, org.apache.hadoop.conf.Configuration hadoop) {
@@ -132,7 +136,11 @@ public record ImageWorkload(Configuration configuration, AgentImages images, Dat
 
     @Override
     public MemoryEstimate agentMemory() {
-        return MemoryEstimate.of(parameters(), bytesPerAgent(), network.nativeBytes());
+        if (images.dataSet().train().pixelBytes() <= ON_HEAP) {
+return MemoryEstimate.of(parameters(), bytesPerAgent(), network.nativeBytes());
+}
+MemoryEstimate alone = MemoryEstimate.of(parameters(), 0, network.nativeBytes());
+return new MemoryEstimate(alone.heapBytes(), alone.restingBytes(), alone.nativeBytes(), bytesPerAgent());
     }
 
     private long bytesPerAgent() {

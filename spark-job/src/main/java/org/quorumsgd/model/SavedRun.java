@@ -1,5 +1,7 @@
 package org.quorumsgd.model;
 
+import org.quorumsgd.data.image.ImageReading;
+
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.InputStream;
@@ -128,7 +130,12 @@ public record SavedRun(
                 configuration.value(Keys.EVALUATION_BATCH_SIZE));
     }
 
-    /** Returns the description of the network, if it has one. */
+    /** Returns how new images become the model's input. The run must have been trained on images. */
+public ImageReading images() {
+return ImageReading.of(configuration, card.input());
+}
+
+/** Returns the description of the network, if it has one. */
     Optional<Architecture> description() {
         return ModelFamily.of(this).description(this, loss());
     }

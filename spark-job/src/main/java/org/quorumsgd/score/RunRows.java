@@ -1,5 +1,9 @@
 package org.quorumsgd.score;
 
+import org.quorumsgd.data.image.FoundImages;
+
+import org.apache.hadoop.fs.Path;
+
 import static org.apache.spark.sql.functions.lit;
 import static org.apache.spark.sql.functions.not;
 import static org.apache.spark.sql.functions.when;
@@ -53,16 +57,18 @@ public record RunRows(SavedRun run) {
                     TableData.NUMBERS,
                     Optional.of(TableData.LABEL));
         }
-        ImageDataSet dataSet = ImageDataSets.open(DataSettings.of(configuration), HadoopFiles.of(run.hadoop()));
-        String image = configuration.value(Keys.DATA_IMAGE_COLUMN);
-        String label = configuration.value(Keys.DATA_LABEL_COLUMN);
-        return Rows.ofRecords(
-                TestImages.table(session, AgentImages.of(dataSet, configuration), image, label),
-                image,
-                Optional.of(label));
-    }
+        return new ImageRows(run, session).test();
+}
 
-    /** Returns what the rows are read from, without reading them: the given table, or else the run's own data. */
+    /** Returns the data that a user names. For a model of images, cat.png is a file if it exists, and not the table png of a database. */
+public Table located(String data) {
+Table table = new Table(data);
+HadoopFiles files = HadoopFiles.of(run.hadoop());
+boolean isFile = run.preparation() == null && !table.isPath() && FoundImages.isFileName(data) && files.isFile(new Path(data));
+return isFile ? new Table("./" + data) : table;
+}
+
+/** Returns what the rows are read from, without reading them: the given table, or else the run's own data. */
     public Footprint footprint(SparkSession session, Optional<Table> data) {
         Configuration configuration = run.configuration();
         boolean inCatalog = data.map(table -> !table.isPath(session))
@@ -99,7 +105,11 @@ public record RunRows(SavedRun run) {
      */
     public Rows read(SparkSession session, Table table, String format, boolean asText, Consumer<String> notes)
             throws IOException {
-        OpenedTable opened =
+        Optional<Rows> images = run.preparation() == null ? new ImageRows(run, session).at(table, format, notes) : Optional.empty();
+if (images.isPresent()) {
+return images.get();
+}
+OpenedTable opened =
                 table.read(session, format, TableOpener.options(run.configuration(), format), run.reading());
         Preprocessing preprocessing = run.preparation();
         List<String> features = preprocessing == null
@@ -125,14 +135,11 @@ public record RunRows(SavedRun run) {
     private Rows rows(OpenedTable opened, List<String> given, boolean typesKept) {
         Preprocessing preprocessing = run.preparation();
         Dataset<Row> raw = opened.raw();
-        String trainedLabel =
-                preprocessing == null ? run.configuration().value(Keys.DATA_LABEL_COLUMN) : preprocessing.label();
-        Optional<String> label = Stream.of(raw.columns())
-                .filter(name -> ComposedText.of(name).equalsIgnoreCase(ComposedText.of(trainedLabel)))
-                .max(Comparator.comparing(trainedLabel::equals));
         if (preprocessing == null) {
-            return Rows.ofRecords(raw, run.configuration().value(Keys.DATA_IMAGE_COLUMN), label);
-        }
+return new ImageRows(run, raw.sparkSession()).of(raw);
+}
+String trainedLabel = preprocessing.label();
+Optional<String> label = label(raw, trainedLabel);
         List<Column> columns = new ArrayList<>();
         Map<String, Column> asWritten = new LinkedHashMap<>();
         for (String name : raw.columns()) {
@@ -163,7 +170,14 @@ public record RunRows(SavedRun run) {
         return new Rows(typed, ModelColumns.ofTable(typed.schema(), preprocessing), read, asWritten, given);
     }
 
-    /** The label column, and the expressions by which {@link Labels} reads it. */
+    /** Finds the label column, whatever the case of its letters. */
+static Optional<String> label(Dataset<Row> table, String trained) {
+return Stream.of(table.columns())
+.filter(name -> ComposedText.of(name).equalsIgnoreCase(ComposedText.of(trained)))
+.max(Comparator.comparing(trained::equals));
+}
+
+/** The label column, and the expressions by which {@link Labels} reads it. */
     public record Label(String name, List<Column> columns) {}
 
     /**
@@ -180,12 +194,14 @@ public record RunRows(SavedRun run) {
             List<String> keptByDefault) {
         /** Rows that have the model's whole input, such as an image, in one column. */
         static Rows ofRecords(Dataset<Row> table, String features, Optional<String> label) {
-            List<String> others = Stream.of(table.columns())
-                    .filter(name -> !name.equals(features))
-                    .toList();
-            Optional<Label> read = label.map(
-                    name -> new Label(name, Labels.columns(table.schema().apply(name), lit(null))));
-            return new Rows(table, ModelColumns.ofRecords(table.schema(), features), read, byName(table), others);
+            return of(table, ModelColumns.ofRecords(table.schema(), features), Set.of(features), label);
+}
+
+/** @param input the columns that hold the model's input, which are not written by default */
+static Rows of(Dataset<Row> table, ModelColumns features, Set<String> input, Optional<String> label) {
+List<String> others = Stream.of(table.columns()).filter(name -> !input.contains(name)).toList();
+Optional<Label> read = label.map(name -> new Label(name, Labels.columns(table.schema().apply(name), lit(null))));
+return new Rows(table, features, read, byName(table), others);
         }
 
         private static Map<String, Column> byName(Dataset<Row> table) {

@@ -1,5 +1,7 @@
 package org.quorumsgd.table;
 
+import org.quorumsgd.data.io.MappedFile;
+
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

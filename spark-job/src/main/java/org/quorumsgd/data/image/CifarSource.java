@@ -1,5 +1,6 @@
 package org.quorumsgd.data.image;
 
+
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +33,12 @@ record CifarSource(List<HadoopFile> parts, Labels kind, RowBlocks blocks) implem
             this.place = place;
         }
 
-        private int recordBytes() {
+        /** Returns the labels of CIFAR-10, or those of CIFAR-100 that give so many classes. */
+static Labels of(boolean isTen, int classes) {
+return isTen ? TEN : classes == TWENTY.classes ? TWENTY : HUNDRED;
+}
+
+private int recordBytes() {
             return bytes + SHAPE.pixels();
         }
     }

@@ -1,5 +1,6 @@
 package org.quorumsgd.data.image;
 
+
 import org.quorumsgd.config.Decoding;
 
 import java.util.Optional;
@@ -71,6 +72,10 @@ public static DataSettings digits() {
                 labelColumn,
                 Optional.empty(),
                 Keys.DATA_TEST_FRACTION.defaultValue(), Decoding.VIEWER);
+}
+
+DataSettings withClasses(int count) {
+return new DataSettings(format, path, testPath, Optional.of(count), extents, imageColumn, labelColumn, pixelOrder, testFraction, decoding);
 }
 
 /** The settings of the data.* keys; throws {@link InvalidInputException} if they do not go together. */

@@ -1,6 +1,9 @@
 package org.quorumsgd.data.image;
 
 
+import org.apache.hadoop.fs.FileStatus;
+
+
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Predicate;
@@ -13,13 +16,23 @@ import org.quorumsgd.data.io.HadoopFiles;
 final class DetectedFormat {
     private DetectedFormat() {}
 
-    static DataFormat of(HadoopFiles files, String path) {
-        List<Path> matching = files.matching(path);
-        List<Path> found = matching.size() == 1 && files.isDirectory(matching.get(0))
-                ? files.entries(files.directory(matching.get(0).toString())).stream()
-                        .map(entry -> entry.getPath())
-                        .toList()
-                : matching;
+    /** Returns what a folder holds, or the files that a path names. */
+static List<Path> entries(HadoopFiles files, String path) {
+    List<Path> matching = files.matching(path);
+    return matching.size() == 1 && files.isDirectory(matching.get(0))
+        ? ImageFolder.children(files, files.directory(matching.get(0).toString()))
+        : matching;
+}
+
+static boolean isParquet(HadoopFiles files, List<Path> found) {
+    return has(found, name -> name.endsWith(".parquet"))
+        || found.stream()
+            .filter(folder -> !ImageFolder.isImageName(folder.getName()) && files.isDirectory(folder))
+            .anyMatch(folder -> isParquet(files, ImageFolder.children(files, folder)));
+}
+
+static DataFormat of(HadoopFiles files, String path) {
+List<Path> found = entries(files, path);
         if (has(found, name -> name.contains("idx") && name.contains("ubyte"))) {
             return DataFormat.IDX;
         }
@@ -32,15 +45,8 @@ final class DetectedFormat {
         if (2 * found.stream().filter(file -> ImageFolder.isImageName(file.getName())).count() > found.size()) {
 return DataFormat.FOLDER;
 }
-if (has(found, name -> name.endsWith(".parquet") || name.contains("="))
-                || found.stream()
-                        .anyMatch(folder -> files.isDirectory(folder)
-                                && has(
-                                        files.entries(folder).stream()
-                                                .map(entry -> entry.getPath())
-                                                .toList(),
-                                        name -> name.endsWith(".parquet")))) {
-            return DataFormat.PARQUET;
+if (has(found, name -> name.contains("=")) || isParquet(files, found)) {
+return DataFormat.PARQUET;
         }
         if (found.stream().anyMatch(files::isDirectory)) {
             return DataFormat.FOLDER;

@@ -1,5 +1,6 @@
 package org.quorumsgd.data.image;
 
+
 import java.util.ArrayList;
 import java.util.stream.Collectors;
 import org.quorumsgd.config.Decoding;
@@ -22,7 +23,7 @@ import java.util.stream.Stream;
 import org.apache.commons.io.FilenameUtils;
 /** Finds out how a folder of images says their splits and their classes: by the names of folders, or by CSV files. */
 final class FolderLayout {
-    private static final int NAMED_FILES = 3;
+    
 
     private final ImageFolder root;
     private final ImageFolder.Listing listing;
@@ -156,7 +157,7 @@ final class FolderLayout {
     /** Returns warnings that name the files which none of the splits returned so far has used. */
     List<String> unused() {
         return Stream.concat(
-                        warning("without a class or outside the training and test splits", listing.images().stream().filter(image -> !used.contains(image))).stream(),
+                        root.leftOut("without a class or outside the training and test splits", listing.images().stream().filter(image -> !used.contains(image)).toList()).stream(),
                         notImages().stream())
                 .toList();
     }
@@ -164,14 +165,8 @@ final class FolderLayout {
     /** Returns a warning that names the files which are neither images nor their labels. */
     Optional<String> notImages() {
         Set<String> labelling = labelFiles.stream().map(LabelFile::name).collect(Collectors.toSet());
-        return warning("not " + FileFormat.NAMES, Stream.concat(listing.tables().stream(), listing.others().stream()).filter(file -> !labelling.contains(file)));
+        return root.leftOut("not " + FileFormat.NAMES, Stream.concat(listing.tables().stream(), listing.others().stream()).filter(file -> !labelling.contains(file)).toList());
     }
 
-    private Optional<String> warning(String why, Stream<String> leftOut) {
-        List<String> files = leftOut.toList();
-        String named = String.join(", ", files.subList(0, Math.min(NAMED_FILES, files.size()))) + (files.size() > NAMED_FILES ? ", ..." : "");
-        return files.isEmpty()
-                ? Optional.empty()
-                : Optional.of(PlainLine.of(String.format(Locale.ROOT, "%,d %s of %s left out, %s: %s", files.size(), files.size() == 1 ? "file" : "files", root.name(), why, named)));
-    }
+    
 }

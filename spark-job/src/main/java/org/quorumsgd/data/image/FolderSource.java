@@ -1,5 +1,7 @@
 package org.quorumsgd.data.image;
 
+import java.util.Optional;
+
 import org.quorumsgd.data.io.DataFile;
 import org.quorumsgd.data.io.DataProblems;
 import java.io.IOException;
@@ -51,6 +53,11 @@ record FolderSource(LabelledImages images, StoredImages stored, Classes labels) 
     }
 
     @Override
+public Optional<String> path(int row) {
+return Optional.of(images.path(row));
+}
+
+@Override
     public int size() {
         return images.paths().size();
     }

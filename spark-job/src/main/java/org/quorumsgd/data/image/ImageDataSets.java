@@ -1,5 +1,6 @@
 package org.quorumsgd.data.image;
 
+
 import java.util.stream.Stream;
 
 import java.util.Arrays;
@@ -70,7 +71,12 @@ public final class ImageDataSets {
         return train instanceof KeptSource kept && kept.source() instanceof FolderSource;
     }
 
-    public static ImageDataSet open(DataSettings settings, HadoopFiles files) {
+    /** Returns whether the files at a path are Parquet files, perhaps in folders of splits or partitions. */
+public static boolean isParquet(HadoopFiles files, String path) {
+return DetectedFormat.isParquet(files, DetectedFormat.entries(files, path));
+}
+
+public static ImageDataSet open(DataSettings settings, HadoopFiles files) {
         DataFormat format =
                 settings.format() == DataFormat.AUTO ? DetectedFormat.of(files, settings.path()) : settings.format();
         return switch (format) {
@@ -114,9 +120,7 @@ public final class ImageDataSets {
     private static ImageDataSet cifar(HadoopFiles files, DataSettings settings, DataFormat format) {
         Path directory = files.directory(settings.path());
         boolean isTen = format == DataFormat.CIFAR10;
-        CifarSource.Labels labels = isTen
-                ? CifarSource.Labels.TEN
-                : settings.classes().orElse(100) == 20 ? CifarSource.Labels.TWENTY : CifarSource.Labels.HUNDRED;
+        CifarSource.Labels labels = CifarSource.Labels.of(isTen, settings.classes().orElse(100));
         return bothSplits(files, settings, (split, training) -> {
             List<Path> found = isTen && split == NamedSplit.TRAIN ? batches(files, directory) : List.of();
             Path usual = new Path(

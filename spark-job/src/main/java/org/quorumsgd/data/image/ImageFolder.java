@@ -1,5 +1,9 @@
 package org.quorumsgd.data.image;
 
+import java.util.Locale;
+import java.util.Optional;
+import org.quorumsgd.config.PlainLine;
+
 import java.util.ArrayList;
 import java.util.Comparator;
 import org.quorumsgd.data.io.DataProblems;
@@ -34,7 +38,9 @@ public record ImageFolder(HadoopFiles files, String name) implements Serializabl
     private static final Pattern LITTER = Pattern.compile(
             "(?s)\\._.*|\\..*\\.crc|\\.DS_Store|__MACOSX|Thumbs\\.db|desktop\\.ini|_SUCCESS|\\.git.*|\\.ipynb_checkpoints");
 
-    private static final Pattern HIDDEN = Pattern.compile("(?s)\\..*|_[^=]*");
+    private static final int NAMED_FILES = 3;
+
+private static final Pattern HIDDEN = Pattern.compile("(?s)\\..*|_[^=]*");
 
     /**
      * What a folder holds, in the order of the paths.
@@ -72,7 +78,7 @@ public record ImageFolder(HadoopFiles files, String name) implements Serializabl
 
     private void list(Path directory, String prefix, Decoding decoding, Listing listing) {
         boolean isBasic = decoding == Decoding.BASIC;
-        for (Entry entry : entries(directory)) {
+        for (Entry entry : entries(files, directory)) {
             String own = entry.path().getName();
             String file = prefix + own;
             if (LITTER.matcher(own).matches() || (isBasic && HIDDEN.matcher(own).matches())) {
@@ -88,7 +94,14 @@ public record ImageFolder(HadoopFiles files, String name) implements Serializabl
         }
     }
 
-    /** Returns whether a file begins as an image does. */
+    /** Returns a warning that counts these files and names the first of them; nothing if there are none. */
+Optional<String> leftOut(String why, List<String> unused) {
+    String named = String.join(", ", unused.subList(0, Math.min(NAMED_FILES, unused.size()))) + (unused.size() > NAMED_FILES ? ", ..." : "");
+    String count = String.format(Locale.ROOT, "%,d %s", unused.size(), unused.size() == 1 ? "file" : "files");
+    return unused.isEmpty() ? Optional.empty() : Optional.of(PlainLine.of(count + " of " + name + " left out, " + why + ": " + named));
+}
+
+/** Returns whether a file begins as an image does. */
     boolean isImage(String file) {
         return FileFormat.of(read(file, FileFormat.SIGNATURE_BYTES)).isPresent();
     }
@@ -110,7 +123,12 @@ public record ImageFolder(HadoopFiles files, String name) implements Serializabl
         }
     }
 
-    private List<Entry> entries(Path directory) {
+    /** Returns what a directory holds, without hidden files and folders. */
+static List<Path> children(HadoopFiles files, Path directory) {
+return entries(files, directory).stream().map(Entry::path).filter(path -> !HIDDEN.matcher(path.getName()).matches()).toList();
+}
+
+private static List<Entry> entries(HadoopFiles files, Path directory) {
         try {
             if (!(files.fileSystem(directory) instanceof LocalFileSystem local)) {
                 return files.all(directory).stream().map(status -> new Entry(status.getPath(), status.isDirectory())).toList();

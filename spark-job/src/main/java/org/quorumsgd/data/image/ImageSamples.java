@@ -1,33 +1,34 @@
 package org.quorumsgd.data.image;
 
-import java.io.Serializable;
 import java.util.Arrays;
 import org.quorumsgd.data.RowOrder;
 
 /**
- * The images and labels that one agent holds, in memory as compact as in the source: one byte a pixel where the source has
- * bytes, else a float. Positions 0 to size - 1 follow the order of the rows asked for. Immutable.
+ * The images and labels that one agent holds, as compact as in the source: one byte per pixel where the source has bytes, else a float.
+ * Those of a source that is too large for the heap lie on the local disk. Positions 0 to size - 1 follow the order of the rows asked for.
+ * Immutable.
  */
-public final class ImageSamples implements Serializable {
-    private static final long serialVersionUID = 1L;
-
+public final class ImageSamples {
     private final ImageShape shape;
     private final PixelType pixelType;
-    private final byte[][] bytes;
-    private final float[][] floats;
+    private final PixelStore store;
+
+    /** The number in the store of the image at each position. */
+    private final int[] images;
+
     private final int[] labels;
 
-    private ImageSamples(ImageShape shape, PixelType pixelType, byte[][] bytes, float[][] floats, int[] labels) {
+    private ImageSamples(ImageShape shape, PixelType pixelType, PixelStore store, int[] images, int[] labels) {
         this.shape = shape;
         this.pixelType = pixelType;
-        this.bytes = bytes;
-        this.floats = floats;
+        this.store = store;
+        this.images = images;
         this.labels = labels;
     }
 
-    /** Images of bytes with their labels, which nobody changes from here on. */
+    /** Takes images of bytes with their labels, which nobody changes from here on. */
     static ImageSamples ofBytes(ImageShape shape, byte[][] images, int[] labels) {
-        return new ImageSamples(shape, PixelType.UNSIGNED_BYTE, images, new float[0][], labels);
+        return new ImageSamples(shape, PixelType.UNSIGNED_BYTE, new PixelStore.OnHeap(images, new float[0][]), RowOrder.natural(labels.length), labels);
     }
 
     /** Reads the given rows, strictly ascending. */
@@ -35,45 +36,16 @@ public final class ImageSamples implements Serializable {
         return source.samples(rows);
     }
 
-    /** The same in one pass over the source's files. */
+    /** Reads the given rows in one pass over the source's files. */
     static ImageSamples stream(ImageSource source, int[] rows) {
-        boolean isBytes = source.pixelType() == PixelType.UNSIGNED_BYTE;
-        byte[][] bytes = new byte[isBytes ? rows.length : 0][];
-        float[][] floats = new float[isBytes ? 0 : rows.length][];
         int[] labels = new int[rows.length];
-        source.read(rows, new RowConsumer() {
-            private int next;
-
-            @Override
-            public void bytes(int row, int label, byte[] pixels) {
-                labels[next] = label;
-                bytes[next++] = pixels.clone();
-            }
-
-            @Override
-            public void floats(int row, int label, float[] pixels) {
-                labels[next] = label;
-                floats[next++] = pixels.clone();
-            }
-        });
-        return new ImageSamples(source.shape(), source.pixelType(), bytes, floats, labels);
+        PixelStore store = KeptSource.fits(source.pixelBytes()) ? PixelStore.OnHeap.read(source, rows, labels) : PixelStore.OnDisk.read(source, rows, labels);
+        return new ImageSamples(source.shape(), source.pixelType(), store, RowOrder.natural(rows.length), labels);
     }
 
-    /** The samples at the given positions, in that order; pixels are shared, not copied. */
+    /** Returns the samples at the given positions, in that order; pixels are shared, not copied. */
     public ImageSamples select(int[] positions) {
-        boolean isBytes = pixelType == PixelType.UNSIGNED_BYTE;
-        byte[][] selectedBytes = new byte[isBytes ? positions.length : 0][];
-        float[][] selectedFloats = new float[isBytes ? 0 : positions.length][];
-        int[] selectedLabels = new int[positions.length];
-        for (int i = 0; i < positions.length; i++) {
-            selectedLabels[i] = labels[positions[i]];
-            if (isBytes) {
-                selectedBytes[i] = bytes[positions[i]];
-            } else {
-                selectedFloats[i] = floats[positions[i]];
-            }
-        }
-        return new ImageSamples(shape, pixelType, selectedBytes, selectedFloats, selectedLabels);
+        return new ImageSamples(shape, pixelType, store, Arrays.stream(positions).map(position -> images[position]).toArray(), labels(positions));
     }
 
     public ImageShape shape() {
@@ -88,12 +60,12 @@ public final class ImageSamples implements Serializable {
         return labels[position];
     }
 
-    /** Of the positions, in their order. */
+    /** Returns the labels at the positions, in their order. */
     public int[] labels(int[] positions) {
         return Arrays.stream(positions).map(this::label).toArray();
     }
 
-    /** Memory of pixels and labels, without the object headers of the images (16 bytes each). */
+    /** Returns the bytes of pixels and labels. */
     public long bytes() {
         return (long) size() * (shape.pixels() * (long) pixelType.bytes() + Integer.BYTES);
     }
@@ -101,9 +73,9 @@ public final class ImageSamples implements Serializable {
     /** Writes (x - mean) / standard deviation of the position's pixels, per channel, into target from offset on. */
     public void copyNormalised(int position, Normalisation normalisation, float[] target, int offset) {
         if (pixelType == PixelType.UNSIGNED_BYTE) {
-            normalisation.apply(bytes[position], target, offset);
+            normalisation.apply(store.bytes(images[position]), target, offset);
         } else {
-            normalisation.apply(floats[position], target, offset);
+            normalisation.apply(store.floats(images[position]), target, offset);
         }
     }
 
@@ -112,13 +84,13 @@ public final class ImageSamples implements Serializable {
         hand(RowOrder.natural(size()), consumer);
     }
 
-    /** The same of some positions. */
-    void hand(int[] positions, RowConsumer consumer) {
+    /** Hands over the samples at some positions. */
+    public void hand(int[] positions, RowConsumer consumer) {
         for (int position : positions) {
             if (pixelType == PixelType.UNSIGNED_BYTE) {
-                consumer.bytes(position, labels[position], bytes[position]);
+                consumer.bytes(position, labels[position], store.bytes(images[position]));
             } else {
-                consumer.floats(position, labels[position], floats[position]);
+                consumer.floats(position, labels[position], store.floats(images[position]));
             }
         }
     }

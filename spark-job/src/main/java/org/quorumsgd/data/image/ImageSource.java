@@ -1,5 +1,7 @@
 package org.quorumsgd.data.image;
 
+import java.util.Optional;
+
 import java.io.Serializable;
 import java.util.List;
 import org.quorumsgd.config.InvalidInputException;
@@ -26,6 +28,16 @@ public interface ImageSource extends Serializable {
     }
 
     int size();
+
+/** Returns the bytes of all pixels. */
+default long pixelBytes() {
+return (long) size() * shape().pixels() * pixelType().bytes();
+}
+
+/** Returns the path of a row's image, if each image is a file. */
+default Optional<String> path(int row) {
+return Optional.empty();
+}
 
     /** All files that the content depends on, in a fixed order. */
     List<DataFile> files();

@@ -1,5 +1,7 @@
 package org.quorumsgd.data.image;
 
+import java.util.Optional;
+
 import java.lang.ref.SoftReference;
 import java.util.List;
 import java.util.Set;
@@ -42,7 +44,7 @@ record KeptSource(ImageSource source, long id) implements ImageSource {
     /** All images; null where they are too many, or one cannot be read. */
     private @Nullable ImageSamples all() {
         if (DAMAGED.contains(id)
-                || !fits((long) size() * shape().pixels() * pixelType().bytes())) {
+                || !fits(pixelBytes())) {
             return null;
         }
         try {
@@ -117,6 +119,11 @@ record KeptSource(ImageSource source, long id) implements ImageSource {
     }
 
     @Override
+public Optional<String> path(int row) {
+return source.path(row);
+}
+
+@Override
     public int size() {
         return source.size();
     }

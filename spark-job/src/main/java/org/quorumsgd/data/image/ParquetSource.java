@@ -1,5 +1,7 @@
 package org.quorumsgd.data.image;
 
+import java.io.UncheckedIOException;
+
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -260,7 +262,9 @@ record ParquetSource(
             }
         } catch (InvalidInputException e) {
             problems.addAll(e);
-        } catch (IOException | RuntimeException e) {
+        } catch (UncheckedIOException ofConsumer) {
+throw ofConsumer;
+} catch (IOException | RuntimeException e) {
             problems.addAll(broken(file, e));
         }
     }

@@ -1,5 +1,7 @@
 package org.quorumsgd.data.image;
 
+import java.util.Optional;
+
 import java.util.Arrays;
 import java.util.List;
 import org.quorumsgd.data.RowOrder;
@@ -34,6 +36,11 @@ record RowSelection(ImageSource base, int[] selected) implements ImageSource {
     }
 
     @Override
+public Optional<String> path(int row) {
+return base.path(selected[row]);
+}
+
+@Override
     public int size() {
         return selected.length;
     }

@@ -1,4 +1,5 @@
-package org.quorumsgd.table;
+package org.quorumsgd.data.io;
+
 
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -12,7 +13,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /** A temporary file of little-endian values that is mapped into memory: the operating system holds what is read often, the heap nothing. */
-final class MappedFile {
+public final class MappedFile {
     /** Mappings begin so many bytes apart. Each is half as long again, so that no record straddles two of them. */
     private static final int STRIDE_BITS = 30;
 
@@ -23,7 +24,7 @@ final class MappedFile {
     private final long length;
 
     /** Writes the content of a file. */
-    interface Content {
+    public interface Content {
         void write(OutputStream out) throws IOException;
     }
 
@@ -40,7 +41,7 @@ final class MappedFile {
     }
 
     /** Writes the file on this machine's disk. Its name is removed at once, so that its space is freed with the last use. */
-    static MappedFile of(Content content) throws IOException {
+    public static MappedFile of(Content content) throws IOException {
         Path file = Files.createTempFile("quorum-", ".rows");
         try {
             try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(file), 1 << 16)) {
@@ -55,20 +56,25 @@ final class MappedFile {
     }
 
     /** Returns the length in bytes. */
-    long length() {
+    public long length() {
         return length;
     }
 
-    int intAt(long position) {
+    public int intAt(long position) {
         return bytes[(int) (position >> STRIDE_BITS)].getInt((int) (position & STRIDE - 1));
     }
 
-    long longAt(long position) {
+    public long longAt(long position) {
         return bytes[(int) (position >> STRIDE_BITS)].getLong((int) (position & STRIDE - 1));
     }
 
-    /** Fills the array with the floats from a byte position on, which is a multiple of 4. */
-    void read(long position, float[] target) {
+    /** Fills the array with the bytes from a position on. */
+public void read(long position, byte[] target) {
+bytes[(int) (position >> STRIDE_BITS)].get((int) (position & STRIDE - 1), target);
+}
+
+/** Fills the array with the floats from a byte position on, which is a multiple of 4. */
+    public void read(long position, float[] target) {
         floats[(int) (position >> STRIDE_BITS)].get((int) (position & STRIDE - 1) / Float.BYTES, target);
     }
 }

@@ -1,0 +1,92 @@
+package org.quorumsgd.data.image;
+
+import org.quorumsgd.config.Decoding;
+import java.io.IOException;
+import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.config.Keys;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.quorumsgd.config.PixelOrder;
+import java.io.Serializable;
+
+import org.quorumsgd.config.Configuration;
+/**
+ * Turns new images into the pixels that a trained model takes, as training did with its own: channel by channel, before normalisation.
+ * Pictures of any size and colour are resized and converted.
+ *
+ * @param order the order of values in images that are plain pixels
+ */
+public record ImageReading(ImageShape shape, PixelOrder order, Decoding decoding) implements Serializable {
+    /** @param extents the channels, height and width of the model's input */
+    public static ImageReading of(Configuration configuration, List<Integer> extents) {
+        return new ImageReading(
+                new ImageShape(extents.get(0), extents.get(1), extents.get(2)),
+                configuration.value(Keys.DATA_PIXEL_ORDER).orElse(PixelOrder.CHANNEL_FIRST),
+                configuration.value(Keys.DATA_DECODING));
+    }
+
+    /**
+     * Decodes an image file.
+     *
+     * @param name says where the image is, for messages
+     * @throws InvalidInputException if it is damaged or no image
+     */
+    public float[] ofFile(byte[] file, String name) {
+        try {
+            return PictureDecoder.decode(file, decoding).in(shape);
+        } catch (IOException e) {
+            throw invalid(name, e.getMessage(), PictureDecoder.EXPECTED);
+        }
+    }
+
+    /** Reads the bytes of an image file, or one unsigned byte for each pixel. */
+    public float[] ofBytes(byte[] bytes, String name) {
+        boolean couldBePixels = bytes.length == shape.pixels();
+        if (FileFormat.of(bytes).isPresent()) {
+            try {
+                return ofFile(bytes, name);
+            } catch (InvalidInputException damaged) {
+                if (!couldBePixels) { // else they only happen to begin as a file does
+                    throw damaged;
+                }
+            }
+        }
+        if (!couldBePixels) {
+            throw invalid(name, bytes.length + " bytes of an unknown format", shape.pixels() + " pixels, or " + PictureDecoder.EXPECTED);
+        }
+        float[] values = new float[bytes.length];
+        for (int i = 0; i < values.length; i++) {
+            values[i] = bytes[i] & 0xff;
+        }
+        return ofPixels(values, name);
+    }
+
+    /** Reads the fields of an image of Spark's image source. */
+    public float[] ofOpenCv(int height, int width, int mode, byte[] data, String name) {
+        try {
+            return Picture.ofOpenCv(height, width, mode, data, decoding).in(shape);
+        } catch (IOException e) {
+            throw invalid(name, e.getMessage(), "an image that Spark's image source could decode");
+        }
+    }
+
+    /** Reads plain pixels. */
+    public float[] ofPixels(float[] values, String name) {
+        if (values.length != shape.pixels()) {
+            throw invalid(name, values.length + " values", shape.pixels() + " values, for " + shape);
+        }
+        StoredImages stored = StoredImages.ofPixels(shape, order);
+        float[] pixels = new float[values.length];
+        for (int i = 0; i < values.length; i++) {
+            if (!Float.isFinite(values[i])) {
+                throw invalid(name, values[i] + " at place " + i, "finite numbers");
+            }
+            pixels[stored.place(i)] = values[i];
+        }
+        return pixels;
+    }
+
+    private static InvalidInputException invalid(String name, @Nullable String found, String expected) {
+        return InvalidInputException.of("Invalid image " + name + ": " + found + " (expected " + expected + ")");
+    }
+}

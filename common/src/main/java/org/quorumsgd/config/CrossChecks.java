@@ -12,6 +12,11 @@ final class CrossChecks {
             CrossChecks::exponentialsAreAbove0,
             look -> look.refuseUnlessANumberAnAgent(Keys.BATCH_SIZES),
             look -> look.refuseUnlessANumberAnAgent(Keys.LEARNING_RATE_MULTIPLIERS),
+            look -> look.refuseUnlessANumberAnAgent(Keys.DATA_AUGMENTATION_MULTIPLIERS),
+            look -> look.refuse(
+                    look.is(Keys.DATA_FORMAT, DataFormat.TABLE) && look.value(Keys.MODEL_LABEL_SMOOTHING) != 0,
+                    Keys.MODEL_LABEL_SMOOTHING,
+                    "0 with data.format = table"),
             CrossChecks::theQuadraticHasNoImages,
             look -> look.refuse(
                     !look.is(Keys.QUORUM_FILTER, FilterName.LOW_PASS) && !look.is(Keys.ALGORITHM, Algorithm.EASGD),
@@ -84,6 +89,9 @@ final class CrossChecks {
         }
         if (given.get(Keys.MODEL_PRESET) == ModelPreset.TABLE) {
             given.putIfAbsent(Keys.DATA_FORMAT, DataFormat.TABLE);
+        }
+        if (given.get(Keys.MODEL_PRESET) == ModelPreset.RESNET) {
+            given.putIfAbsent(Keys.MODEL_BACKEND, Backend.TORCH);
         }
         if (given.get(Keys.DATA_PATH) instanceof Optional<?> path && path.isPresent()) {
             given.putIfAbsent(Keys.DATA_FORMAT, DataFormat.AUTO);

@@ -1,6 +1,5 @@
 package org.quorumsgd.config;
 
-
 /** Where examples and labels come from. */
 public enum DataFormat implements Choice {
     /** The UCI digits shipped with the program. */

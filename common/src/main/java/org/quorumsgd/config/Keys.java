@@ -1,6 +1,5 @@
 package org.quorumsgd.config;
 
-
 import static org.quorumsgd.config.ValueType.flag;
 import static org.quorumsgd.config.ValueType.integerAtLeast;
 import static org.quorumsgd.config.ValueType.listOf;
@@ -358,7 +357,7 @@ public final class Keys {
             .neededWith(MODEL_PRESET, ModelPreset.PYTHON);
     public static final Key<Backend> MODEL_BACKEND = choice("model.backend", Backend.DL4J)
             .text(
-                    "Library that computes the gradients: Deeplearning4j, libtorch or plain Java. Java supports only the preset table, whose default it is.");
+                    "Library that computes the gradients: Deeplearning4j, libtorch or plain Java. Java supports only the preset table, whose default it is; the preset resnet needs and defaults to libtorch.");
     public static final Key<Precision> MODEL_PRECISION = choice("model.precision", Precision.FLOAT32)
             .text(
                     "Precision of the layers' multiplications; bfloat16 needs a preset and model.backend = torch. Everything else is float32.");
@@ -366,6 +365,11 @@ public final class Keys {
                     "model.gpu-algorithms", GpuAlgorithms.DETERMINISTIC)
             .text(
                     "Whether libtorch uses cuDNN's deterministic or its fastest convolutions on a GPU. It applies to all runs of an application.");
+    public static final Key<TensorLayout> MODEL_TENSOR_LAYOUT = choice(
+                    "model.tensor-layout", TensorLayout.CHANNELS_LAST)
+            .text(
+                    "Memory layout of libtorch's convolutions; basic is slower on grey images and rounds differently. A run keeps the value that it started with.")
+            .free();
     public static final Key<List<Integer>> MODEL_HIDDEN = key("model.hidden", listOf(integerAtLeast(1)), List.of(128))
             .unit("units")
             .text("Widths of the hidden layers of the presets mlp and table; [] gives a linear model.");
@@ -376,6 +380,14 @@ public final class Keys {
     public static final Key<Integer> MODEL_FULLY_CONNECTED = key("model.fully-connected", integerAtLeast(1), 256)
             .unit("units")
             .text("Width of the fully connected layer of boffi-cnn.");
+    public static final Key<Integer> MODEL_WIDTH = key("model.width", integerAtLeast(1), 32)
+            .unit("channels")
+            .text(
+                    "Channels of the first stage of resnet. Each further stage doubles them, and the work grows with the square.");
+    public static final Key<Double> MODEL_LABEL_SMOOTHING = key("model.label-smoothing", numberFromTo(0, 1), 0.0)
+            .unit("fraction")
+            .text(
+                    "Share of an image's target that training spreads evenly over all classes. Validation and test losses are not smoothed.");
     public static final Key<TrainingLoss> MODEL_LOSS = choice("model.loss", TrainingLoss.CROSS_ENTROPY)
             .text(
                     "Loss function: cross-entropy for classification; for tables also squared, absolute or huber for regression, and poisson for counts.");
@@ -464,14 +476,16 @@ public final class Keys {
                     "Share of the examples held out for testing if the data has no test split; the same examples for all seeds.")
             .onlyWith(DATA_FORMAT, DataFormat.AUTO, DataFormat.FOLDER, DataFormat.PARQUET, DataFormat.TABLE);
     public static final Key<Decoding> DATA_DECODING = choice("data.decoding", Decoding.VIEWER)
-            .text("How image files are read: as a viewer shows them, or basic, which ignores orientation, transparency, bits beyond 8 and label files. A run keeps the value that it started with.")
+            .text(
+                    "How image files are read: as a viewer shows them, or basic, which ignores orientation, transparency, bits beyond 8 and label files. A run keeps the value that it started with.")
             .free()
             .onlyWith(DATA_FORMAT, DataFormat.AUTO, DataFormat.FOLDER, DataFormat.PARQUET);
     public static final Key<String> DATA_IMAGE_COLUMN = key("data.image-column", column(), "image")
             .text("Column of the images; parquet only.")
             .onlyWith(DATA_FORMAT, DataFormat.AUTO, DataFormat.PARQUET);
     public static final Key<String> DATA_LABEL_COLUMN = key("data.label-column", column(), "label")
-            .text("Label column: the class or the number to predict. For a folder of images it is a column of the CSV file of labels.");
+            .text(
+                    "Label column: the class or the number to predict. For a folder of images it is a column of the CSV file of labels.");
     public static final Key<Optional<Integer>> DATA_CHANNELS = optionalKey("data.channels", integerAtLeast(1))
             .unit("channels")
             .text(
@@ -519,6 +533,20 @@ public final class Keys {
             .where(DATA_FORMAT, format -> format != DataFormat.TABLE);
     public static final Key<Boolean> DATA_FLIP = key("data.flip", flag(), false)
             .text("Augmentation: whether training images are flipped horizontally at random.")
+            .where(DATA_FORMAT, format -> format != DataFormat.TABLE);
+
+    public static final Key<Double> DATA_ERASE = key("data.erase", numberFromTo(0, 1), 0.0)
+            .unit("fraction")
+            .text(
+                    "Augmentation: a square at a random place of each training image is erased; its side is this share of the image's smaller side.")
+            .where(DATA_FORMAT, format -> format != DataFormat.TABLE);
+    public static final Key<Double> DATA_JITTER = key("data.jitter", numberFromTo(0, 1), 0.0)
+            .text(
+                    "Augmentation: the contrast of each training image changes by up to this share, and its brightness by up to this many standard deviations.")
+            .where(DATA_FORMAT, format -> format != DataFormat.TABLE);
+    public static final Key<List<Double>> DATA_AUGMENTATION_MULTIPLIERS = key(
+                    "data.augmentation-multipliers", listOf(numberAtLeast(0)), List.of())
+            .text("A factor on crop-padding, erase and jitter for each of the p agents; [] makes all equal.")
             .where(DATA_FORMAT, format -> format != DataFormat.TABLE);
 
     public static final Key<Integer> QUADRATIC_DIMENSION = key("quadratic.dimension", integerAtLeast(1), 1000)

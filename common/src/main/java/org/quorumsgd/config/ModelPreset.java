@@ -11,5 +11,7 @@ public enum ModelPreset implements Choice {
     /** A network with bins and embeddings for tables, whose training settings follow the data. */
     TABLE,
     /** The PyTorch module that {@code model.python} names. */
-    PYTHON
+    PYTHON,
+    /** A residual network whose depth follows the size of the images. */
+    RESNET
 }

@@ -31,6 +31,7 @@ public final class Presets {
                         configuration.value(Keys.MODEL_FULLY_CONNECTED),
                         dropout,
                         outputs);
+            case RESNET -> resnet(inputs, configuration.value(Keys.MODEL_WIDTH), dropout, outputs);
             case TABLE -> TableNetwork.of(inputs, configuration.value(Keys.MODEL_HIDDEN), dropout, outputs);
             case FILE, PYTHON -> throw new IllegalArgumentException("A network in a file has no description");
         };
@@ -101,6 +102,42 @@ public final class Presets {
         x = relu(net, uniform(net.width(x), units), x);
         net.add(uniform(net.width(x), outputs), net.dropout(dropout, x));
         return net.build();
+    }
+
+    /**
+     * Returns a residual network (He et al. 2016) in the form of Page's "How to train your ResNet" (2018), which learns in few epochs. It
+     * has up to four stages, each of which halves the image and doubles the channels, until fewer than 6 pixels are left. A stage is a
+     * convolution with max pooling, followed by a residual block of two convolutions. Every convolution has 3 x 3 kernels, batch
+     * normalization and ReLU. The mean of each channel feeds one fully connected layer. Images of 3 x 32 x 32 and a width of 32 give three
+     * stages and 24 million multiply-adds.
+     *
+     * <p>The first stage keeps the size of images below 24 pixels, and quarters that of images from 96 pixels on.
+     *
+     * @param width the channels of the first stage
+     */
+    public static Architecture resnet(List<Input> inputs, int width, double dropout, int outputs) {
+        int side = smallerSide(inputs, 2, "resnet");
+        ArchitectureBuilder net = Architecture.builder(inputs);
+        String x = Input.dense(inputs).name();
+        for (int stage = 0;
+                stage == 0
+                        || (stage < 4
+                                && Math.min(net.shape(x).get(1), net.shape(x).get(2)) >= 6);
+                stage++) {
+            int channels = width << stage;
+            x = convolution(net, channels, stage == 0 && side >= 96 ? 2 : 1, x);
+            x = relu(net, new Op.BatchNorm(), stage == 0 && side < 24 ? x : net.add(POOL, x));
+            String inner = relu(net, new Op.BatchNorm(), convolution(net, channels, 1, x));
+            x = net.add(new Op.Add(), x, relu(net, new Op.BatchNorm(), convolution(net, channels, 1, inner)));
+        }
+        x = net.add(new Op.GlobalAveragePool(), x);
+        net.add(uniform(net.width(x), outputs), net.dropout(dropout, x));
+        return net.build();
+    }
+
+    /** In front of batch normalization the scale of the weights only sets their speed, and these small ones learn faster than He's. */
+    private static String convolution(ArchitectureBuilder net, int channels, int stride, String from) {
+        return net.add(new Op.Conv2d(channels, 3, stride, 1, Initializer.fanInUniform(9.0 * net.width(from))), from);
     }
 
     private static String relu(ArchitectureBuilder net, Op op, String from) {

@@ -1,11 +1,11 @@
 package org.quorumsgd.run;
 
-
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonPropertyOrder;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -81,18 +81,23 @@ public record Manifest(
     public static final String KERNELS = "kernels";
 
     /**
-     * Returns the overrides with which the run's data are read as they were when the run began. Manifests without the key
-     * {@code data.detection} or {@code data.decoding} come from versions that had only the basic way.
+     * Returns the overrides with which the run's data are read and laid out as they were when the run began. Manifests without the key
+     * {@code data.detection}, {@code data.decoding} or {@code model.tensor-layout} come from versions that had only the basic way.
      */
     public List<String> readingOverrides() {
-        if (!(configuration.get("data") instanceof Map<?, ?> data)) {
-            return List.of();
+        List<String> overrides = new ArrayList<>();
+        if (configuration.get("data") instanceof Map<?, ?> data) {
+            if ("table".equals(data.get("format"))) {
+                return List.of("data.detection=" + Objects.toString(data.get("detection"), "basic"));
+            }
+            if (List.of("auto", "folder", "parquet").contains(String.valueOf(data.get("format")))) {
+                overrides.add("data.decoding=" + Objects.toString(data.get("decoding"), "basic"));
+            }
         }
-        return switch (String.valueOf(data.get("format"))) {
-            case "table" -> List.of("data.detection=" + Objects.toString(data.get("detection"), "basic"));
-            case "auto", "folder", "parquet" -> List.of("data.decoding=" + Objects.toString(data.get("decoding"), "basic"));
-            default -> List.of();
-        };
+        if (configuration.get("model") instanceof Map<?, ?> model && "torch".equals(model.get("backend"))) {
+            overrides.add("model.tensor-layout=" + Objects.toString(model.get("tensor-layout"), "basic"));
+        }
+        return overrides;
     }
 
     public Manifest {

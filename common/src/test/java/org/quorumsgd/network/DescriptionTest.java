@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.within;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.commons.math3.stat.descriptive.DescriptiveStatistics;
@@ -53,6 +54,31 @@ final class DescriptionTest {
         assertThat(network.outputs()).isEqualTo(2);
         assertThat(network.size().multiplyAdds()).isEqualTo(80 * 27 + 16 + 16 + 40);
         assertThat(network.size().columns()).isEqualTo(20 * 27);
+    }
+
+    @Test
+    void theResidualPresetHasAsManyStagesAsTheImagesAllow() {
+        Map<Integer, List<Integer>> lastMaps = Map.of(
+                2,
+                List.of(32, 2, 2),
+                8,
+                List.of(64, 4, 4),
+                28,
+                List.of(128, 3, 3),
+                32,
+                List.of(128, 4, 4),
+                64,
+                List.of(256, 4, 4),
+                224,
+                List.of(256, 7, 7));
+        lastMaps.forEach((side, expected) -> {
+            List<Layer> layers = Presets.resnet(
+                            List.of(new Input.Floats(Input.DENSE, List.of(3, side, side))), 32, 0, 10)
+                    .layers();
+            Layer sum = layers.get(layers.size() - 3);
+            assertThat(sum.op()).isInstanceOf(Op.Add.class);
+            assertThat(sum.shape()).as("side %d", side).isEqualTo(expected);
+        });
     }
 
     @Test

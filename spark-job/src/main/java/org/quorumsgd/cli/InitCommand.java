@@ -17,6 +17,7 @@ import org.quorumsgd.experiment.FirstConfiguration;
 import org.quorumsgd.score.Table;
 import org.quorumsgd.session.RunLauncher;
 import org.quorumsgd.session.SparkApplication;
+import org.quorumsgd.session.TrainingTime;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -74,6 +75,7 @@ final class InitCommand implements Callable<Integer> {
             throw existing(to);
         }
         first.remarks().forEach(System.out::println);
+        first.images().map(TrainingTime::of).ifPresent(System.out::println);
         System.out.println("Wrote " + to + "; next: bin/quorum train " + to);
         return ExitCode.DONE.code;
     }

@@ -1,6 +1,5 @@
 package org.quorumsgd.cli;
 
-
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.ArrayList;
@@ -64,7 +63,8 @@ final class ScoreCommand implements Callable<Integer> {
     @Option(
             names = "--data",
             paramLabel = "TABLE",
-            description = "Rows to score: a path, a table of Spark's catalog, or an image or a folder of images. Default: the run's own test data.")
+            description =
+                    "Rows to score: a path, a table of Spark's catalog, or an image or a folder of images. Default: the run's own test data.")
     private @Nullable String data;
 
     @Option(

@@ -23,7 +23,7 @@ public interface DealtExamples extends Serializable {
     }
 
     /** Changes the dense input of a training minibatch in place, in ways that keep its targets. */
-    default void augment(float[] dense, UniformRandomProvider random) {}
+    default void augment(int agent, float[] dense, UniformRandomProvider random) {}
 
     /**
      * Reads one agent's examples.

@@ -13,9 +13,8 @@ import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.PlainLine;
-import org.quorumsgd.data.image.ImageDataSet;
-import org.quorumsgd.data.image.ImageDataSets;
-import org.quorumsgd.data.image.ImageShape;
+import org.quorumsgd.data.image.DataSettings;
+import org.quorumsgd.data.image.ImageSurvey;
 import org.quorumsgd.data.io.HadoopFiles;
 import org.quorumsgd.init.FirstLook;
 
@@ -23,10 +22,9 @@ import org.quorumsgd.init.FirstLook;
  * The configuration that {@code init} writes for a table or for images, with its reasons as comments.
  *
  * @param remarks what the terminal should show, one line each
+ * @param images the choices behind the text, if the data are images
  */
-public record FirstConfiguration(String text, List<String> remarks) {
-    /** Enough for a small network to settle; large tables are not gone through more often than 5 times. */
-    private static final long EXAMPLES = 2_000_000;
+public record FirstConfiguration(String text, List<String> remarks, Optional<ImageRecipe> images) {
 
     private static final String USAGE =
             "# Train with bin/quorum train FILE, or try it first with bin/quorum check FILE. All keys: conf/reference.conf";
@@ -35,12 +33,6 @@ public record FirstConfiguration(String text, List<String> remarks) {
     private static final long LARGE_TABLE = 200_000;
 
     private static final int AGENTS_OF_SMALL_TABLE = 8;
-
-    private static final long MOST_EPOCHS = 20;
-    private static final long FEWEST_EPOCHS = 5;
-
-    /** Pictures of files that are larger are made so small at first. */
-    private static final int USUAL_EXTENT = 32;
 
     /**
      * Looks at the data.
@@ -59,16 +51,29 @@ public record FirstConfiguration(String text, List<String> remarks) {
             org.apache.hadoop.conf.Configuration hadoop) {
         String place = (isPath ? Keys.DATA_PATH : Keys.DATA_TABLE).name() + " = " + quoted(data);
         if (isPath && options.isEmpty()) {
-            Optional<ImageDataSet> pictures =
-                    ImageDataSets.ifPictures(configuration(place + "\n" + labelColumn(label)), HadoopFiles.of(hadoop));
-            if (pictures.isPresent()) {
-                return new FirstConfiguration(ofPictures(place, label, pictures.get()), List.of());
+            String source = place + "\n" + labelColumn(label);
+            Optional<ImageSurvey> survey =
+                    ImageSurvey.of(DataSettings.of(configuration(source)), HadoopFiles.of(hadoop));
+            if (survey.isPresent()) {
+                SparkConf conf = new SparkConf();
+                ImageRecipe recipe = ImageRecipe.of(
+                        survey.get(),
+                        conf.get("spark.master", "local").matches("local(\\[.*)?") ? 0 : Math.max(1, asked(conf)));
+                String text = String.join(
+                        "\n",
+                        "# " + recipe.summary(),
+                        USAGE,
+                        "name = " + quoted(survey.get().dataSet().name()),
+                        recipe.training(),
+                        source + recipe.data());
+                return new FirstConfiguration(text, recipe.remarks(), Optional.of(recipe));
             }
         }
         String source = options.isEmpty() ? place : place + "\n" + option(options);
         return TableSession.with(session -> {
             FirstLook look = FirstLook.at(session, table(source), label);
-            return new FirstConfiguration(text(name, source, look, executors(session.sparkContext())), remarks(look));
+            return new FirstConfiguration(
+                    text(name, source, look, executors(session.sparkContext())), remarks(look), Optional.empty());
         });
     }
 
@@ -77,15 +82,18 @@ public record FirstConfiguration(String text, List<String> remarks) {
         if (context.isLocal()) {
             return 0;
         }
-        SparkConf conf = context.getConf();
         int running = context.statusTracker().getExecutorInfos().length - 1; // one of them is the driver
+        return Math.max(running, asked(context.getConf()));
+    }
+
+    private static int asked(SparkConf conf) {
         int asked = conf.getInt("spark.executor.instances", 0);
         if (conf.getBoolean("spark.dynamicAllocation.enabled", false)) {
             for (String setting : List.of("minExecutors", "initialExecutors")) {
                 asked = Math.max(asked, conf.getInt("spark.dynamicAllocation." + setting, 0));
             }
         }
-        return Math.max(running, asked);
+        return asked;
     }
 
     private static List<String> remarks(FirstLook look) {
@@ -170,42 +178,6 @@ public record FirstConfiguration(String text, List<String> remarks) {
         }
         lines.add("data.validation-fraction = " + (isLarge ? 0.1 : 0.2));
         return String.join("\n", lines) + "\n";
-    }
-
-    private static String ofPictures(String place, Optional<String> label, ImageDataSet pictures) {
-        ImageShape shape = pictures.shape();
-        int size = pictures.train().size();
-        StringBuilder text = new StringBuilder();
-        text.append(String.format(
-                Locale.ROOT,
-                "# Learns %d classes from %,d pictures; %,d others are for test.%n",
-                pictures.classes(),
-                size,
-                pictures.test().size()));
-        appendTraining(text, pictures.name(), size);
-        text.append("model.preset = lenet\n\n").append(place).append('\n').append(labelColumn(label));
-        if (ImageDataSets.areFiles(pictures)) {
-            text.append(String.format(
-                    Locale.ROOT,
-                    "# All pictures are made this large; the first has %d x %d pixels.%ndata { height = %d, width = %d }%n",
-                    shape.height(),
-                    shape.width(),
-                    Math.min(USUAL_EXTENT, shape.height()),
-                    Math.min(USUAL_EXTENT, shape.width())));
-        }
-        text.append("# One picture in five of those for training is kept for validation.\n");
-        text.append("data.validation-fraction = 0.2\n");
-        return text.toString();
-    }
-
-    private static void appendTraining(StringBuilder text, String name, long examples) {
-        text.append(USAGE).append('\n');
-        text.append("name = ").append(quoted(name)).append("\nagents = 2\nbatch-size = 32\n");
-        text.append("epochs = ")
-                .append(Math.max(FEWEST_EPOCHS, Math.min(MOST_EPOCHS, EXAMPLES / Math.max(1, examples))))
-                .append('\n');
-        text.append("optimiser { name = nesterov, momentum = 0.9 }\n");
-        text.append("learning-rate { initial = 0.02, schedule = plateau }\n");
     }
 
     private static String some(List<String> classes) {

@@ -1,6 +1,5 @@
 package org.quorumsgd.experiment;
 
-
 import java.io.Serializable;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -33,8 +32,8 @@ public record ImageWorkload(Configuration configuration, AgentImages images, Dat
         implements Workload, Serializable {
     private static final int SHOWN_CLASSES = 20;
 
-/** Larger data sets ask for no heap, because they move to the local disk wherever the heap is too small for them. */
-private static final long ON_HEAP = 128L << 20;
+    /** Larger data sets ask for no heap, because they move to the local disk wherever the heap is too small for them. */
+    private static final long ON_HEAP = 128L << 20;
 
     /** @throws InvalidInputException with every problem of data and model */
     public static ImageWorkload prepare(Configuration configuration, org.apache.hadoop.conf.Configuration hadoop) {
@@ -54,8 +53,8 @@ private static final long ON_HEAP = 128L << 20;
                     "more, so that at least one of " + plan.trainingSize() + " images is left to evaluate agents on");
         }
         ImageShape shape = images.dataSet().shape();
-        ChosenNetwork network =
-                problems.attempt(() -> ChosenNetwork.of(configuration, List.of(shape.input()), loss(images), hadoop)
+        ChosenNetwork network = problems.attempt(
+                () -> ChosenNetwork.of(configuration, List.of(shape.input()), loss(configuration, images), hadoop)
                         .started(images.dataSet().train().labels().all(), hadoop));
         problems.attempt(() -> Augmentation.of(configuration, shape));
         problems.throwIfAny();
@@ -66,8 +65,8 @@ private static final long ON_HEAP = 128L << 20;
                 Objects.requireNonNull(network, "network"));
     }
 
-    private static NetworkLoss loss(AgentImages images) {
-        return new CrossEntropy(images.dataSet().classes());
+    private static NetworkLoss loss(Configuration configuration, AgentImages images) {
+        return new CrossEntropy(images.dataSet().classes(), false, configuration.value(Keys.MODEL_LABEL_SMOOTHING));
     }
 
     @Override
@@ -137,10 +136,10 @@ private static final long ON_HEAP = 128L << 20;
     @Override
     public MemoryEstimate agentMemory() {
         if (images.dataSet().train().pixelBytes() <= ON_HEAP) {
-return MemoryEstimate.of(parameters(), bytesPerAgent(), network.nativeBytes());
-}
-MemoryEstimate alone = MemoryEstimate.of(parameters(), 0, network.nativeBytes());
-return new MemoryEstimate(alone.heapBytes(), alone.restingBytes(), alone.nativeBytes(), bytesPerAgent());
+            return MemoryEstimate.of(parameters(), bytesPerAgent(), network.nativeBytes());
+        }
+        MemoryEstimate alone = MemoryEstimate.of(parameters(), 0, network.nativeBytes());
+        return new MemoryEstimate(alone.heapBytes(), alone.restingBytes(), alone.nativeBytes(), bytesPerAgent());
     }
 
     private long bytesPerAgent() {
@@ -192,7 +191,7 @@ return new MemoryEstimate(alone.heapBytes(), alone.restingBytes(), alone.nativeB
         return new LearningProblem(
                 network.network(),
                 new DealtImages(images, normalisation, augmentation),
-                loss(images),
+                loss(configuration, images),
                 configuration.value(Keys.EVALUATION_BATCH_SIZE),
                 configuration.value(Keys.PROBE_BATCH_SIZE));
     }

@@ -32,12 +32,17 @@ public final class NoiseWorkload {
     }
 
     public static ImageWorkload images(Configuration configuration) {
+        return images(configuration, SHAPE, CLASSES);
+    }
+
+    /** Returns the configuration's network on noise of another shape. */
+    public static ImageWorkload images(Configuration configuration, ImageShape shape, int classes) {
         RandomStreams streams = new RandomStreams(configuration.value(Keys.SEED));
         int images = BATCHES_AN_AGENT * configuration.value(Keys.AGENTS) * configuration.value(Keys.BATCH_SIZE);
         ImageDataSet noise = new ImageDataSet(
                 "noise",
-                new NoiseImages(SHAPE, CLASSES, images, streams),
-                new NoiseImages(SHAPE, CLASSES, TEST_IMAGES, streams));
+                new NoiseImages(shape, classes, images, streams),
+                new NoiseImages(shape, classes, TEST_IMAGES, streams));
         return ImageWorkload.of(
                 configuration, AgentImages.of(noise, configuration), new org.apache.hadoop.conf.Configuration());
     }

@@ -8,8 +8,15 @@ import org.quorumsgd.agent.EvaluationSums;
  *
  * @param classes at least 2
  * @param weighted whether examples count differently in training, which backends leave to {@link #of}
+ * @param smoothing the share s of the target that training spreads over all K classes: the loss becomes -sum_c y_c ln p_c with
+ *     y_c = (1 - s) [c = t] + s / K (Szegedy et al. 2016). Evaluation is never smoothed
  */
-public record CrossEntropy(int classes, boolean weighted) implements NetworkLoss {
+public record CrossEntropy(int classes, boolean weighted, double smoothing) implements NetworkLoss {
+    /** Makes the loss without label smoothing. */
+    public CrossEntropy(int classes, boolean weighted) {
+        this(classes, weighted, 0);
+    }
+
     /** Of examples that count the same. */
     public CrossEntropy(int classes) {
         this(classes, false);
@@ -17,7 +24,7 @@ public record CrossEntropy(int classes, boolean weighted) implements NetworkLoss
 
     /** Whether a backend computes this loss and its gradient by itself. */
     public static boolean isOfBackend(NetworkLoss loss) {
-        return loss instanceof CrossEntropy crossEntropy && !crossEntropy.weighted;
+        return loss instanceof CrossEntropy crossEntropy && !crossEntropy.weighted && crossEntropy.smoothing == 0;
     }
 
     @Override
@@ -25,7 +32,7 @@ public record CrossEntropy(int classes, boolean weighted) implements NetworkLoss
         return classes;
     }
 
-    /** d loss / d outputs is p_c - [c = t]. The loss is at most {@code -ln} of the smallest probability, as backends have it. */
+    /** d loss / d outputs is p_c - y_c. The loss is at most {@code -ln} of the smallest probability, as backends have it. */
     @Override
     public double of(float[] outputs, int first, float target, float[] gradient) {
         double largest = Double.NEGATIVE_INFINITY;
@@ -42,6 +49,13 @@ public record CrossEntropy(int classes, boolean weighted) implements NetworkLoss
         int label = first + (int) target;
         gradient[label] -= 1;
         double loss = StrictMath.log(sum) - (outputs[label] - largest);
+        if (smoothing > 0) {
+            gradient[label] += (float) smoothing;
+            for (int c = first; c < first + classes; c++) {
+                gradient[c] -= (float) (smoothing / classes);
+                loss += smoothing / classes * (outputs[label] - outputs[c]);
+            }
+        }
         return Math.min(loss, -StrictMath.log(EvaluationSums.SMALLEST_PROBABILITY));
     }
 

@@ -45,7 +45,7 @@ final class LearningObjective implements Objective {
     @Override
     public double gradient(long step, Vector parameters, Vector statistics, Vector gradient) {
         ExampleBatch batch = training(examples.training(), examples.sampler().batch(step));
-        problem.examples().augment(batch.features(), streams.stream(Purpose.AUGMENTATION, agent, step));
+        problem.examples().augment(agent, batch.features(), streams.stream(Purpose.AUGMENTATION, agent, step));
         return computation.gradient(batch, streams.key(Purpose.LAYERS, agent, step), parameters, statistics, gradient);
     }
 

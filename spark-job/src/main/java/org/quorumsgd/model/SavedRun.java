@@ -1,7 +1,5 @@
 package org.quorumsgd.model;
 
-import org.quorumsgd.data.image.ImageReading;
-
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.InputStream;
@@ -16,6 +14,7 @@ import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.data.image.DataSettings;
+import org.quorumsgd.data.image.ImageReading;
 import org.quorumsgd.data.image.Normalisation;
 import org.quorumsgd.features.Input;
 import org.quorumsgd.features.Preprocessing;
@@ -131,11 +130,11 @@ public record SavedRun(
     }
 
     /** Returns how new images become the model's input. The run must have been trained on images. */
-public ImageReading images() {
-return ImageReading.of(configuration, card.input());
-}
+    public ImageReading images() {
+        return ImageReading.of(configuration, card.input());
+    }
 
-/** Returns the description of the network, if it has one. */
+    /** Returns the description of the network, if it has one. */
     Optional<Architecture> description() {
         return ModelFamily.of(this).description(this, loss());
     }

@@ -1,24 +1,24 @@
 package org.quorumsgd.score;
 
+import java.io.Serializable;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.apache.spark.ml.linalg.VectorUDT;
+import org.apache.spark.sql.Column;
+import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.util.ArrayData;
+import org.apache.spark.sql.functions;
 import org.apache.spark.sql.types.ArrayType;
 import org.apache.spark.sql.types.BinaryType;
 import org.apache.spark.sql.types.DataType;
-import org.quorumsgd.data.image.ImageReading;
-import org.apache.spark.sql.catalyst.InternalRow;
-import org.quorumsgd.config.InvalidInputException;
-import java.util.List;
 import org.apache.spark.sql.types.NumericType;
-import java.util.Optional;
-import java.io.Serializable;
-import java.util.stream.Stream;
 import org.apache.spark.sql.types.StringType;
 import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
+import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.data.image.ImageReading;
 
-import org.apache.spark.sql.functions;
-import org.apache.spark.ml.linalg.VectorUDT;
-import org.apache.spark.sql.Column;
 /**
  * Reads a column of images in any form that training takes: the bytes of a file or of pixels, a struct of Spark's image source or of
  * Hugging Face, an array of numbers or of arrays, or a Spark ML vector.
@@ -45,19 +45,25 @@ public final class ImageColumn {
 
     /** Returns how many arrays enclose the numbers; a negative number for a type that has other elements. */
     private static int depth(DataType type) {
-        return type instanceof ArrayType array ? 1 + depth(array.elementType()) : type instanceof NumericType ? 0 : Integer.MIN_VALUE;
+        return type instanceof ArrayType array
+                ? 1 + depth(array.elementType())
+                : type instanceof NumericType ? 0 : Integer.MIN_VALUE;
     }
 
     /** Returns the path that a struct gives its image. */
     static Optional<Column> path(StructField field) {
-        return Stream.of("origin", "path").filter(name -> has(field.dataType(), List.of(name))).findFirst().map(Names.column(field.name())::getField);
+        return Stream.of("origin", "path")
+                .filter(name -> has(field.dataType(), List.of(name)))
+                .findFirst()
+                .map(Names.column(field.name())::getField);
     }
 
     /** @throws InvalidInputException if the table has no such column of images */
     public static ModelColumns of(StructType schema, String name, ImageReading reading) {
         List<String> names = List.of(schema.fieldNames());
         if (!names.contains(name)) {
-            throw InvalidInputException.of("Invalid column: " + name + " (expected one of " + String.join(", ", names) + ")");
+            throw InvalidInputException.of(
+                    "Invalid column: " + name + " (expected one of " + String.join(", ", names) + ")");
         }
         DataType type = schema.apply(name).dataType();
         if (!accepts(type)) {
@@ -65,24 +71,41 @@ public final class ImageColumn {
                     + " (expected binary, an image struct, an array of numbers or a vector)");
         }
         Column image = Names.column(name);
-        Column path = names.contains(ImageRows.PATH) && schema.apply(ImageRows.PATH).dataType() instanceof StringType
-                ? Names.column(ImageRows.PATH)
-                : path(schema.apply(name)).orElse(functions.lit(null)).cast("string");
+        Column path =
+                names.contains(ImageRows.PATH) && schema.apply(ImageRows.PATH).dataType() instanceof StringType
+                        ? Names.column(ImageRows.PATH)
+                        : path(schema.apply(name)).orElse(functions.lit(null)).cast("string");
         if (has(type, OPENCV)) {
-            return columns(name, List.of(path, image.getField("data"), image.getField("height"), image.getField("width"), image.getField("mode")),
-                    (row, where) -> reading.ofOpenCv(row.getInt(2), row.getInt(3), row.getInt(4), row.getBinary(1), where));
+            return columns(
+                    name,
+                    List.of(
+                            path,
+                            image.getField("data"),
+                            image.getField("height"),
+                            image.getField("width"),
+                            image.getField("mode")),
+                    (row, where) ->
+                            reading.ofOpenCv(row.getInt(2), row.getInt(3), row.getInt(4), row.getBinary(1), where));
         }
         if (isEncoded(type)) {
-            return columns(name, List.of(path, type instanceof BinaryType ? image : image.getField(BYTES)), (row, where) -> reading.ofBytes(row.getBinary(1), where));
+            return columns(
+                    name,
+                    List.of(path, type instanceof BinaryType ? image : image.getField(BYTES)),
+                    (row, where) -> reading.ofBytes(row.getBinary(1), where));
         }
-        return columns(name, List.of(path, numbers(image, type)), (row, where) -> reading.ofPixels(floats(row.getArray(1)), where));
+        return columns(
+                name,
+                List.of(path, numbers(image, type)),
+                (row, where) -> reading.ofPixels(floats(row.getArray(1)), where));
     }
 
     private static Column numbers(Column image, DataType type) {
         if (type instanceof VectorUDT) {
             return functions.when(image.isNotNull(), org.apache.spark.ml.functions.vector_to_array(image, "float32"));
         }
-        return type instanceof ArrayType array && array.elementType() instanceof ArrayType inner ? numbers(functions.flatten(image), inner) : image.cast("array<float>");
+        return type instanceof ArrayType array && array.elementType() instanceof ArrayType inner
+                ? numbers(functions.flatten(image), inner)
+                : image.cast("array<float>");
     }
 
     private static float[] floats(ArrayData array) {

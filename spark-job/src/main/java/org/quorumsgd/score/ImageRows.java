@@ -1,43 +1,43 @@
 package org.quorumsgd.score;
 
-import org.quorumsgd.data.image.AgentImages;
-import org.quorumsgd.data.io.Archives;
 import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.hadoop.fs.Path;
+import org.apache.spark.api.java.JavaRDD;
+import org.apache.spark.api.java.JavaSparkContext;
+import org.apache.spark.sql.Column;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Row;
+import org.apache.spark.sql.RowFactory;
+import org.apache.spark.sql.SparkSession;
+import org.apache.spark.sql.functions;
+import org.apache.spark.sql.types.DataTypes;
+import org.apache.spark.sql.types.StructType;
+import org.jspecify.annotations.Nullable;
+import org.quorumsgd.config.Configuration;
+import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.config.Keys;
+import org.quorumsgd.data.image.AgentImages;
 import org.quorumsgd.data.image.DataPlan;
 import org.quorumsgd.data.image.DataSettings;
-import org.apache.spark.sql.types.DataTypes;
-import org.apache.spark.sql.Dataset;
 import org.quorumsgd.data.image.FoundImages;
-import org.quorumsgd.data.io.HadoopFiles;
 import org.quorumsgd.data.image.ImageDataSet;
 import org.quorumsgd.data.image.ImageDataSets;
 import org.quorumsgd.data.image.ImageFolder;
 import org.quorumsgd.data.image.ImageReading;
-import java.util.stream.IntStream;
-import org.quorumsgd.config.InvalidInputException;
-import org.apache.spark.api.java.JavaRDD;
-import org.apache.spark.api.java.JavaSparkContext;
-import org.quorumsgd.config.Keys;
-import java.util.List;
-import java.util.Locale;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
-import java.util.Optional;
 import org.quorumsgd.data.image.PackedImages;
-import org.apache.spark.sql.RowFactory;
+import org.quorumsgd.data.io.Archives;
+import org.quorumsgd.data.io.HadoopFiles;
 import org.quorumsgd.model.SavedRun;
-import java.util.Set;
-import org.apache.spark.sql.SparkSession;
-import java.util.stream.Stream;
-import org.apache.spark.sql.types.StructType;
 import org.quorumsgd.reading.TableFormats;
 
-import org.apache.spark.sql.functions;
-import org.apache.hadoop.fs.Path;
-import org.apache.spark.sql.Row;
-import org.apache.spark.sql.Column;
-import org.quorumsgd.config.Configuration;
-import java.util.function.Consumer;
 /** Makes rows of the images that a run's model is applied to, from every form of data that training takes. */
 record ImageRows(SavedRun run, SparkSession session) {
     /** The column of an image's file. */
@@ -75,7 +75,12 @@ record ImageRows(SavedRun run, SparkSession session) {
         HadoopFiles files = files();
         if (ImageDataSets.isParquet(files, path) && !isOwn) {
             boolean isNested = Archives.isIn(path) || files.isDirectory(new Path(files.qualified(path), "train"));
-            return isNested ? Optional.of(of(session.read().option("recursiveFileLookup", true).option("pathGlobFilter", "*.parquet").parquet(files.qualified(path).toString()))) : Optional.empty();
+            return isNested
+                    ? Optional.of(of(session.read()
+                            .option("recursiveFileLookup", true)
+                            .option("pathGlobFilter", "*.parquet")
+                            .parquet(files.qualified(path).toString())))
+                    : Optional.empty();
         }
         List<String> classes = run.card().classes();
         List<PackedImages> packed = PackedImages.at(files, path, DataSettings.of(run.configuration()), classes.size());
@@ -84,7 +89,8 @@ record ImageRows(SavedRun run, SparkSession session) {
         }
         FoundImages found = FoundImages.at(files, path, labelColumn(), classes);
         if (found.groups().isEmpty() && isOwn) {
-            throw InvalidInputException.of("Invalid --data: " + path + " (expected an image file, or a folder with images)");
+            throw InvalidInputException.of(
+                    "Invalid --data: " + path + " (expected an image file, or a folder with images)");
         }
         if (found.groups().isEmpty()) {
             return Optional.empty();
@@ -96,7 +102,12 @@ record ImageRows(SavedRun run, SparkSession session) {
     private static Stream<SourceRows.Part> parts(PackedImages file) {
         int size = file.source().size();
         return IntStream.iterate(0, first -> first < size, first -> first + PACKED_IMAGES_PER_TASK)
-                .mapToObj(first -> new SourceRows.Part(file.source(), IntStream.range(first, Math.min(size, first + PACKED_IMAGES_PER_TASK)).toArray(), file.path(), file.hasLabels()));
+                .mapToObj(first -> new SourceRows.Part(
+                        file.source(),
+                        IntStream.range(first, Math.min(size, first + PACKED_IMAGES_PER_TASK))
+                                .toArray(),
+                        file.path(),
+                        file.hasLabels()));
     }
 
     private RunRows.Rows ofParts(List<SourceRows.Part> parts) {
@@ -107,24 +118,30 @@ record ImageRows(SavedRun run, SparkSession session) {
 
     /** The rows hold only names. A file is read when its pixels are needed, so a batch of rows never holds a batch of photographs. */
     private RunRows.Rows ofFiles(List<FoundImages.Group> groups) {
-        List<ImageFolder> folders = groups.stream().map(FoundImages.Group::folder).toList();
+        List<ImageFolder> folders =
+                groups.stream().map(FoundImages.Group::folder).toList();
         List<@Nullable String[]> names = new ArrayList<>();
         for (int i = 0; i < groups.size(); i++) {
             for (String file : groups.get(i).files()) {
-                names.add(new @Nullable String[] {Integer.toString(i), file, groups.get(i).labels().get(file)});
+                names.add(new @Nullable String[] {
+                    Integer.toString(i), file, groups.get(i).labels().get(file)
+                });
             }
         }
         JavaSparkContext context = JavaSparkContext.fromSparkContext(session.sparkContext());
         int tasks = Math.min(names.size(), Math.max(context.defaultParallelism(), names.size() / FILES_PER_TASK));
         JavaRDD<Row> rows = context.parallelize(names, tasks).map(name -> {
             int folder = Integer.parseInt(Objects.requireNonNull(name[0]));
-            return RowFactory.create(folders.get(folder).path(Objects.requireNonNull(name[1])), name[2], folder, name[1]);
+            return RowFactory.create(
+                    folders.get(folder).path(Objects.requireNonNull(name[1])), name[2], folder, name[1]);
         });
-        Dataset<Row> table = session.createDataFrame(rows, new StructType()
-                .add(PATH, DataTypes.StringType, false)
-                .add(labelColumn(), DataTypes.StringType)
-                .add(FOLDER, DataTypes.IntegerType, false)
-                .add(FILE, DataTypes.StringType, false));
+        Dataset<Row> table = session.createDataFrame(
+                rows,
+                new StructType()
+                        .add(PATH, DataTypes.StringType, false)
+                        .add(labelColumn(), DataTypes.StringType)
+                        .add(FOLDER, DataTypes.IntegerType, false)
+                        .add(FILE, DataTypes.StringType, false));
         table = groups.stream().allMatch(group -> group.labels().isEmpty()) ? table.drop(labelColumn()) : table;
         ImageReading reading = run.images();
         ModelColumns pixels = new ModelColumns(List.of(Names.column(FOLDER), Names.column(FILE)), model -> row -> {
@@ -139,12 +156,17 @@ record ImageRows(SavedRun run, SparkSession session) {
     RunRows.Rows of(Dataset<Row> table) {
         String trained = run.configuration().value(Keys.DATA_IMAGE_COLUMN);
         List<String> names = List.of(table.columns());
-        List<String> possible = names.stream().filter(name -> ImageColumn.accepts(table.schema().apply(name).dataType())).toList();
+        List<String> possible = names.stream()
+                .filter(name -> ImageColumn.accepts(table.schema().apply(name).dataType()))
+                .toList();
         boolean isDefault = trained.equals(Keys.DATA_IMAGE_COLUMN.defaultValue());
         String image = isDefault && !names.contains(trained) && possible.size() == 1 ? possible.get(0) : trained;
         ModelColumns pixels = ImageColumn.of(table.schema(), image, run.images());
-        Optional<Column> path = names.stream().anyMatch(PATH::equalsIgnoreCase) ? Optional.empty() : ImageColumn.path(table.schema().apply(image));
-        Dataset<Row> named = path.map(column -> table.select(column.as(PATH), functions.col("*"))).orElse(table);
+        Optional<Column> path = names.stream().anyMatch(PATH::equalsIgnoreCase)
+                ? Optional.empty()
+                : ImageColumn.path(table.schema().apply(image));
+        Dataset<Row> named = path.map(column -> table.select(column.as(PATH), functions.col("*")))
+                .orElse(table);
         return RunRows.Rows.of(named, pixels, Set.of(image), label(table));
     }
 

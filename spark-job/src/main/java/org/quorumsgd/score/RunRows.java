@@ -1,9 +1,5 @@
 package org.quorumsgd.score;
 
-import org.quorumsgd.data.image.FoundImages;
-
-import org.apache.hadoop.fs.Path;
-
 import static org.apache.spark.sql.functions.lit;
 import static org.apache.spark.sql.functions.not;
 import static org.apache.spark.sql.functions.when;
@@ -19,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.apache.hadoop.fs.Path;
 import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
@@ -28,10 +25,7 @@ import org.apache.spark.sql.types.StructField;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.data.ComposedText;
-import org.quorumsgd.data.image.AgentImages;
-import org.quorumsgd.data.image.DataSettings;
-import org.quorumsgd.data.image.ImageDataSet;
-import org.quorumsgd.data.image.ImageDataSets;
+import org.quorumsgd.data.image.FoundImages;
 import org.quorumsgd.data.io.HadoopFiles;
 import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.model.SavedRun;
@@ -58,17 +52,20 @@ public record RunRows(SavedRun run) {
                     Optional.of(TableData.LABEL));
         }
         return new ImageRows(run, session).test();
-}
+    }
 
     /** Returns the data that a user names. For a model of images, cat.png is a file if it exists, and not the table png of a database. */
-public Table located(String data) {
-Table table = new Table(data);
-HadoopFiles files = HadoopFiles.of(run.hadoop());
-boolean isFile = run.preparation() == null && !table.isPath() && FoundImages.isFileName(data) && files.isFile(new Path(data));
-return isFile ? new Table("./" + data) : table;
-}
+    public Table located(String data) {
+        Table table = new Table(data);
+        HadoopFiles files = HadoopFiles.of(run.hadoop());
+        boolean isFile = run.preparation() == null
+                && !table.isPath()
+                && FoundImages.isFileName(data)
+                && files.isFile(new Path(data));
+        return isFile ? new Table("./" + data) : table;
+    }
 
-/** Returns what the rows are read from, without reading them: the given table, or else the run's own data. */
+    /** Returns what the rows are read from, without reading them: the given table, or else the run's own data. */
     public Footprint footprint(SparkSession session, Optional<Table> data) {
         Configuration configuration = run.configuration();
         boolean inCatalog = data.map(table -> !table.isPath(session))
@@ -105,11 +102,12 @@ return isFile ? new Table("./" + data) : table;
      */
     public Rows read(SparkSession session, Table table, String format, boolean asText, Consumer<String> notes)
             throws IOException {
-        Optional<Rows> images = run.preparation() == null ? new ImageRows(run, session).at(table, format, notes) : Optional.empty();
-if (images.isPresent()) {
-return images.get();
-}
-OpenedTable opened =
+        Optional<Rows> images =
+                run.preparation() == null ? new ImageRows(run, session).at(table, format, notes) : Optional.empty();
+        if (images.isPresent()) {
+            return images.get();
+        }
+        OpenedTable opened =
                 table.read(session, format, TableOpener.options(run.configuration(), format), run.reading());
         Preprocessing preprocessing = run.preparation();
         List<String> features = preprocessing == null
@@ -136,10 +134,10 @@ OpenedTable opened =
         Preprocessing preprocessing = run.preparation();
         Dataset<Row> raw = opened.raw();
         if (preprocessing == null) {
-return new ImageRows(run, raw.sparkSession()).of(raw);
-}
-String trainedLabel = preprocessing.label();
-Optional<String> label = label(raw, trainedLabel);
+            return new ImageRows(run, raw.sparkSession()).of(raw);
+        }
+        String trainedLabel = preprocessing.label();
+        Optional<String> label = label(raw, trainedLabel);
         List<Column> columns = new ArrayList<>();
         Map<String, Column> asWritten = new LinkedHashMap<>();
         for (String name : raw.columns()) {
@@ -171,13 +169,13 @@ Optional<String> label = label(raw, trainedLabel);
     }
 
     /** Finds the label column, whatever the case of its letters. */
-static Optional<String> label(Dataset<Row> table, String trained) {
-return Stream.of(table.columns())
-.filter(name -> ComposedText.of(name).equalsIgnoreCase(ComposedText.of(trained)))
-.max(Comparator.comparing(trained::equals));
-}
+    static Optional<String> label(Dataset<Row> table, String trained) {
+        return Stream.of(table.columns())
+                .filter(name -> ComposedText.of(name).equalsIgnoreCase(ComposedText.of(trained)))
+                .max(Comparator.comparing(trained::equals));
+    }
 
-/** The label column, and the expressions by which {@link Labels} reads it. */
+    /** The label column, and the expressions by which {@link Labels} reads it. */
     public record Label(String name, List<Column> columns) {}
 
     /**
@@ -195,13 +193,16 @@ return Stream.of(table.columns())
         /** Rows that have the model's whole input, such as an image, in one column. */
         static Rows ofRecords(Dataset<Row> table, String features, Optional<String> label) {
             return of(table, ModelColumns.ofRecords(table.schema(), features), Set.of(features), label);
-}
+        }
 
-/** @param input the columns that hold the model's input, which are not written by default */
-static Rows of(Dataset<Row> table, ModelColumns features, Set<String> input, Optional<String> label) {
-List<String> others = Stream.of(table.columns()).filter(name -> !input.contains(name)).toList();
-Optional<Label> read = label.map(name -> new Label(name, Labels.columns(table.schema().apply(name), lit(null))));
-return new Rows(table, features, read, byName(table), others);
+        /** @param input the columns that hold the model's input, which are not written by default */
+        static Rows of(Dataset<Row> table, ModelColumns features, Set<String> input, Optional<String> label) {
+            List<String> others = Stream.of(table.columns())
+                    .filter(name -> !input.contains(name))
+                    .toList();
+            Optional<Label> read = label.map(
+                    name -> new Label(name, Labels.columns(table.schema().apply(name), lit(null))));
+            return new Rows(table, features, read, byName(table), others);
         }
 
         private static Map<String, Column> byName(Dataset<Row> table) {

@@ -1,25 +1,25 @@
 package org.quorumsgd.score;
 
-import org.apache.spark.sql.types.DataTypes;
-import org.apache.spark.sql.Dataset;
-import org.quorumsgd.data.image.ImageSamples;
-import org.quorumsgd.data.image.ImageSource;
+import java.io.Serializable;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.apache.spark.api.java.JavaRDD;
 import org.apache.spark.api.java.JavaSparkContext;
-import java.util.List;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Row;
+import org.apache.spark.sql.RowFactory;
+import org.apache.spark.sql.SparkSession;
+import org.apache.spark.sql.types.DataTypes;
+import org.apache.spark.sql.types.StructType;
 import org.jspecify.annotations.Nullable;
-import java.util.Optional;
+import org.quorumsgd.compat.Seqs;
+import org.quorumsgd.data.image.ImageSamples;
+import org.quorumsgd.data.image.ImageSource;
 import org.quorumsgd.data.image.PixelType;
 import org.quorumsgd.data.image.RowConsumer;
-import org.apache.spark.sql.RowFactory;
-import org.quorumsgd.compat.Seqs;
-import java.io.Serializable;
-import org.apache.spark.sql.SparkSession;
-import org.apache.spark.sql.types.StructType;
 
-import org.apache.spark.sql.Row;
-import java.util.Iterator;
 /** Turns the rows of image sources into a table of their number, label and pixels, and of their path where there is one. */
 final class SourceRows {
     /** The column of an image's number in its split or file. */
@@ -45,13 +45,19 @@ final class SourceRows {
                 .add(ImageRows.PATH, DataTypes.StringType)
                 .add(ROW, DataTypes.IntegerType, false)
                 .add(label, DataTypes.StringType, !parts.stream().allMatch(Part::hasLabels))
-                .add(image, isBytes ? DataTypes.BinaryType : DataTypes.createArrayType(DataTypes.FloatType, false), false);
+                .add(
+                        image,
+                        isBytes ? DataTypes.BinaryType : DataTypes.createArrayType(DataTypes.FloatType, false),
+                        false);
         JavaRDD<Row> rows = JavaSparkContext.fromSparkContext(session.sparkContext())
                 .parallelize(IntStream.range(0, parts.size()).boxed().toList(), parts.size())
                 .flatMap(part -> new Rows(parts.get(part), isBytes));
         Dataset<Row> table = session.createDataFrame(rows, schema);
         table = parts.stream().anyMatch(Part::hasLabels) ? table : table.drop(label);
-        return parts.stream().anyMatch(part -> part.rows().length > 0 && part.path(0).isPresent()) ? table : table.drop(ImageRows.PATH);
+        return parts.stream()
+                        .anyMatch(part -> part.rows().length > 0 && part.path(0).isPresent())
+                ? table
+                : table.drop(ImageRows.PATH);
     }
 
     /** Makes one row at a time, because the images may not fit into the heap. */

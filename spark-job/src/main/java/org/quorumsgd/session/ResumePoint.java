@@ -1,6 +1,5 @@
 package org.quorumsgd.session;
 
-
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
@@ -126,9 +125,9 @@ record ResumePoint(
         List<String> overrides = new ArrayList<>(manifest.readingOverrides());
         if (configuration.value(Keys.DATA_FORMAT) == DataFormat.TABLE) {
             overrides.add(Keys.SHUFFLE.name() + "="
-                + manifest.configuration().getOrDefault(Keys.SHUFFLE.name(), Shuffle.STORED.label()));
+                    + manifest.configuration().getOrDefault(Keys.SHUFFLE.name(), Shuffle.STORED.label()));
         }
-        Stream.of(Keys.DATA_DETECTION, Keys.DATA_DECODING, Keys.SHUFFLE)
+        Stream.of(Keys.DATA_DETECTION, Keys.DATA_DECODING, Keys.MODEL_TENSOR_LAYOUT, Keys.SHUFFLE)
                 .forEach(key -> overrides.remove(
                         key.name() + "=" + configuration.value(key).label()));
         return overrides.isEmpty()

@@ -1,13 +1,12 @@
 package org.quorumsgd.table;
 
-import org.quorumsgd.data.io.MappedFile;
-
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.data.io.DataFile;
+import org.quorumsgd.data.io.MappedFile;
 
 /**
  * A local copy of a file of records of floats. Where their lengths vary, each is preceded by its number of floats.

@@ -4,6 +4,7 @@ import org.quorumsgd.config.BatchNormEvaluation;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.GpuAlgorithms;
 import org.quorumsgd.config.Keys;
+import org.quorumsgd.config.TensorLayout;
 import org.quorumsgd.learning.NetworkBackend;
 import org.quorumsgd.learning.NetworkComputation;
 import org.quorumsgd.learning.NetworkLoss;
@@ -21,7 +22,8 @@ public record TorchBackend(
         BatchNormEvaluation batchNormEvaluation,
         Arithmetic arithmetic,
         GpuAlgorithms algorithms,
-        TorchDevice processor)
+        TorchDevice processor,
+        TensorLayout layout)
         implements NetworkBackend {
     public static TorchBackend of(Configuration configuration) {
         return new TorchBackend(
@@ -29,7 +31,8 @@ public record TorchBackend(
                 configuration.value(Keys.MODEL_BATCH_NORM_EVALUATION),
                 Arithmetic.of(configuration.value(Keys.MODEL_PRECISION)),
                 configuration.value(Keys.MODEL_GPU_ALGORITHMS),
-                TorchDevice.CPU);
+                TorchDevice.CPU,
+                configuration.value(Keys.MODEL_TENSOR_LAYOUT));
     }
 
     @Override
@@ -52,7 +55,7 @@ public record TorchBackend(
         DeviceMemory memory = new DeviceMemory(place);
         return new TorchComputation(
                 memory,
-                new TorchGradient(architecture, l2, loss, arithmetic, memory),
-                new TorchEvaluator(architecture, loss, batchNormEvaluation, arithmetic, place));
+                new TorchGradient(architecture, l2, loss, arithmetic, layout, memory),
+                new TorchEvaluator(architecture, loss, batchNormEvaluation, arithmetic, layout, place));
     }
 }

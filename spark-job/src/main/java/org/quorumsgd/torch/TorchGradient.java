@@ -6,6 +6,7 @@ import org.bytedeco.pytorch.NoGradGuard;
 import org.bytedeco.pytorch.Scalar;
 import org.bytedeco.pytorch.Tensor;
 import org.bytedeco.pytorch.global.torch.ScalarType;
+import org.quorumsgd.config.TensorLayout;
 import org.quorumsgd.learning.ExampleBatch;
 import org.quorumsgd.learning.NetworkLoss;
 import org.quorumsgd.network.Architecture;
@@ -24,11 +25,17 @@ final class TorchGradient implements LossGradient {
     private final float[] mean;
 
     /** @param memory where the network is */
-    TorchGradient(Architecture network, double l2, NetworkLoss loss, Arithmetic arithmetic, DeviceMemory memory) {
+    TorchGradient(
+            Architecture network,
+            double l2,
+            NetworkLoss loss,
+            Arithmetic arithmetic,
+            TensorLayout layout,
+            DeviceMemory memory) {
         this.statisticCount = network.statisticCount();
         this.loss = loss;
         this.memory = memory;
-        this.model = new TorchModel(network, arithmetic, memory);
+        this.model = new TorchModel(network, arithmetic, layout, memory);
         this.penalty = L2Penalty.of(network, l2);
         this.mean = new float[network.parameterCount()];
     }

@@ -15,6 +15,7 @@ import org.bytedeco.pytorch.Tensor;
 import org.bytedeco.pytorch.TensorOptions;
 import org.bytedeco.pytorch.TensorVector;
 import org.bytedeco.pytorch.global.torch.MemoryFormat;
+import org.quorumsgd.config.TensorLayout;
 import org.quorumsgd.features.Input;
 import org.quorumsgd.features.InputBatch;
 import org.quorumsgd.network.Architecture;
@@ -32,6 +33,7 @@ final class TorchModel implements AutoCloseable {
     private final Input.Floats dense;
     private final DeviceMemory memory;
     private final Arithmetic arithmetic;
+    private final TensorLayout layout;
     private final List<Pointer> kept = new ArrayList<>();
     private final Tensor parameters;
     private final Tensor gradient;
@@ -40,12 +42,13 @@ final class TorchModel implements AutoCloseable {
     private final List<Tensor> gradientBlocks = new ArrayList<>();
     private final TensorVector trained;
 
-    TorchModel(Architecture network, Arithmetic arithmetic, DeviceMemory memory) {
+    TorchModel(Architecture network, Arithmetic arithmetic, TensorLayout layout, DeviceMemory memory) {
         this.network = network;
-        this.layers = network.layers();
+        this.layers = poolingFirst(network.layers());
         this.dense = Input.dense(network.inputs());
         this.memory = memory;
         this.arithmetic = arithmetic;
+        this.layout = layout;
         try (PointerScope passing = new PointerScope()) {
             TensorOptions options = memory.options(arithmetic.parameters);
             parameters = keep(zeros(new long[] {network.parameterCount()}, options));
@@ -54,6 +57,31 @@ final class TorchModel implements AutoCloseable {
             trained = keep(new TensorVector());
             cut();
         }
+    }
+
+    /**
+     * Swaps each ReLU with a max pooling that is its only use. The two commute exactly, in their gradients too, and the ReLU then has a
+     * quarter of the values to go through.
+     */
+    private static List<Layer> poolingFirst(List<Layer> given) {
+        List<Layer> layers = new ArrayList<>(given);
+        for (int i = 0; i + 1 < layers.size(); i++) {
+            Layer relu = layers.get(i);
+            Layer pool = layers.get(i + 1);
+            List<Layer> uses = layers.stream()
+                    .filter(layer -> layer.inputs().contains(relu.name()))
+                    .toList();
+            if (relu.op().equals(Op.Activation.RELU) && pool.op() instanceof Op.MaxPool && uses.equals(List.of(pool))) {
+                layers.set(
+                        i,
+                        new Layer(relu.name(), pool.op(), relu.inputs(), relu.inputShapes(), pool.shape(), List.of()));
+                layers.set(
+                        i + 1,
+                        new Layer(
+                                pool.name(), relu.op(), pool.inputs(), List.of(pool.shape()), pool.shape(), List.of()));
+            }
+        }
+        return layers;
     }
 
     private void cut() {
@@ -85,7 +113,7 @@ final class TorchModel implements AutoCloseable {
 
     /** Of a pass. */
     FirstPasses.Shape shape(FirstPasses.Direction direction, int batch) {
-        return new FirstPasses.Shape(List.of(network, arithmetic), direction, batch);
+        return new FirstPasses.Shape(List.of(network, arithmetic, layout), direction, batch);
     }
 
     /** Takes over parameters, shape (n,), and statistics, shape (m,). Outside of gradients. */
@@ -105,7 +133,14 @@ final class TorchModel implements AutoCloseable {
         Map<String, TorchInputs.Bags> sparse = new HashMap<>();
         inputs.sparse().forEach((name, rows) -> sparse.put(name, TorchInputs.Bags.of(rows, memory)));
         boolean convolved = layers.get(0).op() instanceof Op.Conv2d;
-        return new TorchInputs(convolved ? values.contiguous(MemoryFormat.ChannelsLast) : values, sparse);
+        return new TorchInputs(convolved ? channelsLast(values) : values, sparse);
+    }
+
+    /** With one channel both layouts are the same memory, and libtorch goes by the strides, which {@code contiguous} would not change. */
+    private Tensor channelsLast(Tensor images) {
+        return dense.shape().get(0) == 1 && layout == TensorLayout.CHANNELS_LAST
+                ? images.squeeze(1).unsqueeze(3).permute(0, 3, 1, 2)
+                : images.contiguous(MemoryFormat.ChannelsLast);
     }
 
     /** Draws the factors of a dropout layer for a batch. */

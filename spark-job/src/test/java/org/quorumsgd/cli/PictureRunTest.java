@@ -42,12 +42,15 @@ final class PictureRunTest {
         Path file = directory.resolve("pictures.conf");
         InProcess init = InProcess.run("init", directory.resolve("pictures").toString(), "--to", file.toString());
         assertThat(init.exitCode()).as("%s", init).isZero();
+        assertThat(init.out())
+                .anyMatch(line -> line.matches("Training will take about .* on \\d cores? of this machine\\."));
         assertThat(file)
                 .content()
-                .startsWith("# Learns 2 classes from 64 pictures; 16 others are for test.\n")
-                .contains("the first has 12 x 12 pixels.\ndata { height = 12, width = 12 }");
+                .startsWith("# Learns 2 classes from 64 images; 16 others are for the test.\n")
+                .contains("preset = resnet", "schedule = cosine", "selection.keep = best", "flip = false, erase = 0.25")
+                .contains("the first has 12 x 12 pixels.\ndata { channels = 1, height = 12, width = 12 }");
         InProcess train = InProcess.run(
-                "train", file.toString(), "--out", directory.toString(), "--run-id", "run", "--set", "epochs=5");
+                "train", file.toString(), "--out", directory.toString(), "--run-id", "run", "--set", "epochs=15");
         assertThat(train.exitCode()).as("%s", train).isZero();
         Summary summary = new RunFiles(directory.resolve("run")).summary();
         assertThat(summary.testError()).isZero();

@@ -20,6 +20,7 @@ import org.bytedeco.pytorch.Scalar;
 import org.junit.jupiter.api.Test;
 import org.quorumsgd.agent.AgentState;
 import org.quorumsgd.agent.Objective;
+import org.quorumsgd.config.TensorLayout;
 import org.quorumsgd.learning.CrossEntropy;
 import org.quorumsgd.learning.ExampleBatch;
 import org.quorumsgd.random.Purpose;
@@ -129,6 +130,7 @@ final class FirstPassesTest {
                 problem.l2(),
                 new CrossEntropy(problem.images().dataSet().classes()),
                 problem.arithmetic(),
+                TensorLayout.CHANNELS_LAST,
                 new DeviceMemory(TorchDevice.CPU))) {
             together.await();
             loss.take(

@@ -9,6 +9,7 @@ import org.quorumsgd.config.BatchNormEvaluation;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.GpuAlgorithms;
 import org.quorumsgd.config.Keys;
+import org.quorumsgd.config.TensorLayout;
 import org.quorumsgd.data.image.AgentImages;
 import org.quorumsgd.data.image.Augmentation;
 import org.quorumsgd.data.image.DealtImages;
@@ -70,7 +71,13 @@ record TorchProblem(
                 new PortedNetwork(
                         counterpart.built(),
                         network,
-                        new TorchBackend(l2, batchNormEvaluation, arithmetic, algorithms, processor)),
+                        new TorchBackend(
+                                l2,
+                                batchNormEvaluation,
+                                arithmetic,
+                                algorithms,
+                                processor,
+                                TensorLayout.CHANNELS_LAST)),
                 new DealtImages(images, normalisation, augmentation),
                 new CrossEntropy(images.dataSet().classes()),
                 evaluationBatchSize,

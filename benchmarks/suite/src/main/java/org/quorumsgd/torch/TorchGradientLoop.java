@@ -30,7 +30,11 @@ public final class TorchGradientLoop implements AutoCloseable {
 
     public TorchGradientLoop(Configuration configuration, Input.Floats input, int classes, int batchSize) {
         this.network = Presets.of(configuration, List.of(input), classes);
-        this.model = new TorchModel(network, Arithmetic.of(configuration.value(Keys.MODEL_PRECISION)), memory);
+        this.model = new TorchModel(
+                network,
+                Arithmetic.of(configuration.value(Keys.MODEL_PRECISION)),
+                configuration.value(Keys.MODEL_TENSOR_LAYOUT),
+                memory);
         this.batchSize = batchSize;
         if (!memory.device().isCpu()) {
             TorchLibrary.choose(configuration.value(Keys.MODEL_GPU_ALGORITHMS));

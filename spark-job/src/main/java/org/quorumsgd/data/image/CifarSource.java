@@ -1,6 +1,5 @@
 package org.quorumsgd.data.image;
 
-
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,11 +33,11 @@ record CifarSource(List<HadoopFile> parts, Labels kind, RowBlocks blocks) implem
         }
 
         /** Returns the labels of CIFAR-10, or those of CIFAR-100 that give so many classes. */
-static Labels of(boolean isTen, int classes) {
-return isTen ? TEN : classes == TWENTY.classes ? TWENTY : HUNDRED;
-}
+        static Labels of(boolean isTen, int classes) {
+            return isTen ? TEN : classes == TWENTY.classes ? TWENTY : HUNDRED;
+        }
 
-private int recordBytes() {
+        private int recordBytes() {
             return bytes + SHAPE.pixels();
         }
     }

@@ -1,11 +1,9 @@
 package org.quorumsgd.data.image;
 
-
-import org.quorumsgd.config.Decoding;
-
 import java.util.Optional;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.DataFormat;
+import org.quorumsgd.config.Decoding;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.PixelOrder;
@@ -32,7 +30,8 @@ public record DataSettings(
         String imageColumn,
         String labelColumn,
         Optional<PixelOrder> pixelOrder,
-        double testFraction, Decoding decoding) {
+        double testFraction,
+        Decoding decoding) {
     static final int USUAL_CLASSES = 10;
 
     private DataSettings(DataFormat format, String path, Optional<Integer> classes) {
@@ -45,10 +44,11 @@ public record DataSettings(
                 "",
                 "",
                 Optional.empty(),
-                Keys.DATA_TEST_FRACTION.defaultValue(), Decoding.VIEWER);
-}
+                Keys.DATA_TEST_FRACTION.defaultValue(),
+                Decoding.VIEWER);
+    }
 
-public static DataSettings digits() {
+    public static DataSettings digits() {
         return new DataSettings(DataFormat.DIGITS, "", Optional.empty());
     }
 
@@ -71,14 +71,30 @@ public static DataSettings digits() {
                 imageColumn,
                 labelColumn,
                 Optional.empty(),
-                Keys.DATA_TEST_FRACTION.defaultValue(), Decoding.VIEWER);
-}
+                Keys.DATA_TEST_FRACTION.defaultValue(),
+                Decoding.VIEWER);
+    }
 
-DataSettings withClasses(int count) {
-return new DataSettings(format, path, testPath, Optional.of(count), extents, imageColumn, labelColumn, pixelOrder, testFraction, decoding);
-}
+    DataSettings withExtents(ImageExtents asked) {
+        return new DataSettings(
+                format, path, testPath, classes, asked, imageColumn, labelColumn, pixelOrder, testFraction, decoding);
+    }
 
-/** The settings of the data.* keys; throws {@link InvalidInputException} if they do not go together. */
+    DataSettings withClasses(int count) {
+        return new DataSettings(
+                format,
+                path,
+                testPath,
+                Optional.of(count),
+                extents,
+                imageColumn,
+                labelColumn,
+                pixelOrder,
+                testFraction,
+                decoding);
+    }
+
+    /** The settings of the data.* keys; throws {@link InvalidInputException} if they do not go together. */
     public static DataSettings of(Configuration configuration) {
         DataFormat format = configuration.value(Keys.DATA_FORMAT);
         Optional<Integer> classes = configuration.value(Keys.DATA_CLASSES);
@@ -104,6 +120,7 @@ return new DataSettings(format, path, testPath, Optional.of(count), extents, ima
                 configuration.value(Keys.DATA_IMAGE_COLUMN),
                 configuration.value(Keys.DATA_LABEL_COLUMN),
                 configuration.value(Keys.DATA_PIXEL_ORDER),
-                configuration.value(Keys.DATA_TEST_FRACTION), configuration.value(Keys.DATA_DECODING));
+                configuration.value(Keys.DATA_TEST_FRACTION),
+                configuration.value(Keys.DATA_DECODING));
     }
 }

@@ -23,8 +23,8 @@ public record DealtImages(AgentImages images, Normalisation normalisation, Augme
     }
 
     @Override
-    public void augment(float[] dense, UniformRandomProvider random) {
-        augmentation.apply(dense, shape(), random);
+    public void augment(int agent, float[] dense, UniformRandomProvider random) {
+        augmentation.ofAgent(agent).apply(dense, shape(), random);
     }
 
     @Override

@@ -1,9 +1,5 @@
 package org.quorumsgd.data.image;
 
-
-import org.apache.hadoop.fs.FileStatus;
-
-
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Predicate;
@@ -17,22 +13,22 @@ final class DetectedFormat {
     private DetectedFormat() {}
 
     /** Returns what a folder holds, or the files that a path names. */
-static List<Path> entries(HadoopFiles files, String path) {
-    List<Path> matching = files.matching(path);
-    return matching.size() == 1 && files.isDirectory(matching.get(0))
-        ? ImageFolder.children(files, files.directory(matching.get(0).toString()))
-        : matching;
-}
+    static List<Path> entries(HadoopFiles files, String path) {
+        List<Path> matching = files.matching(path);
+        return matching.size() == 1 && files.isDirectory(matching.get(0))
+                ? ImageFolder.children(files, files.directory(matching.get(0).toString()))
+                : matching;
+    }
 
-static boolean isParquet(HadoopFiles files, List<Path> found) {
-    return has(found, name -> name.endsWith(".parquet"))
-        || found.stream()
-            .filter(folder -> !ImageFolder.isImageName(folder.getName()) && files.isDirectory(folder))
-            .anyMatch(folder -> isParquet(files, ImageFolder.children(files, folder)));
-}
+    static boolean isParquet(HadoopFiles files, List<Path> found) {
+        return has(found, name -> name.endsWith(".parquet"))
+                || found.stream()
+                        .filter(folder -> !ImageFolder.isImageName(folder.getName()) && files.isDirectory(folder))
+                        .anyMatch(folder -> isParquet(files, ImageFolder.children(files, folder)));
+    }
 
-static DataFormat of(HadoopFiles files, String path) {
-List<Path> found = entries(files, path);
+    static DataFormat of(HadoopFiles files, String path) {
+        List<Path> found = entries(files, path);
         if (has(found, name -> name.contains("idx") && name.contains("ubyte"))) {
             return DataFormat.IDX;
         }
@@ -42,11 +38,15 @@ List<Path> found = entries(files, path);
         if (has(found, name -> name.equals("train.bin"))) {
             return DataFormat.CIFAR100;
         }
-        if (2 * found.stream().filter(file -> ImageFolder.isImageName(file.getName())).count() > found.size()) {
-return DataFormat.FOLDER;
-}
-if (has(found, name -> name.contains("=")) || isParquet(files, found)) {
-return DataFormat.PARQUET;
+        if (2
+                        * found.stream()
+                                .filter(file -> ImageFolder.isImageName(file.getName()))
+                                .count()
+                > found.size()) {
+            return DataFormat.FOLDER;
+        }
+        if (has(found, name -> name.contains("=")) || isParquet(files, found)) {
+            return DataFormat.PARQUET;
         }
         if (found.stream().anyMatch(files::isDirectory)) {
             return DataFormat.FOLDER;

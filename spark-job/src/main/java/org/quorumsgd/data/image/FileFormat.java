@@ -1,8 +1,8 @@
 package org.quorumsgd.data.image;
 
+import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import java.nio.charset.StandardCharsets;
 import java.util.stream.Stream;
 
 /** The formats of image files, which are told by their first bytes. */
@@ -29,6 +29,8 @@ enum FileFormat {
     /** Returns the format of a file that begins with these bytes. */
     static Optional<FileFormat> of(byte[] file) {
         String start = new String(file, 0, Math.min(file.length, SIGNATURE_BYTES), StandardCharsets.ISO_8859_1);
-        return Stream.of(values()).filter(format -> format.signature.matcher(start).lookingAt()).findFirst();
+        return Stream.of(values())
+                .filter(format -> format.signature.matcher(start).lookingAt())
+                .findFirst();
     }
 }

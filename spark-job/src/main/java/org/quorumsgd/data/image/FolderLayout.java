@@ -1,29 +1,26 @@
 package org.quorumsgd.data.image;
 
-
 import java.util.ArrayList;
-import java.util.stream.Collectors;
-import org.quorumsgd.config.Decoding;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
-import org.quorumsgd.config.InvalidInputException;
-import org.quorumsgd.config.Keys;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import org.quorumsgd.config.PlainLine;
-import java.util.function.Predicate;
-import org.quorumsgd.config.Problems;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
-
 import org.apache.commons.io.FilenameUtils;
+import org.quorumsgd.config.Decoding;
+import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.config.Keys;
+import org.quorumsgd.config.Problems;
+
 /** Finds out how a folder of images says their splits and their classes: by the names of folders, or by CSV files. */
 final class FolderLayout {
-    
 
     private final ImageFolder root;
     private final ImageFolder.Listing listing;
@@ -39,7 +36,10 @@ final class FolderLayout {
         List<String> folders = folders("");
         folders.forEach(folder -> NamedSplit.of(folder).ifPresent(split -> splitFolders.put(split, folder)));
         String train = splitFolders.get(NamedSplit.TRAIN);
-        if (train != null && splitFolders.size() == 1 && folders.size() > 1 && folders(train).isEmpty()) {
+        if (train != null
+                && splitFolders.size() == 1
+                && folders.size() > 1
+                && folders(train).isEmpty()) {
             splitFolders.clear(); // it is a class, beside car and bus
         }
         for (String table : listing.tables()) {
@@ -47,13 +47,16 @@ final class FolderLayout {
                 LabelFile.read(root, table, images(scope(table)), labelColumn).ifPresent(labelFiles::add);
             }
         }
-        this.byLabelFiles = !labelFiles.isEmpty() && (folders(folder(NamedSplit.TRAIN)).size() < 2 || foldersAreNotClasses());
+        this.byLabelFiles =
+                !labelFiles.isEmpty() && (folders(folder(NamedSplit.TRAIN)).size() < 2 || foldersAreNotClasses());
     }
 
     /** Returns the folder whose images a CSV file may name. */
     private String scope(String table) {
         String beside = table.substring(0, Math.max(0, table.lastIndexOf('/')));
-        return !beside.isEmpty() && !images(beside).isEmpty() ? beside : LabelFile.split(table).map(splitFolders::get).orElse("");
+        return !beside.isEmpty() && !images(beside).isEmpty()
+                ? beside
+                : LabelFile.split(table).map(splitFolders::get).orElse("");
     }
 
     /** Returns whether the label column gives the images of one folder different labels, as with part-1 and part-2. */
@@ -62,7 +65,9 @@ final class FolderLayout {
         return labelFiles.stream()
                 .filter(LabelFile::isColumnNamed)
                 .flatMap(file -> file.labels().entrySet().stream())
-                .anyMatch(row -> !row.getValue().equals(labelOfFolder.computeIfAbsent(FilenameUtils.getPath(row.getKey()), first -> row.getValue())));
+                .anyMatch(row -> !row.getValue()
+                        .equals(labelOfFolder.computeIfAbsent(
+                                FilenameUtils.getPath(row.getKey()), first -> row.getValue())));
     }
 
     private String folder(NamedSplit split) {
@@ -71,11 +76,16 @@ final class FolderLayout {
 
     /** Returns the images below a folder; all of them if its name is empty. */
     List<String> images(String folder) {
-        return listing.images().stream().filter(image -> folder.isEmpty() || image.startsWith(folder + "/")).toList();
+        return listing.images().stream()
+                .filter(image -> folder.isEmpty() || image.startsWith(folder + "/"))
+                .toList();
     }
 
     private List<String> folders(String parent) {
-        return images(parent).stream().flatMap(image -> subfolder(parent, image).stream()).distinct().toList();
+        return images(parent).stream()
+                .flatMap(image -> subfolder(parent, image).stream())
+                .distinct()
+                .toList();
     }
 
     private static Optional<String> subfolder(String parent, String image) {
@@ -89,7 +99,10 @@ final class FolderLayout {
 
     /** Returns the label that the CSV files give an image, if they are what labels the images. */
     Optional<String> listedLabel(String image) {
-        return labelFiles.stream().filter(file -> byLabelFiles).flatMap(file -> Stream.ofNullable(file.labels().get(image))).findFirst();
+        return labelFiles.stream()
+                .filter(file -> byLabelFiles)
+                .flatMap(file -> Stream.ofNullable(file.labels().get(image)))
+                .findFirst();
     }
 
     /** Returns the images of all splits together. */
@@ -100,8 +113,9 @@ final class FolderLayout {
     /** @param hasTest whether the test images come from elsewhere */
     LabelledImages training(boolean hasTest) {
         if (!hasTest && !splitFolders.isEmpty() && !splitFolders.containsKey(NamedSplit.TRAIN)) {
-            throw InvalidInputException.of("Invalid data directory: " + root.name() + " (expected a folder train beside "
-                    + splitFolders.values().iterator().next() + ", or " + Keys.DATA_TEST_PATH.name() + ")");
+            throw InvalidInputException.of(
+                    "Invalid data directory: " + root.name() + " (expected a folder train beside "
+                            + splitFolders.values().iterator().next() + ", or " + Keys.DATA_TEST_PATH.name() + ")");
         }
         boolean isNamed = labelFiles.stream().anyMatch(file -> isOf(file, NamedSplit.TRAIN));
         return required(labelled(folder(NamedSplit.TRAIN), file -> !isNamed || isOf(file, NamedSplit.TRAIN)));
@@ -113,7 +127,8 @@ final class FolderLayout {
         for (NamedSplit split : List.of(NamedSplit.TEST, NamedSplit.VALIDATION)) {
             boolean hasFolder = splitFolders.containsKey(split);
             if (hasFolder || isNamed) {
-                LabelledImages images = labelled(folder(split), file -> !file.labels().isEmpty() && (hasFolder || isOf(file, split)));
+                LabelledImages images =
+                        labelled(folder(split), file -> !file.labels().isEmpty() && (hasFolder || isOf(file, split)));
                 if (!images.paths().isEmpty()) {
                     return Optional.of(hasFolder ? images : images.named(root.name() + "#test"));
                 }
@@ -127,16 +142,23 @@ final class FolderLayout {
     }
 
     private LabelledImages labelled(String folder, Predicate<LabelFile> wanted) {
-        List<LabelFile> files = labelFiles.stream().filter(file -> byLabelFiles && wanted.test(file)).toList();
+        List<LabelFile> files = labelFiles.stream()
+                .filter(file -> byLabelFiles && wanted.test(file))
+                .toList();
         List<String> images = images(folder);
-        List<LabelFile> giving = files.stream().filter(file -> images.stream().anyMatch(file.labels()::containsKey)).toList();
+        List<LabelFile> giving = files.stream()
+                .filter(file -> images.stream().anyMatch(file.labels()::containsKey))
+                .toList();
         Problems problems = new Problems();
-        (giving.isEmpty() ? files.stream().filter(file -> file.labels().isEmpty()) : giving.stream()).forEach(file -> file.problems().forEach(problems::add));
+        (giving.isEmpty() ? files.stream().filter(file -> file.labels().isEmpty()) : giving.stream())
+                .forEach(file -> file.problems().forEach(problems::add));
         problems.throwIfAny();
         Map<String, String> labels = new LinkedHashMap<>();
         for (String image : images) {
             Optional<String> label = byLabelFiles
-                    ? giving.stream().flatMap(file -> Stream.ofNullable(file.labels().get(image))).findFirst()
+                    ? giving.stream()
+                            .flatMap(file -> Stream.ofNullable(file.labels().get(image)))
+                            .findFirst()
                     : subfolder(folder, image);
             if (label.isPresent()) {
                 labels.put(relative(folder, image), label.get());
@@ -148,8 +170,9 @@ final class FolderLayout {
 
     private static LabelledImages required(LabelledImages images) {
         if (images.paths().isEmpty()) {
-            throw InvalidInputException.of("Invalid data directory: " + images.name() + " (expected a folder for each class with "
-                    + FileFormat.NAMES + " files, or a CSV file of their names and labels)");
+            throw InvalidInputException.of(
+                    "Invalid data directory: " + images.name() + " (expected a folder for each class with "
+                            + FileFormat.NAMES + " files, or a CSV file of their names and labels)");
         }
         return images;
     }
@@ -157,7 +180,13 @@ final class FolderLayout {
     /** Returns warnings that name the files which none of the splits returned so far has used. */
     List<String> unused() {
         return Stream.concat(
-                        root.leftOut("without a class or outside the training and test splits", listing.images().stream().filter(image -> !used.contains(image)).toList()).stream(),
+                        root
+                                .leftOut(
+                                        "without a class or outside the training and test splits",
+                                        listing.images().stream()
+                                                .filter(image -> !used.contains(image))
+                                                .toList())
+                                .stream(),
                         notImages().stream())
                 .toList();
     }
@@ -165,8 +194,10 @@ final class FolderLayout {
     /** Returns a warning that names the files which are neither images nor their labels. */
     Optional<String> notImages() {
         Set<String> labelling = labelFiles.stream().map(LabelFile::name).collect(Collectors.toSet());
-        return root.leftOut("not " + FileFormat.NAMES, Stream.concat(listing.tables().stream(), listing.others().stream()).filter(file -> !labelling.contains(file)).toList());
+        return root.leftOut(
+                "not " + FileFormat.NAMES,
+                Stream.concat(listing.tables().stream(), listing.others().stream())
+                        .filter(file -> !labelling.contains(file))
+                        .toList());
     }
-
-    
 }

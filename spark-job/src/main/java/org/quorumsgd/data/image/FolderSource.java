@@ -1,14 +1,13 @@
 package org.quorumsgd.data.image;
 
+import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
-
+import org.jspecify.annotations.Nullable;
+import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.data.RowOrder;
 import org.quorumsgd.data.io.DataFile;
 import org.quorumsgd.data.io.DataProblems;
-import java.io.IOException;
-import org.quorumsgd.config.InvalidInputException;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-import org.quorumsgd.data.RowOrder;
 
 /** Image files whose folders, or a CSV file, give their classes. */
 record FolderSource(LabelledImages images, StoredImages stored, Classes labels) implements ImageSource {
@@ -33,7 +32,8 @@ record FolderSource(LabelledImages images, StoredImages stored, Classes labels) 
         try {
             return StoredImages.ofPictures(PictureDecoder.decode(images.content(0), settings.decoding()), settings);
         } catch (IOException e) {
-            throw InvalidInputException.of("Invalid image " + images.path(0) + ": " + e.getMessage() + " (expected " + PictureDecoder.EXPECTED + ")");
+            throw InvalidInputException.of("Invalid image " + images.path(0) + ": " + e.getMessage() + " (expected "
+                    + PictureDecoder.EXPECTED + ")");
         }
     }
 
@@ -53,11 +53,11 @@ record FolderSource(LabelledImages images, StoredImages stored, Classes labels) 
     }
 
     @Override
-public Optional<String> path(int row) {
-return Optional.of(images.path(row));
-}
+    public Optional<String> path(int row) {
+        return Optional.of(images.path(row));
+    }
 
-@Override
+    @Override
     public int size() {
         return images.paths().size();
     }
@@ -72,7 +72,8 @@ return Optional.of(images.path(row));
         RowOrder.check(rows, size());
         DataProblems problems = new DataProblems();
         for (int row : rows) {
-            String problem = stored.hand(images.content(row), row, labels.of(images.labels().get(row)), consumer);
+            String problem = stored.hand(
+                    images.content(row), row, labels.of(images.labels().get(row)), consumer);
             if (problem != null) {
                 problems.add("images", "Invalid image " + images.path(row) + ": " + problem);
             }

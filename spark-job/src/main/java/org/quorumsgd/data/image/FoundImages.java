@@ -1,25 +1,25 @@
 package org.quorumsgd.data.image;
 
-import org.quorumsgd.data.io.Archives;
 import java.util.ArrayList;
-import java.util.stream.Collectors;
 import java.util.Comparator;
-import org.quorumsgd.data.ComposedText;
-import org.quorumsgd.config.Decoding;
-import org.quorumsgd.data.io.HadoopFiles;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.stream.IntStream;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-
-import org.apache.hadoop.fs.Path;
-import org.apache.commons.io.FilenameUtils;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.commons.io.FilenameUtils;
+import org.apache.hadoop.fs.Path;
+import org.quorumsgd.config.Decoding;
+import org.quorumsgd.data.ComposedText;
+import org.quorumsgd.data.io.Archives;
+import org.quorumsgd.data.io.HadoopFiles;
+
 /**
  * The image files at a path, to be scored: a file, a folder at any depth, an archive or a pattern. They need no labels.
  *
@@ -49,36 +49,50 @@ public record FoundImages(List<Group> groups, List<String> warnings) {
                 groups.add(group(folder, layout.images(""), layout::listedLabel, classes));
                 layout.notImages().ifPresent(warnings::add);
             } else if (files.isFile(place)) {
-                single.computeIfAbsent(place.getParent(), parent -> new ArrayList<>()).add(place.getName());
+                single.computeIfAbsent(place.getParent(), parent -> new ArrayList<>())
+                        .add(place.getName());
             }
         }
         single.forEach((parent, names) -> {
             ImageFolder folder = ImageFolder.of(files, parent);
-            Map<Boolean, List<String>> byKind = names.stream().collect(Collectors.partitioningBy(name -> ImageFolder.isImageName(name) || folder.isImage(name)));
+            Map<Boolean, List<String>> byKind = names.stream()
+                    .collect(Collectors.partitioningBy(name -> ImageFolder.isImageName(name) || folder.isImage(name)));
             groups.add(group(folder, byKind.getOrDefault(true, List.of()), name -> Optional.empty(), classes));
-            folder.leftOut("not " + FileFormat.NAMES, byKind.getOrDefault(false, List.of())).ifPresent(warnings::add);
+            folder.leftOut("not " + FileFormat.NAMES, byKind.getOrDefault(false, List.of()))
+                    .ifPresent(warnings::add);
         });
-        return new FoundImages(groups.stream().filter(group -> !group.files().isEmpty()).toList(), warnings);
+        return new FoundImages(
+                groups.stream().filter(group -> !group.files().isEmpty()).toList(), warnings);
     }
 
-    private static Group group(ImageFolder folder, List<String> images, Function<String, Optional<String>> listed, List<String> classes) {
+    private static Group group(
+            ImageFolder folder, List<String> images, Function<String, Optional<String>> listed, List<String> classes) {
         Set<String> known = Set.copyOf(classes);
         Map<String, String> labels = new HashMap<>();
         images.forEach(image -> listed.apply(image).ifPresent(label -> labels.put(image, label)));
         if (labels.isEmpty()) {
             // The level of folders that has the most class names is that of the classes; the folder itself is level 0.
-            List<List<String>> parents = images.stream().map(image -> parents(folder, image)).toList();
+            List<List<String>> parents =
+                    images.stream().map(image -> parents(folder, image)).toList();
             Map<Integer, Set<String>> named = new TreeMap<>();
-            parents.forEach(names -> IntStream.range(0, names.size()).filter(level -> known.contains(names.get(level)))
-                .forEach(level -> named.computeIfAbsent(level, first -> new HashSet<>()).add(names.get(level))));
-            int level = named.entrySet().stream().max(Comparator.comparingInt(entry -> entry.getValue().size())).map(Map.Entry::getKey).orElse(Integer.MAX_VALUE);
-            IntStream.range(0, images.size()).filter(i -> level < parents.get(i).size()).forEach(i -> labels.put(images.get(i), parents.get(i).get(level)));
+            parents.forEach(names -> IntStream.range(0, names.size())
+                    .filter(level -> known.contains(names.get(level)))
+                    .forEach(level -> named.computeIfAbsent(level, first -> new HashSet<>())
+                            .add(names.get(level))));
+            int level = named.entrySet().stream()
+                    .max(Comparator.comparingInt(entry -> entry.getValue().size()))
+                    .map(Map.Entry::getKey)
+                    .orElse(Integer.MAX_VALUE);
+            IntStream.range(0, images.size())
+                    .filter(i -> level < parents.get(i).size())
+                    .forEach(i -> labels.put(images.get(i), parents.get(i).get(level)));
         }
         return new Group(folder, images, labels);
     }
 
     private static List<String> parents(ImageFolder folder, String image) {
-        List<String> names = List.of(ComposedText.of(FilenameUtils.getName(folder.name()) + "/" + image).split("/"));
+        List<String> names = List.of(ComposedText.of(FilenameUtils.getName(folder.name()) + "/" + image)
+                .split("/"));
         return names.subList(0, names.size() - 1);
     }
 

@@ -1,6 +1,5 @@
 package org.quorumsgd.data.image;
 
-
 import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +16,8 @@ import org.quorumsgd.data.io.DataProblems;
  *
  * @param unused warnings about the files that belong to neither split
  */
-public record ImageDataSet(String name, ImageSource train, ImageSource test, List<String> unused) implements Serializable {
+public record ImageDataSet(String name, ImageSource train, ImageSource test, List<String> unused)
+        implements Serializable {
     public ImageDataSet(String name, ImageSource train, ImageSource test) {
         this(name, train, test, List.of());
     }
@@ -48,10 +48,11 @@ public record ImageDataSet(String name, ImageSource train, ImageSource test, Lis
     public List<String> warnings() {
         List<DataFile> tested = test.files();
         boolean isOneSource = train instanceof RowSelection; // whose rows are dealt out
-        Stream<String> shared = train.files().stream().filter(file -> tested.contains(file) && !isOneSource)
+        Stream<String> shared = train.files().stream()
+                .filter(file -> tested.contains(file) && !isOneSource)
                 .map(file -> "test images are training images: " + file.name() + " is in both")
                 .limit(1);
-return Stream.concat(shared, unused.stream()).toList();
+        return Stream.concat(shared, unused.stream()).toList();
     }
 
     /**

@@ -1,16 +1,12 @@
 package org.quorumsgd.data.image;
 
-
-import java.util.stream.Stream;
-
 import java.util.Arrays;
-import java.util.EnumMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.IntPredicate;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.commons.rng.sampling.ArraySampler;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileStatus;
@@ -41,42 +37,12 @@ public final class ImageDataSets {
         return OPENED.get(hadoop, settings, one -> open(one, HadoopFiles.of(hadoop)));
     }
 
-    /**
-     * Opens what a configuration's {@code data.path} holds if it is images.
-     *
-     * @throws InvalidInputException with what is wrong with them
-     */
-    public static Optional<ImageDataSet> ifPictures(
-            org.quorumsgd.config.Configuration configuration, HadoopFiles files) {
-        DataSettings settings = DataSettings.of(configuration);
-        DataFormat format;
-        try {
-            format = DetectedFormat.of(files, settings.path());
-        } catch (InvalidInputException e) {
-            return Optional.empty();
-        }
-        try {
-            return Optional.of(open(settings, files));
-        } catch (InvalidInputException e) {
-            if (format == DataFormat.PARQUET) { // of other things than images
-                return Optional.empty();
-            }
-            throw e;
-        }
-    }
-
-    /** Whether images are files of any size each. */
-    public static boolean areFiles(ImageDataSet pictures) {
-        ImageSource train = pictures.train() instanceof RowSelection some ? some.base() : pictures.train();
-        return train instanceof KeptSource kept && kept.source() instanceof FolderSource;
-    }
-
     /** Returns whether the files at a path are Parquet files, perhaps in folders of splits or partitions. */
-public static boolean isParquet(HadoopFiles files, String path) {
-return DetectedFormat.isParquet(files, DetectedFormat.entries(files, path));
-}
+    public static boolean isParquet(HadoopFiles files, String path) {
+        return DetectedFormat.isParquet(files, DetectedFormat.entries(files, path));
+    }
 
-public static ImageDataSet open(DataSettings settings, HadoopFiles files) {
+    public static ImageDataSet open(DataSettings settings, HadoopFiles files) {
         DataFormat format =
                 settings.format() == DataFormat.AUTO ? DetectedFormat.of(files, settings.path()) : settings.format();
         return switch (format) {
@@ -120,7 +86,8 @@ public static ImageDataSet open(DataSettings settings, HadoopFiles files) {
     private static ImageDataSet cifar(HadoopFiles files, DataSettings settings, DataFormat format) {
         Path directory = files.directory(settings.path());
         boolean isTen = format == DataFormat.CIFAR10;
-        CifarSource.Labels labels = CifarSource.Labels.of(isTen, settings.classes().orElse(100));
+        CifarSource.Labels labels =
+                CifarSource.Labels.of(isTen, settings.classes().orElse(100));
         return bothSplits(files, settings, (split, training) -> {
             List<Path> found = isTen && split == NamedSplit.TRAIN ? batches(files, directory) : List.of();
             Path usual = new Path(
@@ -158,20 +125,28 @@ public static ImageDataSet open(DataSettings settings, HadoopFiles files) {
     }
 
     private static ImageDataSet folder(HadoopFiles files, DataSettings settings) {
-    FolderLayout layout = layout(files, settings.path(), settings);
-    Optional<FolderLayout> elsewhere = settings.testPath().isEmpty() ? Optional.empty() : Optional.of(layout(files, settings.testPath(), settings));
-    FolderSource train = FolderSource.open(layout.training(elsewhere.isPresent()), settings, null);
-    Optional<LabelledImages> test = elsewhere.map(FolderLayout::all).or(layout::test);
-    ImageDataSet both = test.isEmpty()
-        ? heldOut(files, settings, KeptSource.of(train, null))
-        : new ImageDataSet(name(files, settings), KeptSource.of(train, null), KeptSource.of(FolderSource.open(test.get(), settings, train), null));
-    List<String> unused = Stream.concat(Stream.of(layout), elsewhere.stream()).flatMap(each -> each.unused().stream()).toList();
-    return new ImageDataSet(both.name(), both.train(), both.test(), unused);
-}
+        FolderLayout layout = layout(files, settings.path(), settings);
+        Optional<FolderLayout> elsewhere = settings.testPath().isEmpty()
+                ? Optional.empty()
+                : Optional.of(layout(files, settings.testPath(), settings));
+        FolderSource train = FolderSource.open(layout.training(elsewhere.isPresent()), settings, null);
+        Optional<LabelledImages> test = elsewhere.map(FolderLayout::all).or(layout::test);
+        ImageDataSet both = test.isEmpty()
+                ? heldOut(files, settings, KeptSource.of(train, null))
+                : new ImageDataSet(
+                        name(files, settings),
+                        KeptSource.of(train, null),
+                        KeptSource.of(FolderSource.open(test.get(), settings, train), null));
+        List<String> unused = Stream.concat(Stream.of(layout), elsewhere.stream())
+                .flatMap(each -> each.unused().stream())
+                .toList();
+        return new ImageDataSet(both.name(), both.train(), both.test(), unused);
+    }
 
-private static FolderLayout layout(HadoopFiles files, String path, DataSettings settings) {
-    return new FolderLayout(ImageFolder.of(files, files.directory(path)), settings.decoding(), settings.labelColumn());
-}
+    private static FolderLayout layout(HadoopFiles files, String path, DataSettings settings) {
+        return new FolderLayout(
+                ImageFolder.of(files, files.directory(path)), settings.decoding(), settings.labelColumn());
+    }
 
     /** Test images drawn from the only images there are, the same for all seeds of a run. */
     private static ImageDataSet heldOut(HadoopFiles files, DataSettings settings, ImageSource all) {

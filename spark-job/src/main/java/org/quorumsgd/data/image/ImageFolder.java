@@ -1,26 +1,25 @@
 package org.quorumsgd.data.image;
 
-import java.util.Locale;
-import java.util.Optional;
-import org.quorumsgd.config.PlainLine;
-
-import java.util.ArrayList;
-import java.util.Comparator;
-import org.quorumsgd.data.io.DataProblems;
-import org.quorumsgd.config.Decoding;
-import org.quorumsgd.data.io.HadoopFiles;
-import java.io.IOException;
-import java.io.InputStream;
-import java.util.List;
-import java.util.regex.Pattern;
-import java.io.Serializable;
-import java.util.stream.Stream;
-
-import org.apache.hadoop.fs.Path;
-import org.apache.hadoop.fs.FileUtil;
-import org.apache.hadoop.fs.LocalFileSystem;
 import java.io.File;
 import java.io.FileInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.Serializable;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.apache.hadoop.fs.FileUtil;
+import org.apache.hadoop.fs.LocalFileSystem;
+import org.apache.hadoop.fs.Path;
+import org.quorumsgd.config.Decoding;
+import org.quorumsgd.config.PlainLine;
+import org.quorumsgd.data.io.DataProblems;
+import org.quorumsgd.data.io.HadoopFiles;
+
 /**
  * A directory with image files at any depth. Its files are named by their paths below it.
  *
@@ -40,7 +39,7 @@ public record ImageFolder(HadoopFiles files, String name) implements Serializabl
 
     private static final int NAMED_FILES = 3;
 
-private static final Pattern HIDDEN = Pattern.compile("(?s)\\..*|_[^=]*");
+    private static final Pattern HIDDEN = Pattern.compile("(?s)\\..*|_[^=]*");
 
     /**
      * What a folder holds, in the order of the paths.
@@ -89,19 +88,23 @@ private static final Pattern HIDDEN = Pattern.compile("(?s)\\..*|_[^=]*");
             } else if (!entry.isDirectory() && (isImageName(own) || (!isBasic && isImage(file)))) {
                 listing.images().add(file);
             } else {
-                (!isBasic && !entry.isDirectory() && TABLE.matcher(own).matches() ? listing.tables() : listing.others()).add(file);
+                (!isBasic && !entry.isDirectory() && TABLE.matcher(own).matches() ? listing.tables() : listing.others())
+                        .add(file);
             }
         }
     }
 
     /** Returns a warning that counts these files and names the first of them; nothing if there are none. */
-Optional<String> leftOut(String why, List<String> unused) {
-    String named = String.join(", ", unused.subList(0, Math.min(NAMED_FILES, unused.size()))) + (unused.size() > NAMED_FILES ? ", ..." : "");
-    String count = String.format(Locale.ROOT, "%,d %s", unused.size(), unused.size() == 1 ? "file" : "files");
-    return unused.isEmpty() ? Optional.empty() : Optional.of(PlainLine.of(count + " of " + name + " left out, " + why + ": " + named));
-}
+    Optional<String> leftOut(String why, List<String> unused) {
+        String named = String.join(", ", unused.subList(0, Math.min(NAMED_FILES, unused.size())))
+                + (unused.size() > NAMED_FILES ? ", ..." : "");
+        String count = String.format(Locale.ROOT, "%,d %s", unused.size(), unused.size() == 1 ? "file" : "files");
+        return unused.isEmpty()
+                ? Optional.empty()
+                : Optional.of(PlainLine.of(count + " of " + name + " left out, " + why + ": " + named));
+    }
 
-/** Returns whether a file begins as an image does. */
+    /** Returns whether a file begins as an image does. */
     boolean isImage(String file) {
         return FileFormat.of(read(file, FileFormat.SIGNATURE_BYTES)).isPresent();
     }
@@ -124,14 +127,19 @@ Optional<String> leftOut(String why, List<String> unused) {
     }
 
     /** Returns what a directory holds, without hidden files and folders. */
-static List<Path> children(HadoopFiles files, Path directory) {
-return entries(files, directory).stream().map(Entry::path).filter(path -> !HIDDEN.matcher(path.getName()).matches()).toList();
-}
+    static List<Path> children(HadoopFiles files, Path directory) {
+        return entries(files, directory).stream()
+                .map(Entry::path)
+                .filter(path -> !HIDDEN.matcher(path.getName()).matches())
+                .toList();
+    }
 
-private static List<Entry> entries(HadoopFiles files, Path directory) {
+    private static List<Entry> entries(HadoopFiles files, Path directory) {
         try {
             if (!(files.fileSystem(directory) instanceof LocalFileSystem local)) {
-                return files.all(directory).stream().map(status -> new Entry(status.getPath(), status.isDirectory())).toList();
+                return files.all(directory).stream()
+                        .map(status -> new Entry(status.getPath(), status.isDirectory()))
+                        .toList();
             }
             return Stream.of(FileUtil.listFiles(local.pathToFile(directory)))
                     .map(file -> new Entry(child(directory, file.getName()), file.isDirectory()))

@@ -1,15 +1,15 @@
 package org.quorumsgd.data.image;
 
-import org.quorumsgd.config.Decoding;
 import java.io.IOException;
-import org.quorumsgd.config.InvalidInputException;
-import org.quorumsgd.config.Keys;
+import java.io.Serializable;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.quorumsgd.config.PixelOrder;
-import java.io.Serializable;
-
 import org.quorumsgd.config.Configuration;
+import org.quorumsgd.config.Decoding;
+import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.config.Keys;
+import org.quorumsgd.config.PixelOrder;
+
 /**
  * Turns new images into the pixels that a trained model takes, as training did with its own: channel by channel, before normalisation.
  * Pictures of any size and colour are resized and converted.
@@ -52,7 +52,10 @@ public record ImageReading(ImageShape shape, PixelOrder order, Decoding decoding
             }
         }
         if (!couldBePixels) {
-            throw invalid(name, bytes.length + " bytes of an unknown format", shape.pixels() + " pixels, or " + PictureDecoder.EXPECTED);
+            throw invalid(
+                    name,
+                    bytes.length + " bytes of an unknown format",
+                    shape.pixels() + " pixels, or " + PictureDecoder.EXPECTED);
         }
         float[] values = new float[bytes.length];
         for (int i = 0; i < values.length; i++) {

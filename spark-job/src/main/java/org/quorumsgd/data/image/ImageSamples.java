@@ -28,7 +28,12 @@ public final class ImageSamples {
 
     /** Takes images of bytes with their labels, which nobody changes from here on. */
     static ImageSamples ofBytes(ImageShape shape, byte[][] images, int[] labels) {
-        return new ImageSamples(shape, PixelType.UNSIGNED_BYTE, new PixelStore.OnHeap(images, new float[0][]), RowOrder.natural(labels.length), labels);
+        return new ImageSamples(
+                shape,
+                PixelType.UNSIGNED_BYTE,
+                new PixelStore.OnHeap(images, new float[0][]),
+                RowOrder.natural(labels.length),
+                labels);
     }
 
     /** Reads the given rows, strictly ascending. */
@@ -39,13 +44,20 @@ public final class ImageSamples {
     /** Reads the given rows in one pass over the source's files. */
     static ImageSamples stream(ImageSource source, int[] rows) {
         int[] labels = new int[rows.length];
-        PixelStore store = KeptSource.fits(source.pixelBytes()) ? PixelStore.OnHeap.read(source, rows, labels) : PixelStore.OnDisk.read(source, rows, labels);
+        PixelStore store = KeptSource.fits(source.pixelBytes())
+                ? PixelStore.OnHeap.read(source, rows, labels)
+                : PixelStore.OnDisk.read(source, rows, labels);
         return new ImageSamples(source.shape(), source.pixelType(), store, RowOrder.natural(rows.length), labels);
     }
 
     /** Returns the samples at the given positions, in that order; pixels are shared, not copied. */
     public ImageSamples select(int[] positions) {
-        return new ImageSamples(shape, pixelType, store, Arrays.stream(positions).map(position -> images[position]).toArray(), labels(positions));
+        return new ImageSamples(
+                shape,
+                pixelType,
+                store,
+                Arrays.stream(positions).map(position -> images[position]).toArray(),
+                labels(positions));
     }
 
     public ImageShape shape() {

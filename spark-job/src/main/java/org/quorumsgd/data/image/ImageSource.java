@@ -1,9 +1,8 @@
 package org.quorumsgd.data.image;
 
-import java.util.Optional;
-
 import java.io.Serializable;
 import java.util.List;
+import java.util.Optional;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.data.RowOrder;
 import org.quorumsgd.data.io.DataFile;
@@ -29,15 +28,15 @@ public interface ImageSource extends Serializable {
 
     int size();
 
-/** Returns the bytes of all pixels. */
-default long pixelBytes() {
-return (long) size() * shape().pixels() * pixelType().bytes();
-}
+    /** Returns the bytes of all pixels. */
+    default long pixelBytes() {
+        return (long) size() * shape().pixels() * pixelType().bytes();
+    }
 
-/** Returns the path of a row's image, if each image is a file. */
-default Optional<String> path(int row) {
-return Optional.empty();
-}
+    /** Returns the path of a row's image, if each image is a file. */
+    default Optional<String> path(int row) {
+        return Optional.empty();
+    }
 
     /** All files that the content depends on, in a fixed order. */
     List<DataFile> files();

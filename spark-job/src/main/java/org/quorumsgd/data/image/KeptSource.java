@@ -1,9 +1,8 @@
 package org.quorumsgd.data.image;
 
-import java.util.Optional;
-
 import java.lang.ref.SoftReference;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
@@ -43,8 +42,7 @@ record KeptSource(ImageSource source, long id) implements ImageSource {
 
     /** All images; null where they are too many, or one cannot be read. */
     private @Nullable ImageSamples all() {
-        if (DAMAGED.contains(id)
-                || !fits(pixelBytes())) {
+        if (DAMAGED.contains(id) || !fits(pixelBytes())) {
             return null;
         }
         try {
@@ -119,11 +117,11 @@ record KeptSource(ImageSource source, long id) implements ImageSource {
     }
 
     @Override
-public Optional<String> path(int row) {
-return source.path(row);
-}
+    public Optional<String> path(int row) {
+        return source.path(row);
+    }
 
-@Override
+    @Override
     public int size() {
         return source.size();
     }

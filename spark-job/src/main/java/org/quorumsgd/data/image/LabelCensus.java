@@ -1,6 +1,5 @@
 package org.quorumsgd.data.image;
 
-
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -100,9 +99,10 @@ final class LabelCensus {
                 .sorted()
                 .toList();
         if (names.size() == 1) {
-problems.invalid("classes in " + firsts.values().iterator().next().file(), "only " + names.get(0), "at least 2");
-}
-if (asked.isPresent() && names.size() > asked.get()) {
+            problems.invalid(
+                    "classes in " + firsts.values().iterator().next().file(), "only " + names.get(0), "at least 2");
+        }
+        if (asked.isPresent() && names.size() > asked.get()) {
             problems.invalid(
                     Keys.DATA_CLASSES.name(),
                     asked.get(),

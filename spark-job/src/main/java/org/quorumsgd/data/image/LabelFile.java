@@ -1,23 +1,23 @@
 package org.quorumsgd.data.image;
 
+import com.univocity.parsers.common.TextParsingException;
+import com.univocity.parsers.csv.CsvParser;
+import com.univocity.parsers.csv.CsvParserSettings;
+import java.io.StringReader;
+import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
-import org.quorumsgd.data.ComposedText;
-import org.quorumsgd.data.io.DataProblems;
 import java.util.HashMap;
-import java.util.stream.IntStream;
-import org.quorumsgd.config.Keys;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.nio.charset.StandardCharsets;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
-
-import com.univocity.parsers.csv.CsvParser;
-import com.univocity.parsers.csv.CsvParserSettings;
-import com.univocity.parsers.common.TextParsingException;
 import org.apache.commons.io.FilenameUtils;
-import java.io.StringReader;
+import org.quorumsgd.config.Keys;
+import org.quorumsgd.data.ComposedText;
+import org.quorumsgd.data.io.DataProblems;
+
 /**
  * A CSV file that names image files in one column and gives their labels in another.
  *
@@ -27,7 +27,8 @@ import java.io.StringReader;
  * @param problems what keeps the file from being used for training, one line each
  */
 record LabelFile(String name, Map<String, String> labels, boolean isColumnNamed, List<String> problems) {
-    private static final List<String> USUAL_COLUMNS = List.of("label", "labels", "class", "class_name", "category", "target");
+    private static final List<String> USUAL_COLUMNS =
+            List.of("label", "labels", "class", "class_name", "category", "target");
 
     /**
      * Reads a CSV file. Returns nothing if none of its columns names the images.
@@ -40,19 +41,28 @@ record LabelFile(String name, Map<String, String> labels, boolean isColumnNamed,
             return Optional.empty();
         }
         Names names = new Names(images);
-        List<String> header = Stream.of(rows.get(0)).map(cell -> Objects.toString(cell, "")).toList();
+        List<String> header =
+                Stream.of(rows.get(0)).map(cell -> Objects.toString(cell, "")).toList();
         // Numbers in an index column can match files such as 7.png too, so ties go to the column that has a name.
         long[] matches = IntStream.range(0, header.size())
-                .mapToLong(column -> 2 * rows.stream().flatMap(row -> names.find(cell(row, column)).stream()).distinct().count() + (header.get(column).isEmpty() ? 0 : 1))
+                .mapToLong(column -> 2
+                                * rows.stream()
+                                        .flatMap(row -> names.find(cell(row, column)).stream())
+                                        .distinct()
+                                        .count()
+                        + (header.get(column).isEmpty() ? 0 : 1))
                 .toArray();
-        int files = IntStream.range(0, matches.length).reduce((a, b) -> matches[b] > matches[a] ? b : a).orElseThrow();
+        int files = IntStream.range(0, matches.length)
+                .reduce((a, b) -> matches[b] > matches[a] ? b : a)
+                .orElseThrow();
         if (matches[files] < Math.max(2, Math.min(rows.size() - 1, images.size()))) {
             return Optional.empty();
         }
         boolean hasHeader = names.find(header.get(files)).isEmpty();
         int label = labelColumn(header, files, hasHeader, labelColumn);
         if (label < 0) {
-            String problem = "Invalid " + Keys.DATA_LABEL_COLUMN.name() + ": " + labelColumn + " (expected a column of " + folder.path(name) + ": " + String.join(", ", header) + ")";
+            String problem = "Invalid " + Keys.DATA_LABEL_COLUMN.name() + ": " + labelColumn + " (expected a column of "
+                    + folder.path(name) + ": " + String.join(", ", header) + ")";
             return Optional.of(new LabelFile(name, Map.of(), false, List.of(problem)));
         }
         Map<String, String> labels = new HashMap<>();
@@ -61,12 +71,21 @@ record LabelFile(String name, Map<String, String> labels, boolean isColumnNamed,
             Optional<String> image = names.find(cell(row, files));
             String value = cell(row, label);
             if (image.isEmpty()) {
-                problems.invalid("file names", "file name in " + folder.path(name), cell(row, files), "the name of exactly one image");
+                problems.invalid(
+                        "file names",
+                        "file name in " + folder.path(name),
+                        cell(row, files),
+                        "the name of exactly one image");
             } else if (!value.isEmpty() && !value.equals(labels.computeIfAbsent(image.get(), first -> value))) {
-                problems.invalid("labels", "labels of " + cell(row, files) + " in " + folder.path(name), labels.get(image.get()) + " and " + value, "one class for each image");
+                problems.invalid(
+                        "labels",
+                        "labels of " + cell(row, files) + " in " + folder.path(name),
+                        labels.get(image.get()) + " and " + value,
+                        "one class for each image");
             }
         }
-        return Optional.of(new LabelFile(name, labels, header.get(label).equalsIgnoreCase(labelColumn), problems.lines()));
+        return Optional.of(
+                new LabelFile(name, labels, header.get(label).equalsIgnoreCase(labelColumn), problems.lines()));
     }
 
     /** Returns the split that the file's name says, as train.csv and trainLabels.csv do. */
@@ -76,19 +95,30 @@ record LabelFile(String name, Map<String, String> labels, boolean isColumnNamed,
 
     /** Without a column of the given name, the default name also stands for a usual one, or for the only other column. */
     private static int labelColumn(List<String> header, int files, boolean hasHeader, String given) {
-        List<Integer> others = IntStream.range(0, header.size()).filter(column -> column != files && !header.get(column).isEmpty()).boxed().toList();
+        List<Integer> others = IntStream.range(0, header.size())
+                .filter(column -> column != files && !header.get(column).isEmpty())
+                .boxed()
+                .toList();
         boolean isDefault = given.equals(Keys.DATA_LABEL_COLUMN.defaultValue());
-        return (isDefault ? USUAL_COLUMNS : List.of(given)).stream()
-                .flatMap(name -> others.stream().filter(column -> hasHeader && header.get(column).equalsIgnoreCase(name)))
-                .findFirst()
-                .orElse(isDefault && others.size() == 1 ? others.get(0) : -1);
+        return (isDefault ? USUAL_COLUMNS : List.of(given))
+                .stream()
+                        .flatMap(name -> others.stream()
+                                .filter(column ->
+                                        hasHeader && header.get(column).equalsIgnoreCase(name)))
+                        .findFirst()
+                        .orElse(isDefault && others.size() == 1 ? others.get(0) : -1);
     }
 
     private static List<String[]> rows(byte[] file) {
-        String text = new String(file, StandardCharsets.UTF_8).replaceFirst("^\uFEFF", "").replace("\r\n", "\n");
+        String text = new String(file, StandardCharsets.UTF_8)
+                .replaceFirst("^\uFEFF", "")
+                .replace("\r\n", "\n");
         String first = text.lines().findFirst().orElse("");
         CsvParserSettings settings = new CsvParserSettings();
-        settings.getFormat().setDelimiter(Stream.of(",", ";", "\t").max(Comparator.comparingInt(separator -> first.split(separator, -1).length)).orElseThrow());
+        settings.getFormat()
+                .setDelimiter(Stream.of(",", ";", "\t")
+                        .max(Comparator.comparingInt(separator -> first.split(separator, -1).length))
+                        .orElseThrow());
         settings.getFormat().setLineSeparator("\n");
         settings.getFormat().setComment('\0');
         settings.setMaxCharsPerColumn(-1);
@@ -124,7 +154,9 @@ record LabelFile(String name, Map<String, String> labels, boolean isColumnNamed,
         /** Returns a path, then the path without its first folder, and so on down to the file's name. */
         private static List<String> endings(String path) {
             List<String> parts = List.of(ComposedText.of(path).split("[/\\\\]"));
-            return IntStream.range(0, parts.size()).mapToObj(i -> String.join("/", parts.subList(i, parts.size()))).toList();
+            return IntStream.range(0, parts.size())
+                    .mapToObj(i -> String.join("/", parts.subList(i, parts.size())))
+                    .toList();
         }
 
         Optional<String> find(String name) {

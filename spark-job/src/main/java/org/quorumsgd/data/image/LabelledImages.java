@@ -1,30 +1,33 @@
 package org.quorumsgd.data.image;
 
 import java.io.ByteArrayInputStream;
-import java.util.Comparator;
-import org.quorumsgd.data.io.DataFile;
-import java.util.HashMap;
 import java.io.InputStream;
+import java.io.SequenceInputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.Comparator;
+import java.util.Enumeration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.nio.charset.StandardCharsets;
+import org.quorumsgd.data.io.DataFile;
 
-import java.io.SequenceInputStream;
-import java.util.Enumeration;
 /**
  * The image files of one split with their labels. The first image of each class comes first, then the second of each, and so on, so any
  * number of first rows has images of all classes. As a {@link DataFile} it is the content of all files in that order.
  *
  * @param areLabelsListed whether the labels come from a CSV file, and so are part of the content
  */
-record LabelledImages(String name, ImageFolder folder, List<String> paths, List<String> labels, boolean areLabelsListed) implements DataFile {
+record LabelledImages(String name, ImageFolder folder, List<String> paths, List<String> labels, boolean areLabelsListed)
+        implements DataFile {
     /** @param labels the label of each path, in the order of the paths */
     static LabelledImages of(ImageFolder folder, Map<String, String> labels, boolean areLabelsListed) {
         Map<String, Integer> counts = new HashMap<>();
         Map<String, Integer> rank = new HashMap<>();
         labels.forEach((path, label) -> rank.put(path, counts.merge(label, 1, Integer::sum)));
-        List<String> paths = labels.keySet().stream().sorted(Comparator.comparing(rank::get)).toList();
-        return new LabelledImages(folder.name(), folder, paths, paths.stream().map(labels::get).toList(), areLabelsListed);
+        List<String> paths =
+                labels.keySet().stream().sorted(Comparator.comparing(rank::get)).toList();
+        return new LabelledImages(
+                folder.name(), folder, paths, paths.stream().map(labels::get).toList(), areLabelsListed);
     }
 
     LabelledImages named(String other) {

@@ -33,7 +33,9 @@ final class Orientation {
     }
 
     private static int inSegments(ByteBuffer file) {
-        for (int at = 2; file.get(at) == (byte) 0xff && file.get(at + 1) != (byte) JPEG_SCAN; at += 2 + file.getChar(at + 2)) {
+        for (int at = 2;
+                file.get(at) == (byte) 0xff && file.get(at + 1) != (byte) JPEG_SCAN;
+                at += 2 + file.getChar(at + 2)) {
             if (file.get(at + 1) == (byte) JPEG_EXIF && has(file, at + 4, EXIF)) {
                 return at + 4;
             }
@@ -51,7 +53,9 @@ final class Orientation {
     }
 
     private static int inRiffChunks(ByteBuffer file) {
-        for (int at = 12; at + 8 < file.limit() && file.getInt(at + 4) >= 0; at += 8 + ((file.getInt(at + 4) + 1) & ~1)) {
+        for (int at = 12;
+                at + 8 < file.limit() && file.getInt(at + 4) >= 0;
+                at += 8 + ((file.getInt(at + 4) + 1) & ~1)) {
             if (has(file, at, "EXIF")) {
                 return at + 8;
             }

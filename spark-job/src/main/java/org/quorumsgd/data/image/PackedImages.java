@@ -1,17 +1,17 @@
 package org.quorumsgd.data.image;
 
-import java.util.ArrayList;
 import java.io.ByteArrayInputStream;
+import java.io.InputStream;
+import java.io.Serializable;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.apache.hadoop.fs.Path;
 import org.quorumsgd.data.io.DataFile;
 import org.quorumsgd.data.io.HadoopFile;
 import org.quorumsgd.data.io.HadoopFiles;
-import java.io.InputStream;
-import java.util.List;
-import java.util.regex.Pattern;
-import java.io.Serializable;
 
-import org.apache.hadoop.fs.Path;
 /**
  * One file of many images, in the format of MNIST or CIFAR, to be scored.
  *
@@ -34,12 +34,21 @@ public record PackedImages(String path, ImageSource source, boolean hasLabels) i
             HadoopFile images = files.file(file);
             boolean isTen = CIFAR_10.matcher(file.getName()).matches();
             if (IDX_IMAGES.matcher(file.getName()).matches() && files.isFile(file)) {
-                Path labels = new Path(file.getParent(), file.getName().replaceFirst("images([-_.])idx[0-9]([-_.])[a-z0-9]+", "labels$1idx1$2ubyte"));
+                Path labels = new Path(
+                        file.getParent(),
+                        file.getName().replaceFirst("images([-_.])idx[0-9]([-_.])[a-z0-9]+", "labels$1idx1$2ubyte"));
                 boolean hasLabels = !labels.equals(file) && files.isFile(labels);
-                DataFile labelFile = hasLabels ? files.file(labels) : new Zeros(IdxFile.read(images, 3, (header, buffer, length) -> {}).count());
-                found.add(new PackedImages(images.name(), IdxSource.open(images, labelFile, settings.withClasses(classes), null), hasLabels));
+                DataFile labelFile = hasLabels
+                        ? files.file(labels)
+                        : new Zeros(IdxFile.read(images, 3, (header, buffer, length) -> {})
+                                .count());
+                found.add(new PackedImages(
+                        images.name(),
+                        IdxSource.open(images, labelFile, settings.withClasses(classes), null),
+                        hasLabels));
             } else if (isTen || CIFAR_100.matcher(file.getName()).matches()) {
-                found.add(new PackedImages(images.name(), CifarSource.open(List.of(images), CifarSource.Labels.of(isTen, classes)), true));
+                found.add(new PackedImages(
+                        images.name(), CifarSource.open(List.of(images), CifarSource.Labels.of(isTen, classes)), true));
             }
         }
         return found;
@@ -56,7 +65,10 @@ public record PackedImages(String path, ImageSource source, boolean hasLabels) i
 
         @Override
         public InputStream open() {
-            return new ByteArrayInputStream(ByteBuffer.allocate(2 * Integer.BYTES + count).putInt(MAGIC).putInt(count).array());
+            return new ByteArrayInputStream(ByteBuffer.allocate(2 * Integer.BYTES + count)
+                    .putInt(MAGIC)
+                    .putInt(count)
+                    .array());
         }
     }
 }

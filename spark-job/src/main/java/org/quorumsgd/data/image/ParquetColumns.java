@@ -1,6 +1,5 @@
 package org.quorumsgd.data.image;
 
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -31,13 +30,13 @@ record ParquetColumns(
         NUMBERS,
         /** The struct of Spark's image source. */
         OPENCV,
-/** A vector of Spark ML, dense or sparse. */
-VECTOR
-}
+        /** A vector of Spark ML, dense or sparse. */
+        VECTOR
+    }
 
     private static final List<String> OPENCV_FIELDS = List.of("height", "width", "mode", "data");
     private static final List<String> VECTOR_FIELDS = List.of("size", "indices", "values");
-private static final List<PrimitiveTypeName> BINARIES =
+    private static final List<PrimitiveTypeName> BINARIES =
             List.of(PrimitiveTypeName.BINARY, PrimitiveTypeName.FIXED_LEN_BYTE_ARRAY);
     private static final List<PrimitiveTypeName> NUMBERS = List.of(
             PrimitiveTypeName.FLOAT, PrimitiveTypeName.DOUBLE, PrimitiveTypeName.INT32, PrimitiveTypeName.INT64);
@@ -75,10 +74,12 @@ private static final List<PrimitiveTypeName> BINARIES =
         problems.throwIfAny();
         MessageType projection = new MessageType(schema.getName(), columns);
         int fields = image.orElseThrow() instanceof GroupType group ? group.getFieldCount() : 0;
-boolean isOpenCv = fields == OPENCV_FIELDS.size();
-boolean isVector = fields == VECTOR_FIELDS.size();
-ColumnDescriptor pixels = column(projection, imageName, isOpenCv ? "data" : isVector ? "values" : "");
-Form form = isOpenCv ? Form.OPENCV : isVector ? Form.VECTOR : BINARIES.contains(primitive(pixels)) ? Form.BYTES : Form.NUMBERS;
+        boolean isOpenCv = fields == OPENCV_FIELDS.size();
+        boolean isVector = fields == VECTOR_FIELDS.size();
+        ColumnDescriptor pixels = column(projection, imageName, isOpenCv ? "data" : isVector ? "values" : "");
+        Form form = isOpenCv
+                ? Form.OPENCV
+                : isVector ? Form.VECTOR : BINARIES.contains(primitive(pixels)) ? Form.BYTES : Form.NUMBERS;
         return new ParquetColumns(projection, form, pixels, hasLabel ? column(projection, labelName, "") : null);
     }
 
@@ -108,10 +109,11 @@ Form form = isOpenCv ? Form.OPENCV : isVector ? Form.VECTOR : BINARIES.contains(
         if (!type.isPrimitive() && !type.isRepetition(Type.Repetition.REPEATED)) {
             GroupType struct = type.asGroupType();
             for (List<String> fields : List.of(OPENCV_FIELDS, VECTOR_FIELDS)) {
-if (fields.stream().allMatch(struct::containsField)) {
-return Optional.of(struct.withNewFields(fields.stream().map(struct::getType).toList()));
-}
-}
+                if (fields.stream().allMatch(struct::containsField)) {
+                    return Optional.of(struct.withNewFields(
+                            fields.stream().map(struct::getType).toList()));
+                }
+            }
             if (struct.containsField("bytes") && isBinary(struct.getType("bytes"))) {
                 return Optional.of(struct.withNewFields(struct.getType("bytes")));
             }

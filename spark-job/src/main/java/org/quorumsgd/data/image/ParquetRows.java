@@ -1,9 +1,7 @@
 package org.quorumsgd.data.image;
 
-import java.util.Arrays;
-import org.quorumsgd.config.Decoding;
-
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -16,6 +14,7 @@ import org.apache.parquet.io.api.GroupConverter;
 import org.apache.parquet.io.api.PrimitiveConverter;
 import org.apache.parquet.schema.MessageType;
 import org.jspecify.annotations.Nullable;
+import org.quorumsgd.config.Decoding;
 import org.quorumsgd.data.io.DataProblems;
 
 /**
@@ -82,20 +81,20 @@ final class ParquetRows {
                     consumer.floats(fileStart + row, label, floats);
                 }
             } else if (columns.form() == ParquetColumns.Form.VECTOR) {
-    if (readVector(readers, row) && label >= 0) {
-        consumer.floats(fileStart + row, label, floats);
-    }
-} else if (stored.isFile()) {
-    byte[] value = value(images);
-    String problem = columns.form() == ParquetColumns.Form.OPENCV
-        ? handOpenCv(readers, value, fileStart + row, label, consumer)
-        : stored.hand(value, fileStart + row, label, consumer);
-    if (problem != null) {
-        problems.add("images", "Invalid image " + row + " in " + file + ": " + problem);
-    }
-} else if (readPixels(value(images), row) && label >= 0) {
-    consumer.bytes(fileStart + row, label, bytes);
-}
+                if (readVector(readers, row) && label >= 0) {
+                    consumer.floats(fileStart + row, label, floats);
+                }
+            } else if (stored.isFile()) {
+                byte[] value = value(images);
+                String problem = columns.form() == ParquetColumns.Form.OPENCV
+                        ? handOpenCv(readers, value, fileStart + row, label, consumer)
+                        : stored.hand(value, fileStart + row, label, consumer);
+                if (problem != null) {
+                    problems.add("images", "Invalid image " + row + " in " + file + ": " + problem);
+                }
+            } else if (readPixels(value(images), row) && label >= 0) {
+                consumer.bytes(fileStart + row, label, bytes);
+            }
         }
     }
 
@@ -138,20 +137,26 @@ final class ParquetRows {
         return checkLength(value.length, row);
     }
 
-    private @Nullable String handOpenCv(Map<ColumnDescriptor, ColumnReader> readers, byte[] data, int row, int label, RowConsumer consumer) {
-    try {
-        return stored.hand(openCv(readers, columns, data, Objects.requireNonNull(stored.decoding())), row, label, consumer);
-    } catch (IOException e) {
-        return e.getMessage() + " (expected an image of Spark's image source)";
+    private @Nullable String handOpenCv(
+            Map<ColumnDescriptor, ColumnReader> readers, byte[] data, int row, int label, RowConsumer consumer) {
+        try {
+            return stored.hand(
+                    openCv(readers, columns, data, Objects.requireNonNull(stored.decoding())), row, label, consumer);
+        } catch (IOException e) {
+            return e.getMessage() + " (expected an image of Spark's image source)";
+        }
     }
-}
 
     /** The image at which the readers of height, width and mode stand, which move on. */
-    static Picture openCv(Map<ColumnDescriptor, ColumnReader> readers, ParquetColumns columns, byte[] data, Decoding decoding) throws IOException {
+    static Picture openCv(
+            Map<ColumnDescriptor, ColumnReader> readers, ParquetColumns columns, byte[] data, Decoding decoding)
+            throws IOException {
         return Picture.ofOpenCv(
                 integer(readers.get(columns.field("height"))),
                 integer(readers.get(columns.field("width"))),
-                integer(readers.get(columns.field("mode"))), data, decoding);
+                integer(readers.get(columns.field("mode"))),
+                data,
+                decoding);
     }
 
     private static int integer(@Nullable ColumnReader column) {
@@ -161,27 +166,27 @@ final class ParquetRows {
     }
 
     /** Reads a Spark ML vector. A sparse one has a size and indices, and a dense one has neither. */
-private boolean readVector(Map<ColumnDescriptor, ColumnReader> readers, int row) {
-    int size = integer(readers.get(columns.field("size")));
-    ColumnReader indices = Objects.requireNonNull(readers.get(columns.field("indices")), "indices");
-    ColumnReader values = Objects.requireNonNull(readers.get(columns.image()), "values");
-    if (size < 0) {
-        skipRow(indices);
-        return readFloats(values, row);
-    }
-    Arrays.fill(floats, 0);
-    boolean allFinite = true;
-    do {
-        if (!isNull(values)) {
-            int index = indices.getInteger();
-            double value = values.getDouble();
-            allFinite &= index >= pixels || store(value, index, row);
+    private boolean readVector(Map<ColumnDescriptor, ColumnReader> readers, int row) {
+        int size = integer(readers.get(columns.field("size")));
+        ColumnReader indices = Objects.requireNonNull(readers.get(columns.field("indices")), "indices");
+        ColumnReader values = Objects.requireNonNull(readers.get(columns.image()), "values");
+        if (size < 0) {
+            skipRow(indices);
+            return readFloats(values, row);
         }
-        indices.consume();
-        values.consume();
-    } while (values.getCurrentRepetitionLevel() > 0);
-    return checkLength(size, row) && allFinite;
-}
+        Arrays.fill(floats, 0);
+        boolean allFinite = true;
+        do {
+            if (!isNull(values)) {
+                int index = indices.getInteger();
+                double value = values.getDouble();
+                allFinite &= index >= pixels || store(value, index, row);
+            }
+            indices.consume();
+            values.consume();
+        } while (values.getCurrentRepetitionLevel() > 0);
+        return checkLength(size, row) && allFinite;
+    }
 
     private boolean readFloats(ColumnReader column, int row) {
         int length = 0;

@@ -1,9 +1,7 @@
 package org.quorumsgd.data.image;
 
-import java.io.UncheckedIOException;
-
-
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -89,7 +87,8 @@ record ParquetSource(
         return new ParquetSource(
                 List.copyOf(files),
                 blocks,
-                stored, stored.isDeep() ? PixelType.FLOAT : types.get(0),
+                stored,
+                stored.isDeep() ? PixelType.FLOAT : types.get(0),
                 classes,
                 labels.sorted(),
                 settings.imageColumn(),
@@ -111,7 +110,8 @@ record ParquetSource(
                     ParquetRows.readers(reader.readRowGroup(0), columns.projection());
             byte[] value = ParquetRows.value(Objects.requireNonNull(readers.get(columns.image()), "image"));
             if (columns.form() == ParquetColumns.Form.OPENCV) {
-                return StoredImages.ofPictures(ParquetRows.openCv(readers, columns, value, settings.decoding()), settings);
+                return StoredImages.ofPictures(
+                        ParquetRows.openCv(readers, columns, value, settings.decoding()), settings);
             }
             boolean isPixels = settings.extents().shape().stream().anyMatch(shape -> shape.pixels() == value.length);
             if (!isPixels && FileFormat.of(value).isPresent()) {
@@ -263,8 +263,8 @@ record ParquetSource(
         } catch (InvalidInputException e) {
             problems.addAll(e);
         } catch (UncheckedIOException ofConsumer) {
-throw ofConsumer;
-} catch (IOException | RuntimeException e) {
+            throw ofConsumer;
+        } catch (IOException | RuntimeException e) {
             problems.addAll(broken(file, e));
         }
     }

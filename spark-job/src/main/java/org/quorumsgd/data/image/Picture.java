@@ -1,8 +1,8 @@
 package org.quorumsgd.data.image;
 
-import org.quorumsgd.config.Decoding;
 import java.io.IOException;
 import java.util.stream.IntStream;
+import org.quorumsgd.config.Decoding;
 
 /**
  * A decoded image of any size: unsigned values, row by row, with the channels of a pixel side by side.
@@ -31,14 +31,17 @@ record Picture(int height, int width, int channels, int white, char[] pixels) {
         int channels = mode / OPENCV_TYPES + 1;
         boolean isBytes = mode % OPENCV_TYPES == 0 && mode >= 0 && (channels == 1 || channels == 3 || channels == 4);
         if (!isBytes || height < 1 || width < 1 || (long) height * width * channels != data.length) {
-            throw new IOException(height + " x " + width + " pixels of OpenCV's type " + mode + " in " + data.length + " bytes");
+            throw new IOException(
+                    height + " x " + width + " pixels of OpenCV's type " + mode + " in " + data.length + " bytes");
         }
         char[] values = new char[data.length];
         for (int i = 0; i < values.length; i++) {
             values[i] = (char) (data[i] & 0xff);
         }
         Picture stored = new Picture(height, width, channels, BYTE, values);
-        return channels == 1 ? stored : (channels == 3 ? stored.ofChannels(2, 1, 0) : stored.ofChannels(2, 1, 0, 3)).flattened(decoding);
+        return channels == 1
+                ? stored
+                : (channels == 3 ? stored.ofChannels(2, 1, 0) : stored.ofChannels(2, 1, 0, 3)).flattened(decoding);
     }
 
     /** Returns the picture without its opacity. A viewer lays it on white, or on black if all that it shows is white. */
@@ -51,7 +54,8 @@ record Picture(int height, int width, int channels, int white, char[] pixels) {
             long background = isWhiteDrawing() ? 0 : white;
             for (int i = 0; i < flat.pixels.length; i++) {
                 long opacity = pixels[i / flat.channels * channels + flat.channels];
-                flat.pixels[i] = (char) ((flat.pixels[i] * opacity + background * (white - opacity) + white / 2) / white);
+                flat.pixels[i] =
+                        (char) ((flat.pixels[i] * opacity + background * (white - opacity) + white / 2) / white);
             }
         }
         return flat;
@@ -128,7 +132,8 @@ record Picture(int height, int width, int channels, int white, char[] pixels) {
         float[] target = new float[shape.pixels()];
         for (int channel = 0; channel < shape.channels(); channel++) {
             int first = channel % source.channels;
-            double[] resized = Resizing.resize(i -> source.pixels[i * source.channels + first], height, width, shape.height(), shape.width());
+            double[] resized = Resizing.resize(
+                    i -> source.pixels[i * source.channels + first], height, width, shape.height(), shape.width());
             int from = channel * shape.pixelsPerChannel();
             for (int i = 0; i < resized.length; i++) {
                 target[from + i] = white == BYTE ? (float) Math.round(resized[i]) : (float) (resized[i] * BYTE / white);

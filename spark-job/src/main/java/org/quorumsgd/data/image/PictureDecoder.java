@@ -1,23 +1,21 @@
 package org.quorumsgd.data.image;
 
-import java.util.ArrayList;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
-import org.quorumsgd.config.Decoding;
-import java.io.EOFException;
-import java.io.IOException;
-import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
-import java.util.regex.Pattern;
-
 import com.twelvemonkeys.imageio.plugins.jpeg.JPEGImageReaderSpi;
 import com.twelvemonkeys.imageio.plugins.tiff.TIFFImageReaderSpi;
 import com.twelvemonkeys.imageio.plugins.webp.WebPImageReaderSpi;
 import com.twelvemonkeys.imageio.stream.ByteArrayImageInputStream;
 import java.awt.color.CMMException;
 import java.awt.image.BufferedImage;
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Pattern;
 import javax.imageio.IIOException;
 import javax.imageio.ImageIO;
 import javax.imageio.ImageReader;
@@ -25,6 +23,8 @@ import javax.imageio.spi.IIORegistry;
 import javax.imageio.spi.ImageReaderSpi;
 import javax.imageio.spi.ServiceRegistry;
 import javax.imageio.stream.ImageInputStream;
+import org.quorumsgd.config.Decoding;
+
 /**
  * Decodes image files. The JDK reads PNG, GIF, BMP and ordinary JPEG; TwelveMonkeys reads WebP, TIFF and the JPEG files that the JDK gets
  * wrong, such as CMYK. The readers are chosen here, so plug-ins that an application has registered with ImageIO change no pixel.
@@ -42,7 +42,8 @@ final class PictureDecoder {
     private static final int HARMLESS_PIXELS = 1 << 22;
 
     /** The warnings with which readers go on after they have lost pixels. */
-    private static final Pattern DAMAGE = Pattern.compile("(?i)truncated|premature|corrupt(?!.*extraneous)|unexpected end|\\bEOF");
+    private static final Pattern DAMAGE =
+            Pattern.compile("(?i)truncated|premature|corrupt(?!.*extraneous)|unexpected end|\\bEOF");
 
     private static final Map<FileFormat, ImageReaderSpi> READERS = Map.of(
             FileFormat.PNG, ofJdk("png"),
@@ -53,7 +54,8 @@ final class PictureDecoder {
             FileFormat.TIFF, new TIFFImageReaderSpi());
 
     /** TwelveMonkeys' JPEG reader finds the JDK's, on which it builds, in the registry that it joins. */
-    private static final ServiceRegistry REGISTRY = new ServiceRegistry(List.<Class<?>>of(ImageReaderSpi.class).iterator());
+    private static final ServiceRegistry REGISTRY =
+            new ServiceRegistry(List.<Class<?>>of(ImageReaderSpi.class).iterator());
 
     private static final ImageReaderSpi UNUSUAL_JPEG = new JPEGImageReaderSpi();
 
@@ -69,7 +71,8 @@ final class PictureDecoder {
                 .getServiceProviders(
                         ImageReaderSpi.class,
                         provider -> provider.getClass().getModule().equals(ImageIO.class.getModule())
-                                && List.of(((ImageReaderSpi) provider).getFormatNames()).contains(format),
+                                && List.of(((ImageReaderSpi) provider).getFormatNames())
+                                        .contains(format),
                         false)
                 .next();
     }
@@ -80,9 +83,11 @@ final class PictureDecoder {
      * @throws IOException with a message that says what is wrong with the file
      */
     static Picture decode(byte[] file, Decoding decoding) throws IOException {
-        FileFormat format = FileFormat.of(file).orElseThrow(() -> new IOException(file.length == 0 ? "an empty file" : "an unknown format"));
+        FileFormat format = FileFormat.of(file)
+                .orElseThrow(() -> new IOException(file.length == 0 ? "an empty file" : "an unknown format"));
         try {
-            if (format == FileFormat.WEBP && ByteBuffer.wrap(file).order(ByteOrder.LITTLE_ENDIAN).getInt(4) > file.length - 7) {
+            if (format == FileFormat.WEBP
+                    && ByteBuffer.wrap(file).order(ByteOrder.LITTLE_ENDIAN).getInt(4) > file.length - 7) {
                 throw new EOFException();
             }
             Picture picture = Rasters.picture(image(format, file, decoding), decoding);
@@ -123,10 +128,12 @@ final class PictureDecoder {
             reader.setInput(in, false, true);
             long pixels = (long) reader.getWidth(0) * reader.getHeight(0);
             if (pixels > MOST_PIXELS || (pixels > HARMLESS_PIXELS && pixels / MOST_PIXELS_A_BYTE > file.length)) {
-                throw new IOException(reader.getHeight(0) + " x " + reader.getWidth(0) + " pixels in " + file.length + " bytes");
+                throw new IOException(
+                        reader.getHeight(0) + " x " + reader.getWidth(0) + " pixels in " + file.length + " bytes");
             }
             BufferedImage image = reader.read(0);
-            Optional<String> damage = warnings.stream().filter(DAMAGE.asPredicate()).findFirst();
+            Optional<String> damage =
+                    warnings.stream().filter(DAMAGE.asPredicate()).findFirst();
             if (damage.isPresent() && decoding == Decoding.VIEWER) {
                 throw new IOException(damage.get());
             }

@@ -1,11 +1,11 @@
 package org.quorumsgd.data.image;
 
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.io.IOException;
-import org.quorumsgd.data.io.MappedFile;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import org.quorumsgd.data.io.MappedFile;
 
 /** The pixels of numbered images. Only the method of the images' own pixel type may be called, and nobody writes to what it returns. */
 interface PixelStore {
@@ -54,7 +54,9 @@ interface PixelStore {
         /** Reads rows of a source and writes their labels into the given array. */
         static OnDisk read(ImageSource source, int[] rows, int[] labels) {
             try {
-                return new OnDisk(MappedFile.of(out -> source.read(rows, writer(out, labels))), source.shape().pixels());
+                return new OnDisk(
+                        MappedFile.of(out -> source.read(rows, writer(out, labels))),
+                        source.shape().pixels());
             } catch (IOException e) {
                 throw unwritten(e);
             }
@@ -76,7 +78,8 @@ interface PixelStore {
 
                 @Override
                 public void floats(int row, int label, float[] pixels) {
-                    ByteBuffer buffer = ByteBuffer.allocate(Float.BYTES * pixels.length).order(ByteOrder.LITTLE_ENDIAN);
+                    ByteBuffer buffer =
+                            ByteBuffer.allocate(Float.BYTES * pixels.length).order(ByteOrder.LITTLE_ENDIAN);
                     buffer.asFloatBuffer().put(pixels);
                     bytes(row, label, buffer.array());
                 }
@@ -84,7 +87,8 @@ interface PixelStore {
         }
 
         private static UncheckedIOException unwritten(IOException e) {
-            return new UncheckedIOException("Cannot store the decoded images in " + System.getProperty("java.io.tmpdir"), e);
+            return new UncheckedIOException(
+                    "Cannot store the decoded images in " + System.getProperty("java.io.tmpdir"), e);
         }
 
         @Override

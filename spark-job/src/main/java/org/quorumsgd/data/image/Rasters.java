@@ -1,8 +1,5 @@
 package org.quorumsgd.data.image;
 
-import org.quorumsgd.config.Decoding;
-import java.io.IOException;
-
 import java.awt.color.ColorSpace;
 import java.awt.image.BufferedImage;
 import java.awt.image.ColorModel;
@@ -10,6 +7,9 @@ import java.awt.image.ComponentColorModel;
 import java.awt.image.DataBuffer;
 import java.awt.image.IndexColorModel;
 import java.awt.image.Raster;
+import java.io.IOException;
+import org.quorumsgd.config.Decoding;
+
 /** Takes the pixels out of the images that ImageIO returns. */
 final class Rasters {
     private Rasters() {}

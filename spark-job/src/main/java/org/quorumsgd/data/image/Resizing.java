@@ -1,7 +1,6 @@
 package org.quorumsgd.data.image;
 
 import java.util.Arrays;
-
 import java.util.function.IntToDoubleFunction;
 
 /**

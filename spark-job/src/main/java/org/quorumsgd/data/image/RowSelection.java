@@ -1,9 +1,8 @@
 package org.quorumsgd.data.image;
 
-import java.util.Optional;
-
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import org.quorumsgd.data.RowOrder;
 import org.quorumsgd.data.io.DataFile;
 import org.quorumsgd.data.io.DataFingerprint;
@@ -36,11 +35,11 @@ record RowSelection(ImageSource base, int[] selected) implements ImageSource {
     }
 
     @Override
-public Optional<String> path(int row) {
-return base.path(selected[row]);
-}
+    public Optional<String> path(int row) {
+        return base.path(selected[row]);
+    }
 
-@Override
+    @Override
     public int size() {
         return selected.length;
     }

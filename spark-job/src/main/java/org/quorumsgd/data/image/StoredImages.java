@@ -1,28 +1,43 @@
 package org.quorumsgd.data.image;
 
-import org.quorumsgd.config.Decoding;
 import java.io.IOException;
+import java.io.Serializable;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.quorumsgd.config.Decoding;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
 import org.quorumsgd.config.PixelOrder;
-import java.io.Serializable;
 
 /**
  * How the images of a source, as they are stored, come into one shape.
  *
  * @param decoding how pictures are decoded; null if the source holds plain pixels
  * @param order the order of plain pixels
+ * @param first the size of the first image as it is stored
  * @param isDeep whether pictures have more than 8 bits, and so are handed over as floats
  * @param isSizeAsked whether pictures of another size are resized, and not rejected
  * @param isColourAsked whether pictures with other channels are converted, and not rejected
  */
-record StoredImages(ImageShape shape, @Nullable Decoding decoding, PixelOrder order, boolean isDeep, boolean isSizeAsked, boolean isColourAsked)
+record StoredImages(
+        ImageShape shape,
+        @Nullable Decoding decoding,
+        PixelOrder order,
+        ImageExtents first,
+        boolean isDeep,
+        boolean isSizeAsked,
+        boolean isColourAsked)
         implements Serializable {
     /** Describes plain pixels in a shape. */
     static StoredImages ofPixels(ImageShape shape, PixelOrder order) {
-        return new StoredImages(shape, null, order, false, true, true);
+        return new StoredImages(
+                shape,
+                null,
+                order,
+                new ImageExtents(shape.channels(), shape.height(), shape.width()),
+                false,
+                true,
+                true);
     }
 
     /**
@@ -38,9 +53,17 @@ record StoredImages(ImageShape shape, @Nullable Decoding decoding, PixelOrder or
                 asked.height() > 0 ? asked.height() : first.height(),
                 asked.width() > 0 ? asked.width() : first.width());
         ImageShape shape = whole.shape()
-                .orElseThrow(() -> InvalidInputException.of("Invalid size of the first image: " + whole + " (expected " + ImageShape.BOUNDS + "; "
-                        + Keys.DATA_HEIGHT.name() + " and " + Keys.DATA_WIDTH.name() + " resize all)"));
-        return new StoredImages(shape, settings.decoding(), PixelOrder.CHANNEL_FIRST, first.white() == Picture.DEEP, asked.height() > 0 || asked.width() > 0, asked.channels() > 0);
+                .orElseThrow(() -> InvalidInputException.of(
+                        "Invalid size of the first image: " + whole + " (expected " + ImageShape.BOUNDS + "; "
+                                + Keys.DATA_HEIGHT.name() + " and " + Keys.DATA_WIDTH.name() + " resize all)"));
+        return new StoredImages(
+                shape,
+                settings.decoding(),
+                PixelOrder.CHANNEL_FIRST,
+                new ImageExtents(first.channels(), first.height(), first.width()),
+                first.white() == Picture.DEEP,
+                asked.height() > 0 || asked.width() > 0,
+                asked.channels() > 0);
     }
 
     /** Returns whether the bytes of an image are a PNG, JPEG, ... and not its pixels. */

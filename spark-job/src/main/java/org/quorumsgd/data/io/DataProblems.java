@@ -1,6 +1,5 @@
 package org.quorumsgd.data.io;
 
-
 import java.io.EOFException;
 import java.io.FileNotFoundException;
 import java.io.IOException;
@@ -55,17 +54,18 @@ public final class DataProblems {
 
     /** All problems so far, of which there must be one. */
     public InvalidInputException exception() {
-return new InvalidInputException(lines());
-}
+        return new InvalidInputException(lines());
+    }
 
-/** Returns all problems so far, one line each. */
-public List<String> lines() {
+    /** Returns all problems so far, one line each. */
+    public List<String> lines() {
         List<String> lines = new ArrayList<>(shown.lines());
         countOfKind.forEach((kind, count) -> {
             if (count > SHOWN_OF_A_KIND) {
                 lines.add("Invalid " + kind + ": " + (count - SHOWN_OF_A_KIND) + " more (expected none)");
             }
-        }); return lines;
+        });
+        return lines;
     }
 
     /** What a failure to read means to the user. */

@@ -1,6 +1,5 @@
 package org.quorumsgd.data.io;
 
-
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -69,11 +68,11 @@ public final class MappedFile {
     }
 
     /** Fills the array with the bytes from a position on. */
-public void read(long position, byte[] target) {
-bytes[(int) (position >> STRIDE_BITS)].get((int) (position & STRIDE - 1), target);
-}
+    public void read(long position, byte[] target) {
+        bytes[(int) (position >> STRIDE_BITS)].get((int) (position & STRIDE - 1), target);
+    }
 
-/** Fills the array with the floats from a byte position on, which is a multiple of 4. */
+    /** Fills the array with the floats from a byte position on, which is a multiple of 4. */
     public void read(long position, float[] target) {
         floats[(int) (position >> STRIDE_BITS)].get((int) (position & STRIDE - 1) / Float.BYTES, target);
     }

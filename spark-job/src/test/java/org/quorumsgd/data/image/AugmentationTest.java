@@ -2,9 +2,14 @@ package org.quorumsgd.data.image;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.within;
 
 import java.util.Arrays;
+import java.util.DoubleSummaryStatistics;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
 import org.apache.commons.rng.UniformRandomProvider;
 import org.junit.jupiter.api.Test;
 import org.quorumsgd.config.ConfigurationLoader;
@@ -116,6 +121,47 @@ class AugmentationTest {
                 .isInstanceOf(InvalidInputException.class)
                 .hasMessageContaining(
                         "Invalid data.crop-padding: 4 (expected at least 0 and less than 4, the smaller side of 2 x 5 x 4)");
+    }
+
+    @Test
+    void erasesOneSquareInAllChannels() {
+        float[] images = new float[200 * SHAPE.pixels()];
+        Arrays.fill(images, 1);
+        float[] erased = applied(new Augmentation(0, Flip.NONE, 0, 0.5, List.of()), images);
+        Set<Long> areas = new HashSet<>();
+        for (int first = 0; first < erased.length; first += SHAPE.pixels()) {
+            float[] plane = Arrays.copyOfRange(erased, first, first + 20);
+            assertThat(Arrays.copyOfRange(erased, first + 20, first + 40)).isEqualTo(plane);
+            areas.add(IntStream.range(0, 20).filter(i -> plane[i] == 0).count());
+        }
+        assertThat(areas).as("2 x 2 pixels, cut off at an edge or a corner").containsExactlyInAnyOrder(4L, 2L, 1L);
+    }
+
+    @Test
+    void jitterChangesContrastAndBrightnessWithinItsBounds() {
+        float[] images = new float[200 * SHAPE.pixels()];
+        IntStream.range(0, 200).forEach(image -> images[image * SHAPE.pixels()] = 1);
+        float[] changed = applied(new Augmentation(0, Flip.NONE, 0.2, 0, List.of()), images);
+        DoubleSummaryStatistics brightness = IntStream.range(0, 200)
+                .mapToDouble(image -> changed[image * 40 + 1])
+                .summaryStatistics();
+        DoubleSummaryStatistics contrast = IntStream.range(0, 200)
+                .mapToDouble(image -> changed[image * 40] - changed[image * 40 + 1])
+                .summaryStatistics();
+        assertThat(new double[] {brightness.getMin(), brightness.getMax(), contrast.getMin(), contrast.getMax()})
+                .containsExactly(new double[] {-0.19, 0.19, 0.81, 1.19}, within(0.0101));
+    }
+
+    @Test
+    void agentsHaveStrengthsOfTheirOwn() {
+        String keys =
+                "agents = 2, data { crop-padding = 1, erase = 0.25, jitter = 0.1, augmentation-multipliers = [0, %d] }";
+        Augmentation both = Augmentation.of(ConfigurationLoader.fromText(keys.formatted(2), "test", List.of()), SHAPE);
+        assertThat(both.ofAgent(0)).isEqualTo(Augmentation.NONE);
+        assertThat(both.ofAgent(1)).isEqualTo(new Augmentation(2, Flip.NONE, 0.2, 0.5, List.of()));
+        assertThatThrownBy(() ->
+                        Augmentation.of(ConfigurationLoader.fromText(keys.formatted(4), "test", List.of()), SHAPE))
+                .hasMessageContaining("Invalid data.augmentation-multipliers: [0.0, 4.0]");
     }
 
     @Test

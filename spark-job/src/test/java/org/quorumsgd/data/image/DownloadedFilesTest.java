@@ -1,6 +1,5 @@
 package org.quorumsgd.data.image;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.quorumsgd.data.image.ExampleFiles.gzip;
 import static org.quorumsgd.data.image.ExampleFiles.idxImages;
@@ -94,7 +93,10 @@ final class DownloadedFilesTest {
         assertThat(pixelsOf(open(directory.resolve("train"), "data.test-fraction = 0.4")
                         .test()))
                 .isEqualTo(pixelsOf(dataSet.test()));
-        assertThat(dataSet.warnings()).singleElement().asString().endsWith("left out, not PNG, JPEG, GIF, BMP, WebP or TIFF: cat/notes.txt");
+        assertThat(dataSet.warnings())
+                .singleElement()
+                .asString()
+                .endsWith("left out, not PNG, JPEG, GIF, BMP, WebP or TIFF: cat/notes.txt");
     }
 
     /** Label and pixels of every image. */
@@ -109,8 +111,9 @@ final class DownloadedFilesTest {
         writeFolders("");
         write("train/dog/5.png", "no image".getBytes(java.nio.charset.StandardCharsets.UTF_8));
         assertThat(problemsOf(open(directory)::verify))
-                .containsExactly("Invalid image file:" + directory
-                        + "/train/dog/5.png: an unknown format (expected an intact PNG, JPEG, GIF, BMP, WebP or TIFF file)");
+                .containsExactly(
+                        "Invalid image file:" + directory
+                                + "/train/dog/5.png: an unknown format (expected an intact PNG, JPEG, GIF, BMP, WebP or TIFF file)");
     }
 
     @Test

@@ -1,24 +1,25 @@
 package org.quorumsgd.data.image;
 
-import org.quorumsgd.config.ConfigurationLoader;
-import java.nio.file.Files;
-import org.quorumsgd.data.io.HadoopFiles;
-import java.io.IOException;
-import org.quorumsgd.config.InvalidInputException;
-import java.util.List;
-import java.util.Map;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.quorumsgd.data.RowOrder;
-import java.nio.charset.StandardCharsets;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import java.util.TreeMap;
-import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.quorumsgd.config.Configuration;
+import org.quorumsgd.config.ConfigurationLoader;
+import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.data.RowOrder;
+import org.quorumsgd.data.io.HadoopFiles;
+
 /** Which files of a folder are images, and where their labels come from. */
 final class FolderLayoutTest {
     @TempDir
@@ -36,7 +37,8 @@ final class FolderLayoutTest {
     }
 
     private ImageDataSet open(String... overrides) {
-        Configuration configuration = ConfigurationLoader.fromText("data { test-fraction = 0.3, path = \"" + directory + "\" }", "test", List.of(overrides));
+        Configuration configuration = ConfigurationLoader.fromText(
+                "data { test-fraction = 0.3, path = \"" + directory + "\" }", "test", List.of(overrides));
         return ImageDataSets.open(DataSettings.of(configuration), HadoopFiles.ofClassPath());
     }
 
@@ -64,13 +66,21 @@ final class FolderLayoutTest {
 
     @Test
     void takesImagesOfAnyNameAndNamesWhatItLeavesOut() {
-        images("a/_DSC1.JPG", "a/no-extension", "a/12:30 50%#1.jfif", "a/.hidden.png", "_b/wow!/x.txt", "_b/y=1.png", "loose.png");
+        images(
+                "a/_DSC1.JPG",
+                "a/no-extension",
+                "a/12:30 50%#1.jfif",
+                "a/.hidden.png",
+                "_b/wow!/x.txt",
+                "_b/y=1.png",
+                "loose.png");
         text("a/._DSC1.JPG", "an AppleDouble file");
         text("a/notes.md", "text");
         assertThat(classes()).containsExactly("a", "a", "a", "a", "_b", "_b");
-        assertThat(open().warnings()).satisfiesExactly(
-            line -> assertThat(line).contains("without a class").endsWith(": loose.png"),
-            line -> assertThat(line).contains("not PNG").endsWith(": a/notes.md"));
+        assertThat(open().warnings())
+                .satisfiesExactly(
+                        line -> assertThat(line).contains("without a class").endsWith(": loose.png"),
+                        line -> assertThat(line).contains("not PNG").endsWith(": a/notes.md"));
     }
 
     @Test
@@ -83,16 +93,19 @@ final class FolderLayoutTest {
     void namesABrokenLink() throws IOException {
         images("a/1.png", "b/2.png", "b/3.png");
         Files.createSymbolicLink(directory.resolve("b/4.png"), directory.resolve("nowhere"));
-        assertThatThrownBy(() -> open().verify()).isInstanceOf(InvalidInputException.class).hasMessageContaining("b/4.png");
+        assertThatThrownBy(() -> open().verify())
+                .isInstanceOf(InvalidInputException.class)
+                .hasMessageContaining("b/4.png");
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {
-        "file,label\n1.png,x\n2.png,y\n3.png,x\n",
-        "\uFEFFbreed;id\r\nx;1\r\ny;2\r\nx;3",
-        "images/1.png,x\n./images/2.png,y\nC:\\old\\images\\3.png,x\n",
-        ",name,size,Class\n1,3.png,5,x\n2,1.png,5,x\n3,\"2.png\",5,y\n"
-    })
+    @ValueSource(
+            strings = {
+                "file,label\n1.png,x\n2.png,y\n3.png,x\n",
+                "\uFEFFbreed;id\r\nx;1\r\ny;2\r\nx;3",
+                "images/1.png,x\n./images/2.png,y\nC:\\old\\images\\3.png,x\n",
+                ",name,size,Class\n1,3.png,5,x\n2,1.png,5,x\n3,\"2.png\",5,y\n"
+            })
     void takesLabelsFromACsvFile(String labels) {
         images("images/1.png", "images/2.png", "images/3.png");
         text("labels.csv", labels);
@@ -133,7 +146,8 @@ final class FolderLayoutTest {
         text("README", "text");
         assertThatThrownBy(this::open).hasMessageContaining("only images (expected at least 2)");
         text("labels.csv", "file,label\n1.png,x\n2.png,y\n9.png,y\n");
-        assertThatThrownBy(this::open).hasMessageContaining("labels.csv: 9.png (expected the name of exactly one image)");
+        assertThatThrownBy(this::open)
+                .hasMessageContaining("labels.csv: 9.png (expected the name of exactly one image)");
         text("labels.csv", "file,colour,size\n1.png,x,1\n2.png,y,1\n");
         assertThatThrownBy(this::open).hasMessageContaining("Invalid data.label-column: label (expected a column of");
     }

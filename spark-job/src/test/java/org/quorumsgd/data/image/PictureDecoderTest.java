@@ -1,28 +1,30 @@
 package org.quorumsgd.data.image;
 
-import java.util.Arrays;
-import org.quorumsgd.config.Decoding;
-import java.nio.file.Files;
-import java.io.IOException;
-import java.util.List;
-import org.junit.jupiter.params.provider.MethodSource;
-import java.util.Objects;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
-import java.nio.file.Path;
-import java.net.URISyntaxException;
 import java.awt.image.BufferedImage;
+import java.io.IOException;
+import java.net.URISyntaxException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.quorumsgd.config.Decoding;
+
 /** Image files look as they do in a viewer. The files in pictures/ were written by Pillow, see pictures.py. */
 final class PictureDecoderTest {
     private static final int[][] QUARTERS = {{220, 30, 30}, {30, 200, 60}, {40, 60, 210}, {255, 255, 255}};
 
     private static Path pictures() throws URISyntaxException {
-        return Path.of(Objects.requireNonNull(PictureDecoderTest.class.getResource("pictures")).toURI());
+        return Path.of(Objects.requireNonNull(PictureDecoderTest.class.getResource("pictures"))
+                .toURI());
     }
 
     static List<String> names() throws IOException, URISyntaxException {
@@ -44,12 +46,15 @@ final class PictureDecoderTest {
     @MethodSource("names")
     void showsFourQuartersUpright(String name) throws Exception {
         Picture picture = PictureDecoder.decode(file(name), Decoding.VIEWER);
-        assertThat(List.of(picture.channels(), picture.height(), picture.width())).containsExactly(3, 16, 32);
+        assertThat(List.of(picture.channels(), picture.height(), picture.width()))
+                .containsExactly(3, 16, 32);
         int tolerance = name.matches(".*(jpg|jpeg|lossy).*") ? 6 : 0;
         for (int quarter = 0; quarter < 4; quarter++) {
             int middle = (4 + 8 * (quarter / 2)) * 32 + 8 + 16 * (quarter % 2);
             for (int channel = 0; channel < 3; channel++) {
-                assertThat((int) picture.pixels()[3 * middle + channel]).as("quarter %d, channel %d", quarter, channel).isCloseTo(QUARTERS[quarter][channel], within(tolerance));
+                assertThat((int) picture.pixels()[3 * middle + channel])
+                        .as("quarter %d, channel %d", quarter, channel)
+                        .isCloseTo(QUARTERS[quarter][channel], within(tolerance));
             }
         }
     }
@@ -68,7 +73,8 @@ final class PictureDecoderTest {
         BufferedImage image = new BufferedImage(3, 1, BufferedImage.TYPE_USHORT_GRAY);
         image.getRaster().setPixels(0, 0, 3, 1, new int[] {100, 1000, 65535});
         for (String format : List.of("png", "tiff")) {
-            assertThat(pixels(Pictures.file(image, format), Decoding.VIEWER)).containsExactly(new float[] {100 / 257f, 1000 / 257f, 255}, within(1e-5f));
+            assertThat(pixels(Pictures.file(image, format), Decoding.VIEWER))
+                    .containsExactly(new float[] {100 / 257f, 1000 / 257f, 255}, within(1e-5f));
         }
         assertThat(pixels(Pictures.file(image, "png"), Decoding.BASIC)).containsExactly(0, 3, 255);
     }
@@ -84,7 +90,9 @@ final class PictureDecoderTest {
 
     @Test
     void basicDecodingIgnoresOrientationAndTransparency() throws Exception {
-        assertThat(PictureDecoder.decode(file("orientation-6.jpg"), Decoding.BASIC).height()).isEqualTo(32);
+        assertThat(PictureDecoder.decode(file("orientation-6.jpg"), Decoding.BASIC)
+                        .height())
+                .isEqualTo(32);
         assertThat(pixels(file("transparent.png"), Decoding.BASIC)).endsWith(0f);
     }
 }

@@ -1,6 +1,5 @@
 package org.quorumsgd.data.image;
 
-
 import java.awt.image.BufferedImage;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

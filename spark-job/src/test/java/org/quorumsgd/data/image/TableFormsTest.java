@@ -1,9 +1,5 @@
 package org.quorumsgd.data.image;
 
-import java.util.stream.DoubleStream;
-
-import org.quorumsgd.config.Decoding;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.quorumsgd.data.image.ExampleFiles.expectedRows;
 import static org.quorumsgd.data.image.ExampleFiles.problemsOf;
@@ -16,11 +12,13 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.DoubleStream;
 import org.apache.parquet.example.data.Group;
 import org.apache.parquet.io.api.Binary;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorumsgd.config.DataFormat;
+import org.quorumsgd.config.Decoding;
 import org.quorumsgd.config.PixelOrder;
 import org.quorumsgd.data.io.HadoopFiles;
 
@@ -46,7 +44,16 @@ final class TableFormsTest {
         String table = directory.resolve("t.parquet").toString();
         return ImageDataSets.open(
                 new DataSettings(
-                        DataFormat.PARQUET, table, table, Optional.empty(), extents, "image", "label", order, 0, Decoding.VIEWER),
+                        DataFormat.PARQUET,
+                        table,
+                        table,
+                        Optional.empty(),
+                        extents,
+                        "image",
+                        "label",
+                        order,
+                        0,
+                        Decoding.VIEWER),
                 HadoopFiles.ofClassPath());
     }
 
@@ -135,27 +142,31 @@ final class TableFormsTest {
     }
 
     @Test
-void denseAndSparseVectorsOfSparkMl() {
-    String list = "optional group %s (LIST) { repeated group list { required %s element; } } ";
-    write("optional group image { required int32 type; optional int32 size; " + list.formatted("indices", "int32") + list.formatted("values", "double") + "} " + LABEL, (row, group) -> {
-        Group vector = group.addGroup("image").append("type", row % 2);
-        Group values = vector.addGroup("values");
-        if (row % 2 == 1) {
-            DoubleStream.of(row, 0, 0, 0).forEach(value -> values.addGroup("list").append("element", value));
-        } else {
-            Group indices = vector.append("size", 4).addGroup("indices");
-            if (row > 0) {
-                indices.addGroup("list").append("element", 2);
-                values.addGroup("list").append("element", (double) row);
-            }
-        }
-        label(group, row);
-    });
-    assertThat(rows(open(new ImageExtents(1, 2, 2), Optional.empty()).train(), 0, 7, 12))
-        .containsExactly("0:0:[0.0, 0.0, 0.0, 0.0]", "7:7:[7.0, 0.0, 0.0, 0.0]", "12:2:[0.0, 0.0, 12.0, 0.0]");
-}
+    void denseAndSparseVectorsOfSparkMl() {
+        String list = "optional group %s (LIST) { repeated group list { required %s element; } } ";
+        write(
+                "optional group image { required int32 type; optional int32 size; " + list.formatted("indices", "int32")
+                        + list.formatted("values", "double") + "} " + LABEL,
+                (row, group) -> {
+                    Group vector = group.addGroup("image").append("type", row % 2);
+                    Group values = vector.addGroup("values");
+                    if (row % 2 == 1) {
+                        DoubleStream.of(row, 0, 0, 0)
+                                .forEach(value -> values.addGroup("list").append("element", value));
+                    } else {
+                        Group indices = vector.append("size", 4).addGroup("indices");
+                        if (row > 0) {
+                            indices.addGroup("list").append("element", 2);
+                            values.addGroup("list").append("element", (double) row);
+                        }
+                    }
+                    label(group, row);
+                });
+        assertThat(rows(open(new ImageExtents(1, 2, 2), Optional.empty()).train(), 0, 7, 12))
+                .containsExactly("0:0:[0.0, 0.0, 0.0, 0.0]", "7:7:[7.0, 0.0, 0.0, 0.0]", "12:2:[0.0, 0.0, 12.0, 0.0]");
+    }
 
-@Test
+    @Test
     void channelsLast() {
         write("required binary image; " + LABEL, (row, group) -> {
             byte[] last = new byte[60];

@@ -7,21 +7,23 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** Writes {@code conf/reference.conf} and {@code docs/configuration.md} from {@link Keys}. */
+/** Writes {@code conf/reference.conf}, {@code docs/configuration.md} and the parameters of the Python estimators from {@link Keys}. */
 public final class ReferencePrinter {
     static final String COMMAND = "mvn -q -pl common compile exec:java";
     static final Path REFERENCE = Path.of("conf", "reference.conf");
     static final Path DOCUMENT = Path.of("docs", "configuration.md");
+    static final Path PYTHON = Path.of("python", "quorumsgd", "_keys.py");
 
     private static final String FREE = "May change on --resume.";
 
     private ReferencePrinter() {}
 
-    /** Writes both files below the repository's root, the one argument. */
+    /** Writes the files below the repository's root, the one argument. */
     public static void main(String... arguments) throws IOException {
         Path root = Path.of(arguments[0]);
         write(root.resolve(REFERENCE), reference());
         write(root.resolve(DOCUMENT), document());
+        write(root.resolve(PYTHON), PythonKeysPrinter.module());
     }
 
     private static void write(Path file, String content) throws IOException {

@@ -34,7 +34,7 @@ class ReferencePrinterTest {
     void theFilesOfTheRepositoryAreWhatTheKeysPrint(@TempDir Path printed) throws IOException {
         ReferencePrinter.main(printed.toString());
 
-        for (Path file : new Path[] {ReferencePrinter.REFERENCE, ReferencePrinter.DOCUMENT}) {
+        for (Path file : new Path[] {ReferencePrinter.REFERENCE, ReferencePrinter.DOCUMENT, ReferencePrinter.PYTHON}) {
             assertThat(repository().resolve(file))
                     .as("%s differs from the keys; print it again with: %s", file, ReferencePrinter.COMMAND)
                     .hasSameTextualContentAs(printed.resolve(file));

@@ -131,7 +131,12 @@ final class AgentJob<R> implements AgentAnswers<R> {
 
     @Override
     public List<AgentsLate.Agent> late(List<String> hosts) {
-        return LateAgents.of(context, (Integer) action.jobIds().head(), missing(), hosts);
+        return LateAgents.of(context, id(), missing(), hosts);
+    }
+
+    /** Returns Spark's number of the job. */
+    int id() {
+        return (Integer) action.jobIds().head();
     }
 
     /** Waits so many seconds at most for its end, good or bad, and then cancels it. */

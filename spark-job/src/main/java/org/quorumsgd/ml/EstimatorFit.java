@@ -1,124 +1,174 @@
 package org.quorumsgd.ml;
 
-import static org.apache.spark.sql.functions.col;
-import static org.apache.spark.sql.functions.lit;
-import static org.apache.spark.sql.functions.when;
-
-import java.io.IOException;
 import java.util.ArrayList;
-import java.util.List;
-import java.util.Optional;
-import java.util.UUID;
-import org.apache.hadoop.fs.FileSystem;
-import org.apache.hadoop.fs.Path;
-import org.apache.spark.SparkContext;
-import org.apache.spark.ml.param.Params;
-import org.apache.spark.sql.Column;
-import org.apache.spark.sql.Dataset;
-import org.apache.spark.sql.Row;
 import org.quorumsgd.config.Backend;
-import org.quorumsgd.config.Configuration;
+import java.util.concurrent.CancellationException;
 import org.quorumsgd.config.ConfigurationLoader;
-import org.quorumsgd.config.Keys;
-import org.quorumsgd.config.ModelPreset;
-import org.quorumsgd.config.Problems;
+import org.apache.spark.sql.Dataset;
 import org.quorumsgd.driver.ExitCode;
 import org.quorumsgd.session.GuestTraining;
+import java.io.IOException;
+import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.config.Key;
+import org.quorumsgd.config.Keys;
+import java.util.List;
+import java.util.Locale;
+import org.quorumsgd.config.ModelPreset;
+import java.util.Optional;
 import org.quorumsgd.session.PlannedRun;
+import org.quorumsgd.config.Problems;
+import java.util.stream.Stream;
+import org.quorumsgd.reading.TaskErrors;
+import org.quorumsgd.config.TrainingLoss;
 
-/** Trains on the rows of an estimator as {@code quorum train} does on a table: they are one, by a name that only this fit knows. */
+import org.apache.hadoop.fs.FileSystem;
+import java.util.UUID;
+import org.apache.hadoop.fs.Path;
+import org.apache.spark.ml.PredictorParams;
+import org.apache.spark.sql.Row;
+import org.quorumsgd.config.Configuration;
+
+/** One fit of an estimator. It trains as {@code quorum train} does, on a view of the rows that only this fit sees. */
 final class EstimatorFit {
-    private static final String FEATURES = "features";
-    private static final String LABEL = "label";
-    private static final String WEIGHT = "weight";
-    private static final String SPLIT = "split";
+    /** A table with fewer rows has none to spare for validation. */
+    private static final int FEWEST_TO_SPLIT = 20;
 
-    private EstimatorFit() {}
+    private final PredictorParams estimator;
+    private final boolean classes;
+    private final FitColumns columns;
+    private final String id;
+    private final String view;
+    private final org.apache.hadoop.conf.Configuration hadoop;
+    private final Path temporary;
 
-    /** @param defaults of keys, each {@code KEY=VALUE}, below those that the estimator has been told */
-    static TrainedRun of(Params estimator, Dataset<?> rows, String features, String label, List<String> defaults) {
+    private EstimatorFit(PredictorParams estimator, Dataset<?> rows, boolean classes) {
+        this.estimator = estimator;
+        this.classes = classes;
+        this.columns = FitColumns.of(estimator, rows.schema());
+        this.id = estimator.uid() + "-" + UUID.randomUUID().toString().substring(0, 8);
+        this.view = id.replaceAll("\\W", "_");
+        // What a command caches for its runs is keyed by its Hadoop configuration, so each fit has its own.
+        this.hadoop = new org.apache.hadoop.conf.Configuration(rows.sparkSession().sparkContext().hadoopConfiguration());
+        this.temporary = new Path(hadoop.get("hadoop.tmp.dir"), "quorum-" + id);
+    }
 
-        String name = estimator.uid() + "-" + UUID.randomUUID().toString().substring(0, 8);
-        String view = name.replaceAll("\\W", "_");
-        Optional<String> weight = text(estimator, KeyParams.WEIGHT_COL);
-        Optional<String> validation = text(estimator, KeyParams.VALIDATION_INDICATOR_COL);
-        List<Column> columns = new ArrayList<>(
-                List.of(quoted(features).as(FEATURES), quoted(label).as(LABEL)));
-        weight.ifPresent(of -> columns.add(quoted(of).as(WEIGHT)));
-        validation.ifPresent(of -> columns.add(
-                when(quoted(of), lit("validation")).otherwise(lit("train")).as(SPLIT)));
-
-        List<String> keys = new ArrayList<>(List.of(
-                "name=" + name,
-                Keys.DATA_FORMAT.name() + "=table",
-                Keys.DATA_TABLE.name() + "=" + view,
-                Keys.DATA_LABEL_COLUMN.name() + "=" + LABEL,
-                Keys.DATA_FEATURES.name() + "=[" + FEATURES + "]",
-                Keys.DATA_TEST_FRACTION.name() + "=0"));
-        boolean tablePreset = usesTablePreset(estimator);
-        if (tablePreset) {
-            keys.add(Keys.MODEL_PRESET.name() + "=" + ModelPreset.TABLE.label());
+    /**
+     * Trains and returns the finished run.
+     *
+     * @param classes whether the label's values are classes
+     */
+    static TrainedRun of(PredictorParams estimator, Dataset<?> rows, boolean classes) {
+        if (rows.isStreaming()) {
+            throw InvalidInputException.of("Invalid DataFrame to fit: a stream (expected a batch; a fitted model transforms streams)");
         }
-        if (!tablePreset || validation.isPresent()) {
-            keys.add(Keys.DATA_VALIDATION_FRACTION.name() + "=0");
-        }
-        weight.ifPresent(of -> keys.add(Keys.DATA_WEIGHT_COLUMN.name() + "=" + WEIGHT));
-        validation.ifPresent(of -> keys.add(Keys.DATA_SPLIT_COLUMN.name() + "=" + SPLIT));
-        keys.addAll(defaults);
-        keys.addAll(KeyParams.assignments(estimator));
-        Configuration configuration = ConfigurationLoader.fromText("", estimator.uid(), keys);
-
-        Dataset<Row> selected = rows.toDF().select(columns.toArray(Column[]::new));
-        boolean kept = estimator.isSet(estimator.getParam(Keys.OUTPUT_DIR.name()));
+        EstimatorFit fit = new EstimatorFit(estimator, rows, classes);
+        fit.checkLoss();
+        fit.configuration(false); // reports invalid parameters before any job runs
+        Dataset<Row> selected = fit.columns.select(rows, classes);
+        BackgroundFit.announce(fit.id);
         return GuestTraining.run(rows.sparkSession(), training -> {
-            training.register(selected, view);
-            return train(training, rows.sparkSession().sparkContext(), configuration, name, kept);
+            Dataset<Row> table = training.register(selected, fit.view);
+            boolean tiny = fit.holdsOutRows()
+                    && TaskErrors.unwrapped(() -> table.select().takeAsList(FEWEST_TO_SPLIT)).size() < FEWEST_TO_SPLIT;
+            return fit.train(training, fit.configuration(tiny));
         });
     }
 
-    /** The table preset is the default, unless the estimator names another network, its layers, or a backend that lacks the preset. */
-    private static boolean usesTablePreset(Params estimator) {
-        return text(estimator, Keys.MODEL_PRESET.name())
-                .map(ModelPreset.TABLE.label()::equals)
-                .orElseGet(() -> text(estimator, Keys.MODEL_HIDDEN.name()).isEmpty()
-                        && text(estimator, Keys.MODEL_FILE.name()).isEmpty()
-                        && !text(estimator, Keys.MODEL_BACKEND.name()).equals(Optional.of(Backend.DL4J.label())));
+    private void checkLoss() {
+        List<String> fitting = Stream.of(TrainingLoss.values())
+                .filter(loss -> loss.isOfClasses() == classes)
+                .map(TrainingLoss::label)
+                .toList();
+        text(Keys.MODEL_LOSS).filter(loss -> !fitting.contains(loss)).ifPresent(loss -> {
+            throw InvalidInputException.of("Invalid " + Keys.MODEL_LOSS.name() + ": " + loss + " (expected "
+                    + String.join(" or ", fitting)
+                    + (classes ? "; QuorumRegressor predicts numbers)" : "; QuorumClassifier predicts classes)"));
+        });
     }
 
-    private static TrainedRun train(
-            GuestTraining training, SparkContext context, Configuration configuration, String id, boolean kept)
-            throws IOException {
-        // What a command keeps for its runs goes with its configuration.
-        org.apache.hadoop.conf.Configuration hadoop =
-                new org.apache.hadoop.conf.Configuration(context.hadoopConfiguration());
-        Path output = kept
-                ? new Path(configuration.value(Keys.OUTPUT_DIR))
-                : new Path(hadoop.get("hadoop.tmp.dir"), "quorum-" + id);
-        FileSystem files = output.getFileSystem(hadoop);
+    private Configuration configuration(boolean tiny) {
+        List<String> keys = new ArrayList<>(List.of(
+                Keys.DATA_FORMAT.name() + "=table",
+                Keys.DATA_TABLE.name() + "=" + view,
+                Keys.DATA_TEST_FRACTION.name() + "=0"));
+        keys.addAll(columns.assignments());
+        if (usesTablePreset()) {
+            keys.add(Keys.MODEL_PRESET.name() + "=" + ModelPreset.TABLE.label());
+        }
+        if (tiny || !holdsOutRows()) {
+            keys.add(Keys.DATA_VALIDATION_FRACTION.name() + "=0");
+        }
+        if (!classes) {
+            keys.add(Keys.MODEL_LOSS.name() + "=" + TrainingLoss.SQUARED.label());
+        }
+        if (initialRun().isPresent()) {
+            keys.add(Keys.START_FROM.name() + "=" + initialPath());
+        }
+        keys.addAll(KeyParams.assignments(estimator));
+        return ConfigurationLoader.fromText("", estimator.uid(), keys);
+    }
+
+    /** Returns whether a share of the rows is held out for validation unless the user says otherwise. */
+    private boolean holdsOutRows() {
+        return usesTablePreset() && columns.validation().isEmpty();
+    }
+
+    /** The table preset is the default, unless the estimator names another network, its layers, or a backend that lacks the preset. */
+    private boolean usesTablePreset() {
+        return text(Keys.MODEL_PRESET)
+                .map(ModelPreset.TABLE.label()::equals)
+                .orElseGet(() -> text(Keys.MODEL_HIDDEN).isEmpty()
+                        && text(Keys.MODEL_FILE).isEmpty()
+                        && !text(Keys.MODEL_BACKEND).equals(Optional.of(Backend.DL4J.label())));
+    }
+
+    private Optional<TrainedRun> initialRun() {
+        return KeyParams.value(estimator, KeyParams.INITIAL_MODEL).map(model -> {
+            if (text(Keys.START_FROM).isPresent()) {
+                throw InvalidInputException.of("Invalid " + Keys.START_FROM.name() + ": " + text(Keys.START_FROM).get()
+                        + " (expected none, because " + KeyParams.INITIAL_MODEL + " is set)");
+            }
+            if (model instanceof QuorumClassificationModel classifier) {
+                return classifier.run();
+            }
+            if (model instanceof QuorumRegressionModel regressor) {
+                return regressor.run();
+            }
+            throw InvalidInputException.of(
+                    "Invalid " + KeyParams.INITIAL_MODEL + ": " + model + " (expected a model that Quorum has fitted)");
+        });
+    }
+
+    private Path initialPath() {
+        return new Path(temporary, "initial");
+    }
+
+    private TrainedRun train(GuestTraining training, Configuration configuration) throws IOException {
+        Path output = text(Keys.OUTPUT_DIR).isPresent() ? new Path(configuration.value(Keys.OUTPUT_DIR)) : temporary;
         try {
+            Optional<TrainedRun> initial = initialRun();
+            if (initial.isPresent()) {
+                initial.get().write(initialPath().toString(), hadoop);
+            }
             PlannedRun run = PlannedRun.check(
                     configuration, hadoop, output.toString(), id, false, Optional.empty(), new Problems());
             ExitCode end = training.launch(run);
+            if (end == ExitCode.INTERRUPTED) {
+                throw new CancellationException();
+            }
             if (end != ExitCode.DONE) {
-                throw new IllegalStateException("Training has " + end + ": "
+                throw new IllegalStateException("Training has " + end.name().toLowerCase(Locale.ROOT) + ": "
                         + run.existingDirectory().manifest().failure());
             }
             return TrainedRun.read(new Path(output, id).toString(), hadoop);
         } finally {
-            if (!kept) {
-                files.delete(output, true);
+            if (text(Keys.OUTPUT_DIR).isEmpty() || KeyParams.value(estimator, KeyParams.INITIAL_MODEL).isPresent()) {
+                temporary.getFileSystem(hadoop).delete(temporary, true);
             }
         }
     }
 
-    private static Optional<String> text(Params estimator, String param) {
-        return estimator.isSet(estimator.getParam(param))
-                ? Optional.of(
-                        String.valueOf(estimator.get(estimator.getParam(param)).get()))
-                : Optional.empty();
-    }
-
-    private static Column quoted(String name) {
-        return col("`" + name.replace("`", "``") + "`");
+    private Optional<String> text(Key<?> key) {
+        return KeyParams.text(estimator, key.name());
     }
 }

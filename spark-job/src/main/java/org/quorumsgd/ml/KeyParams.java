@@ -2,8 +2,16 @@ package org.quorumsgd.ml;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.stream.Collectors;
+import org.quorumsgd.config.EstimatorKeys;
+import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.config.Key;
+import org.quorumsgd.config.Keys;
 import java.util.List;
+import org.quorumsgd.config.NearestName;
+import java.util.Optional;
 import java.util.stream.Stream;
+
 import org.apache.spark.ml.param.BooleanParam;
 import org.apache.spark.ml.param.DoubleArrayParam;
 import org.apache.spark.ml.param.DoubleParam;
@@ -13,42 +21,49 @@ import org.apache.spark.ml.param.LongParam;
 import org.apache.spark.ml.param.Param;
 import org.apache.spark.ml.param.Params;
 import org.apache.spark.ml.param.StringArrayParam;
-import org.quorumsgd.config.InvalidInputException;
-import org.quorumsgd.config.Key;
-import org.quorumsgd.config.Keys;
 
-/** Keys of the configuration as parameters of a stage, each under its own name, such as {@code coupling.gain}. */
+/** The parameters of the estimators: their columns, and the configuration keys under their own names, such as {@code coupling.gain}. */
 final class KeyParams {
-    /** What a table or the stage itself decides, or another command takes. */
-    private static final List<String> NOT_OURS = List.of("name", "problem", "quadratic.", "simulation.", "data.");
-
-    private static final List<String> OURS = List.of(Keys.DATA_VALIDATION_FRACTION.name(), Keys.DATA_ASSIGNMENT.name());
-
-    /** Parameters that Spark ML's own estimators have under these names. */
     static final String WEIGHT_COL = "weightCol";
-
     static final String VALIDATION_INDICATOR_COL = "validationIndicatorCol";
+    static final String FEATURES_COLS = "featuresCols";
+    static final String INITIAL_MODEL = "initialModel";
 
     private KeyParams() {}
 
-    /** Fresh ones. */
-    static List<Param<?>> of(Params stage) {
-        List<Param<?>> params = new ArrayList<>();
-        params.add(new Param<String>(stage, WEIGHT_COL, "column of how much a row's loss counts in training"));
+    /** Returns the inherited parameters of a stage, followed by new ones. */
+    static Param<?>[] of(Params stage, Param<?>[] inherited) {
+        List<Param<?>> params = new ArrayList<>(List.of(inherited));
         params.add(new Param<String>(
-                stage,
-                VALIDATION_INDICATOR_COL,
-                "column that is true for rows to validate on, which are not trained on"));
-        for (Key<?> key : Keys.all()) {
-            if (OURS.contains(key.name()) || NOT_OURS.stream().noneMatch(key.name()::startsWith)) {
-                params.add(param(stage, key));
-            }
+                stage, VALIDATION_INDICATOR_COL, "Boolean column that is true for the validation rows, which are not trained on."));
+        params.add(new StringArrayParam(
+                stage, FEATURES_COLS, "Feature columns of any type, instead of featuresCol; * matches any letters, and ! excludes."));
+        params.add(new InitialModel(stage));
+        EstimatorKeys.all().forEach(key -> params.add(param(stage, key)));
+        return params.toArray(Param<?>[]::new);
+    }
+
+    static Param<String> weightCol(Params stage) {
+        return new Param<>(stage, WEIGHT_COL, "Column of example weights for the training loss.");
+    }
+
+    private static final class InitialModel extends Param<Object> {
+        private static final long serialVersionUID = 1L;
+
+        InitialModel(Params stage) {
+            super(stage, INITIAL_MODEL, "Warm start: a fitted model to continue from.");
         }
-        return params;
+
+        @Override
+        public String jsonEncode(Object model) {
+            throw InvalidInputException.of("Invalid " + INITIAL_MODEL
+                    + " of an estimator that is saved: a model in memory (expected none; save the model and set "
+                    + Keys.START_FROM.name() + " to its path)");
+        }
     }
 
     private static Param<?> param(Params stage, Key<?> key) {
-        String doc = key.text() + " (" + key.expected() + ")";
+        String doc = EstimatorKeys.help(key);
         return switch (key.kind()) {
             case NUMBER -> new DoubleParam(stage, key.name(), doc);
             case INTEGER -> new IntParam(stage, key.name(), doc);
@@ -61,13 +76,23 @@ final class KeyParams {
         };
     }
 
-    /** Sets a key, with whole numbers taken for any kind of number. */
-    static void set(Params stage, String key, Object value) {
-        if (!stage.hasParam(key)) {
-            throw InvalidInputException.of("Invalid parameter: " + key + " (expected a key of the configuration that "
-                    + stage.uid() + " takes)");
+    /** Makes the defaults visible. A fit passes on only the keys that are set, so that the others can adapt to them. */
+    static void showDefaults(Params stage) {
+        for (Key<?> key : EstimatorKeys.all()) {
+            Param<Object> param = stage.getParam(key.name());
+            EstimatorKeys.defaultOf(key).ifPresent(value -> stage.setDefault(param, converted(param, value)));
         }
-        stage.set(stage.getParam(key), converted(stage.getParam(key), value));
+    }
+
+    /** Sets a parameter by its name. Whole numbers are accepted for any number, and lists for arrays. */
+    static void set(Params stage, String name, Object value) {
+        if (!stage.hasParam(name)) {
+            List<String> names = Stream.of(stage.params()).map(Param::name).toList();
+            throw InvalidInputException.of("Invalid parameter: " + name + " (expected a key of the configuration that "
+                    + stage.uid() + " takes"
+                    + NearestName.to(name, names).map(near -> "; did you mean " + near + "?").orElse("") + ")");
+        }
+        stage.set(stage.getParam(name), converted(stage.getParam(name), value));
     }
 
     private static Object converted(Param<?> param, Object value) {
@@ -80,6 +105,9 @@ final class KeyParams {
             }
         }
         if (value instanceof List<?> list) {
+            if (param instanceof StringArrayParam) {
+                return list.stream().map(String::valueOf).toArray(String[]::new);
+            }
             Stream<Number> numbers = list.stream().map(Number.class::cast);
             return param instanceof IntArrayParam
                     ? numbers.mapToInt(Number::intValue).toArray()
@@ -88,22 +116,36 @@ final class KeyParams {
         return value;
     }
 
-    /** What has been set, each {@code KEY=VALUE}. */
-    static List<String> assignments(Params stage) {
-        List<String> set = new ArrayList<>();
-        for (Key<?> key : Keys.all()) {
-            if (stage.hasParam(key.name()) && stage.isSet(stage.getParam(key.name()))) {
-                set.add(key.name() + "="
-                        + text(stage.get(stage.getParam(key.name())).get()));
-            }
-        }
-        return set;
+    /** Returns the value of a parameter if it has been set. */
+    static Optional<Object> value(Params stage, String name) {
+        Param<Object> param = stage.getParam(name);
+        return stage.isSet(param) ? Optional.of(stage.getOrDefault(param)) : Optional.empty();
     }
 
-    private static String text(Object value) {
+    /** Returns the value of a parameter as text if it has been set and is not empty. */
+    static Optional<String> text(Params stage, String name) {
+        return value(stage, name).map(KeyParams::written).filter(text -> !text.isEmpty());
+    }
+
+    /** Returns the keys that have been set, each as {@code KEY=VALUE}. */
+    static List<String> assignments(Params stage) {
+        return EstimatorKeys.all().stream()
+                .flatMap(key -> value(stage, key.name()).map(value -> key.name() + "=" + written(value)).stream())
+                .toList();
+    }
+
+    /** Writes a value as {@code --set} reads it. */
+    static String written(Object value) {
         if (value instanceof double[] numbers) {
             return Arrays.toString(numbers);
         }
+        if (value instanceof String[] texts) {
+            return Stream.of(texts).map(KeyParams::quoted).collect(Collectors.joining(", ", "[", "]"));
+        }
         return value instanceof int[] numbers ? Arrays.toString(numbers) : String.valueOf(value);
+    }
+
+    static String quoted(String text) {
+        return com.fasterxml.jackson.databind.node.TextNode.valueOf(text).toString();
     }
 }

@@ -1,11 +1,16 @@
 package org.quorumsgd.ml;
 
+import org.quorumsgd.run.EvaluationReport;
+import java.util.Optional;
+import org.apache.spark.sql.types.StructField;
+
 import java.util.Arrays;
 import java.util.List;
 import org.apache.spark.ml.classification.ProbabilisticClassificationModel;
 import org.apache.spark.ml.linalg.DenseVector;
 import org.apache.spark.ml.linalg.Vector;
 import org.apache.spark.ml.linalg.Vectors;
+import org.apache.spark.ml.param.Param;
 import org.apache.spark.ml.param.ParamMap;
 import org.apache.spark.ml.util.MLReader;
 import org.apache.spark.ml.util.MLWritable;
@@ -19,13 +24,24 @@ import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.run.Summary;
 import org.quorumsgd.score.OutputColumns;
 
-/** A classifier that {@link QuorumClassifier} has trained. Its raw predictions are logarithms of probabilities. */
+/** A classifier that {@link QuorumClassifier} has trained. Predictions are labels as they were in training, with numbers as doubles. Raw
+ * predictions are logarithms of probabilities. */
 public final class QuorumClassificationModel extends ProbabilisticClassificationModel<Vector, QuorumClassificationModel>
         implements MLWritable {
     private static final long serialVersionUID = 1L;
 
     private @Nullable String uid; // no initializer: Spark's constructors ask for it before this class's fields are made
     private final TrainedRun run;
+    private final ClassLabels labels;
+
+    /**
+     * Spark Connect lists only models that declare this constructor, and never calls it.
+     *
+     * @throws UnsupportedOperationException always; a model comes from {@code fit} or {@link #load}
+     */
+    public QuorumClassificationModel() {
+        this("", TrainedRun.none());
+    }
 
     QuorumClassificationModel(String uid, TrainedRun run) {
         this(StageUid.give(uid), run);
@@ -34,6 +50,7 @@ public final class QuorumClassificationModel extends ProbabilisticClassification
     private QuorumClassificationModel(StageUid.Waiting uid, TrainedRun run) {
         super();
         this.run = run;
+        this.labels = new ClassLabels(run.model().classes(), run.labelType());
     }
 
     @Override
@@ -44,62 +61,92 @@ public final class QuorumClassificationModel extends ProbabilisticClassification
         return uid;
     }
 
-    /** How the training went: errors, losses, spread, the hash of the parameters. */
+    @Override
+    public Param<?>[] params() {
+        return Description.addedTo(this, super.params());
+    }
+
+    TrainedRun run() {
+        return run;
+    }
+
+    private Transformation transformation() {
+        return new Transformation(run, getFeaturesCol());
+    }
+
+    /** Returns the names that the feature columns had in training. */
+    public List<String> featureNames() {
+        return run.featureNames();
+    }
+
+    /** Returns the metrics, curves and feature importance on the held-out rows; nothing if the fit had none. */
+    public Optional<EvaluationReport> evaluation() {
+        return run.evaluation();
+    }
+
+    /** Returns the final losses and the hash of the parameters. */
     public Summary summary() {
         return run.summary();
     }
 
-    /** The same as the run's {@code summary.json} has it. */
+    /** Returns the text of the run's {@code summary.json}. */
     public String summaryJson() {
         return run.summaryJson();
     }
 
-    /** Curves of the training, a row a round. */
+    /** Returns the training history, with one row per logged round. */
     public Dataset<Row> rounds() {
         return run.rounds();
     }
 
-    /** One more than the largest label that was trained on. */
+    /**
+     * Returns the label of each place in a probability vector, as a double, boolean, text, local date or instant. If all labels are whole
+     * numbers from 0 to 9,999, each is its own place.
+     */
+    public List<Object> classes() {
+        return labels.labels();
+    }
+
+    /** Returns the length of a probability vector. */
     @Override
     public int numClasses() {
-        return Arrays.stream(places()).max().orElse(0) + 1;
-    }
-
-    /** The label of each output: one that no training row had has no output. */
-    private int[] places() {
-        return run.model().classes().stream().mapToInt(Integer::parseInt).toArray();
-    }
-
-    private static float[] byClass(float[] outputs, int[] places) {
-        if (places[places.length - 1] == outputs.length - 1) {
-            return outputs;
-        }
-        float[] all = new float[places[places.length - 1] + 1];
-        for (int i = 0; i < outputs.length; i++) {
-            all[places[i]] = outputs[i];
-        }
-        return all;
+        return labels.size();
     }
 
     @Override
     public int numFeatures() {
-        return Transformation.numFeatures(run.model());
+        return transformation().numFeatures();
+    }
+
+    @Override
+    public StructType transformSchema(StructType schema) {
+        return transformation().schema(schema, fields());
+    }
+
+    private List<StructField> fields() {
+        return List.of(
+                Schemas.vector(getRawPredictionCol(), getRawPredictionCol().isEmpty() ? -1 : numClasses()),
+                Schemas.vector(getProbabilityCol(), getProbabilityCol().isEmpty() ? -1 : numClasses()),
+                labels.field(getPredictionCol()));
     }
 
     @Override
     public Dataset<Row> transform(Dataset<?> rows) {
-        StructType schema = transformSchema(rows.schema());
+        return Description.of(this, run, rows.sparkSession()).orElseGet(() -> transformation().apply(rows, fields(), outputColumns()));
+    }
+
+    private OutputColumns outputColumns() {
         boolean raw = !getRawPredictionCol().isEmpty();
         boolean probability = !getProbabilityCol().isEmpty();
         boolean prediction = !getPredictionCol().isEmpty();
         double[] thresholds = isDefined(thresholds()) ? getThresholds() : new double[0];
-        int[] places = places();
+        ClassLabels known = labels; // the tasks must not capture this model
         if (thresholds.length > 0 && thresholds.length != numClasses()) {
             throw InvalidInputException.of("Invalid thresholds: " + Arrays.toString(thresholds)
                     + " (expected one for each of the " + numClasses() + " classes)");
         }
-        OutputColumns columns = (model, given, values) -> {
-            float[] outputs = byClass(given, places);
+        return (model, given, values) -> {
+            float[] outputs = known.arrange(given);
             int next = 0;
             if (raw) {
                 values[next++] = Transformation.vector(logarithms(outputs));
@@ -108,11 +155,10 @@ public final class QuorumClassificationModel extends ProbabilisticClassification
                 values[next++] = Transformation.vector(doubles(outputs));
             }
             if (prediction) {
-                values[next] = (double) predicted(outputs, thresholds);
+                int place = predicted(outputs, thresholds);
+                values[next] = place < 0 ? null : known.value(place);
             }
         };
-        List<String> names = List.of(getRawPredictionCol(), getProbabilityCol(), getPredictionCol());
-        return Transformation.of(rows, run.model(), getFeaturesCol(), schema, names, columns);
     }
 
     /** The class with the largest ratio of probability and threshold, as Spark ML has it. */
@@ -145,10 +191,16 @@ public final class QuorumClassificationModel extends ProbabilisticClassification
         return logarithms;
     }
 
-    /** Of one row; a table goes through {@link #transform}, many rows at a time. */
+    /** Applies the model to one row; {@link #transform} is much faster for many. */
     @Override
     public Vector predictRaw(Vector features) {
-        return Vectors.dense(logarithms(byClass(Transformation.outputs(run.model(), features), places())));
+        return Vectors.dense(logarithms(labels.arrange(transformation().outputs(features))));
+    }
+
+    /** Returns the predicted label if labels are numbers, and otherwise its place in {@link #classes}. */
+    @Override
+    public double predict(Vector features) {
+        return labels.number((int) super.predict(features));
     }
 
     @Override
@@ -177,7 +229,7 @@ public final class QuorumClassificationModel extends ProbabilisticClassification
         return new TrainedRunIo.Writer(this, run);
     }
 
-    /** Reads what {@link #write} has written. */
+    /** Returns a reader of saved models and of the directories of finished runs. */
     public static MLReader<QuorumClassificationModel> read() {
         return new TrainedRunIo.Reader<>(QuorumClassificationModel.class, QuorumClassificationModel::new);
     }

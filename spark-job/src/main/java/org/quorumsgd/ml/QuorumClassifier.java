@@ -1,5 +1,7 @@
 package org.quorumsgd.ml;
 
+import org.apache.spark.sql.types.StructType;
+
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
@@ -7,6 +9,7 @@ import org.apache.spark.ml.classification.ProbabilisticClassifier;
 import org.apache.spark.ml.linalg.Vector;
 import org.apache.spark.ml.param.Param;
 import org.apache.spark.ml.param.ParamMap;
+import org.apache.spark.ml.param.shared.HasWeightCol;
 import org.apache.spark.ml.util.DefaultParamsReader;
 import org.apache.spark.ml.util.DefaultParamsWritable;
 import org.apache.spark.ml.util.MLReader;
@@ -14,17 +17,17 @@ import org.apache.spark.sql.Dataset;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A classifier whose coupled agents are trained where the rows are:
+ * Trains a neural network for classification on a DataFrame:
  *
  * <pre>
- *   new QuorumClassifier().setFeaturesCol("features").setLabelCol("label").option("agents", 4).option("coupling.gain", 2).fit(rows)
+ *   new QuorumClassifier().setFeaturesCols("age", "plan").setLabelCol("churn").option("agents", 8).fit(rows)
  * </pre>
  *
- * <p>Every key of the configuration that decides how agents learn is a parameter under its own name. The loop is that of
- * {@code quorum train}: the same rows, keys and seed give the same bits.
+ * <p>The features are one vector or array column, or several columns of numbers, text, dates and arrays. Every configuration key that
+ * controls training is a parameter under its own name. The same rows, keys and seed give the same model as {@code quorum train}.
  */
 public final class QuorumClassifier extends ProbabilisticClassifier<Vector, QuorumClassifier, QuorumClassificationModel>
-        implements DefaultParamsWritable {
+        implements DefaultParamsWritable, HasWeightCol {
     private static final long serialVersionUID = 1L;
 
     // No initializers: Spark's constructors ask for both before this class's own fields are made.
@@ -41,6 +44,7 @@ public final class QuorumClassifier extends ProbabilisticClassifier<Vector, Quor
 
     private QuorumClassifier(StageUid.Waiting uid) {
         super();
+        KeyParams.showDefaults(this);
     }
 
     @Override
@@ -54,18 +58,37 @@ public final class QuorumClassifier extends ProbabilisticClassifier<Vector, Quor
     @Override
     public Param<?>[] params() {
         if (all == null) {
-            all = Stream.concat(Arrays.stream(super.params()), KeyParams.of(this).stream())
-                    .toArray(Param<?>[]::new);
+            all = KeyParams.of(this, super.params());
         }
         return all;
     }
 
-    /** Column of how much a row's loss counts in training. */
+    @Override
+    public Param<String> weightCol() {
+        return KeyParams.weightCol(this);
+    }
+
+    /** Scala's traits initialize their fields through such a method; Java classes have no use for it. */
+    @Override
+    public void org$apache$spark$ml$param$shared$HasWeightCol$_setter_$weightCol_$eq(Param<String> param) {}
+
+    /** Sets several feature columns instead of {@code featuresCol}. In a name, {@code *} matches any letters and {@code !} excludes. */
+    public QuorumClassifier setFeaturesCols(String... names) {
+        clear(featuresCol());
+        return option(KeyParams.FEATURES_COLS, names.clone());
+    }
+
+    /** Continues from a fitted model (warm start). The key {@code start.from} does the same for a saved one. */
+    public QuorumClassifier setInitialModel(QuorumClassificationModel model) {
+        return option(KeyParams.INITIAL_MODEL, model);
+    }
+
+    /** Sets the column of example weights for the training loss. */
     public QuorumClassifier setWeightCol(String name) {
         return option(KeyParams.WEIGHT_COL, name);
     }
 
-    /** Column that is true for rows to validate on; they are not trained on. */
+    /** Sets the boolean column that is true for the validation rows, which are not trained on. */
     public QuorumClassifier setValidationIndicatorCol(String name) {
         return option(KeyParams.VALIDATION_INDICATOR_COL, name);
     }
@@ -76,15 +99,24 @@ public final class QuorumClassifier extends ProbabilisticClassifier<Vector, Quor
         return this;
     }
 
-    /** The parameter of a key, for grids of values. */
+    /** Returns the parameter of a key, for a {@code ParamGridBuilder}. */
     public Param<?> key(String name) {
         return getParam(name);
     }
 
     @Override
+    public StructType transformSchema(StructType schema) {
+        
+        return Schemas.append(schema, List.of(
+                Schemas.vector(getRawPredictionCol(), -1),
+                Schemas.vector(getProbabilityCol(), -1),
+                ClassLabels.field(getPredictionCol(), FitColumns.of(this, schema).labelType(schema))));
+    }
+
+    @Override
     public QuorumClassificationModel train(Dataset<?> rows) {
-        TrainedRun run = EstimatorFit.of(this, rows, getFeaturesCol(), getLabelCol(), List.of());
-        return new QuorumClassificationModel(uid(), run);
+        TrainedRun run = EstimatorFit.of(this, rows, true);
+        return run.namingFeatures(new QuorumClassificationModel(uid(), run));
     }
 
     @Override

@@ -1,7 +1,15 @@
 package org.quorumsgd.ml;
 
+import org.quorumsgd.reading.ColumnType;
+import org.quorumsgd.run.EvaluationReport;
+import java.util.Optional;
+import org.apache.spark.sql.types.StructField;
+import org.apache.spark.sql.types.StructType;
+
 import java.util.List;
 import org.apache.spark.ml.linalg.Vector;
+import org.apache.spark.ml.attribute.NumericAttribute;
+import org.apache.spark.ml.param.Param;
 import org.apache.spark.ml.param.ParamMap;
 import org.apache.spark.ml.regression.RegressionModel;
 import org.apache.spark.ml.util.MLReader;
@@ -13,12 +21,21 @@ import org.jspecify.annotations.Nullable;
 import org.quorumsgd.run.Summary;
 import org.quorumsgd.score.OutputColumns;
 
-/** What {@link QuorumRegressor} has trained. */
+/** A regression model that {@link QuorumRegressor} has trained. */
 public final class QuorumRegressionModel extends RegressionModel<Vector, QuorumRegressionModel> implements MLWritable {
     private static final long serialVersionUID = 1L;
 
     private @Nullable String uid; // no initializer: Spark's constructors ask for it before this class's fields are made
     private final TrainedRun run;
+
+    /**
+     * Spark Connect lists only models that declare this constructor, and never calls it.
+     *
+     * @throws UnsupportedOperationException always; a model comes from {@code fit} or {@link #load}
+     */
+    public QuorumRegressionModel() {
+        this("", TrainedRun.none());
+    }
 
     QuorumRegressionModel(String uid, TrainedRun run) {
         this(StageUid.give(uid), run);
@@ -37,41 +54,67 @@ public final class QuorumRegressionModel extends RegressionModel<Vector, QuorumR
         return uid;
     }
 
-    /** How the training went: losses, spread, the hash of the parameters. */
+    @Override
+    public Param<?>[] params() {
+        return Description.addedTo(this, super.params());
+    }
+
+    TrainedRun run() {
+        return run;
+    }
+
+    private Transformation transformation() {
+        return new Transformation(run, getFeaturesCol());
+    }
+
+    /** Returns the names that the feature columns had in training. */
+    public List<String> featureNames() {
+        return run.featureNames();
+    }
+
+    /** Returns the metrics, curves and feature importance on the held-out rows; nothing if the fit had none. */
+    public Optional<EvaluationReport> evaluation() {
+        return run.evaluation();
+    }
+
+    /** Returns the final losses and the hash of the parameters. */
     public Summary summary() {
         return run.summary();
     }
 
-    /** The same as the run's {@code summary.json} has it. */
+    /** Returns the text of the run's {@code summary.json}. */
     public String summaryJson() {
         return run.summaryJson();
     }
 
-    /** Curves of the training, a row a round. */
+    /** Returns the training history, with one row per logged round. */
     public Dataset<Row> rounds() {
         return run.rounds();
     }
 
     @Override
     public int numFeatures() {
-        return Transformation.numFeatures(run.model());
+        return transformation().numFeatures();
+    }
+
+    @Override
+    public StructType transformSchema(StructType schema) {
+        return transformation().schema(schema, fields());
+    }
+
+    private List<StructField> fields() {
+        return List.of(getPredictionCol().isEmpty() ? ClassLabels.field("", ColumnType.NUMBER) : NumericAttribute.defaultAttr().withName(getPredictionCol()).toStructField());
     }
 
     @Override
     public Dataset<Row> transform(Dataset<?> rows) {
-        return Transformation.of(
-                rows,
-                run.model(),
-                getFeaturesCol(),
-                transformSchema(rows.schema()),
-                List.of(getPredictionCol()),
-                OutputColumns.regression());
+        return Description.of(this, run, rows.sparkSession()).orElseGet(() -> transformation().apply(rows, fields(), OutputColumns.regression()));
     }
 
-    /** Of one row; a table goes through {@link #transform}, many rows at a time. */
+    /** Applies the model to one row; {@link #transform} is much faster for many. */
     @Override
     public double predict(Vector features) {
-        return run.model().prediction(Transformation.outputs(run.model(), features)[0]);
+        return run.model().prediction(transformation().outputs(features)[0]);
     }
 
     @Override
@@ -84,7 +127,7 @@ public final class QuorumRegressionModel extends RegressionModel<Vector, QuorumR
         return new TrainedRunIo.Writer(this, run);
     }
 
-    /** Reads what {@link #write} has written. */
+    /** Returns a reader of saved models and of the directories of finished runs. */
     public static MLReader<QuorumRegressionModel> read() {
         return new TrainedRunIo.Reader<>(QuorumRegressionModel.class, QuorumRegressionModel::new);
     }

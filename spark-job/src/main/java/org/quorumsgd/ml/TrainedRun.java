@@ -1,5 +1,16 @@
 package org.quorumsgd.ml;
 
+import org.quorumsgd.reading.ColumnReading;
+import org.quorumsgd.reading.ColumnType;
+import org.quorumsgd.run.EvaluationReport;
+import org.quorumsgd.config.Keys;
+import org.quorumsgd.model.ModelInput;
+import org.jspecify.annotations.Nullable;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.quorumsgd.reading.TableReading;
+
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.Serializable;
@@ -12,6 +23,7 @@ import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
+import org.apache.spark.ml.PredictionModel;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Encoders;
 import org.apache.spark.sql.Row;
@@ -23,20 +35,23 @@ import org.quorumsgd.run.Summary;
 /**
  * A finished run in memory: its model, and the files that it takes to have it again, which are those of a run directory.
  *
+ * @param reading how its table was read; null for images, and for runs of versions that did not record it
+ * @param imageColumn where a model of images finds them by default
  * @param files name to content
  */
-record TrainedRun(TrainedModel model, Map<String, byte[]> files) implements Serializable {
+record TrainedRun(TrainedModel model, @Nullable TableReading reading, String imageColumn, Map<String, byte[]> files) implements Serializable {
     private static final String SUMMARY = "summary.json";
     private static final String ROUNDS = "rounds.csv";
+    private static final Pattern NUMBER = Pattern.compile("-?(0|[1-9]\\d*)(\\.\\d+(E-?\\d+)?)?");
 
     TrainedRun {
         files = Collections.unmodifiableMap(new TreeMap<>(files));
     }
 
-    /** Reads a run directory. */
+    /** Reads a run directory, or the run of a saved model. */
     static TrainedRun read(String directory, Configuration hadoop) throws IOException {
-        TrainedModel model = SavedRun.open(directory, hadoop, List.of()).model();
-        Path path = new Path(directory);
+        SavedRun saved = SavedRun.open(directory, hadoop, List.of());
+        Path path = new Path(saved.directory().path());
         FileSystem system = path.getFileSystem(hadoop);
         Map<String, byte[]> files = new TreeMap<>();
         for (FileStatus file : system.listStatus(path)) {
@@ -46,7 +61,11 @@ record TrainedRun(TrainedModel model, Map<String, byte[]> files) implements Seri
                 }
             }
         }
-        return new TrainedRun(model, files);
+        return new TrainedRun(saved.model(), saved.reading().orElse(null), saved.configuration().value(Keys.DATA_IMAGE_COLUMN), files);
+    }
+
+    static TrainedRun none() {
+        throw new UnsupportedOperationException("A model comes from fit or load");
     }
 
     /** Writes a run directory. */
@@ -58,6 +77,40 @@ record TrainedRun(TrainedModel model, Map<String, byte[]> files) implements Seri
                 out.write(file.getValue());
             }
         }
+    }
+
+    /** Returns the names of the feature columns in training. */
+    List<String> featureNames() {
+        return model.input() instanceof ModelInput.Columns table
+                ? table.preparation().columns().stream().map(column -> column.name()).distinct().toList()
+                : List.of(imageColumn);
+    }
+
+    Optional<String> labelName() {
+        return model.input() instanceof ModelInput.Columns table ? Optional.of(table.preparation().label()) : Optional.empty();
+    }
+
+    /** Returns the type that the label had in training. A run that has not recorded it is judged by the names of its classes. */
+    ColumnType labelType() {
+        return Stream.ofNullable(reading)
+                .flatMap(known -> known.columns().stream())
+                .filter(column -> labelName().equals(Optional.of(column.name())))
+                .map(ColumnReading::type)
+                .findFirst()
+                .orElseGet(() -> model.classes().stream().allMatch(NUMBER.asMatchPredicate()) ? ColumnType.NUMBER : ColumnType.TEXT);
+    }
+
+    /** Makes a model of one feature column read that column. */
+    <M extends PredictionModel<?, M>> M namingFeatures(M fitted) {
+        return featureNames().size() == 1 && !featureNames().get(0).equals(fitted.getFeaturesCol())
+                ? fitted.setFeaturesCol(featureNames().get(0))
+                : fitted;
+    }
+
+    /** Returns the metrics, curves and feature importance on the held-out rows, if the run had any. */
+    Optional<EvaluationReport> evaluation() {
+        return Optional.ofNullable(files.get(EvaluationReport.FILE))
+                .map(json -> EvaluationReport.fromJson(EvaluationReport.FILE, json));
     }
 
     String summaryJson() {

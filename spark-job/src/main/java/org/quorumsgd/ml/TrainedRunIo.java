@@ -1,9 +1,14 @@
 package org.quorumsgd.ml;
 
+import org.quorumsgd.files.HadoopDirectory;
+import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.model.SavedRun;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.function.BiFunction;
 import org.apache.hadoop.fs.Path;
+import org.apache.spark.ml.PredictionModel;
 import org.apache.spark.ml.param.Params;
 import org.apache.spark.ml.util.DefaultParamsReader;
 import org.apache.spark.ml.util.DefaultParamsWriter;
@@ -13,8 +18,6 @@ import scala.Option;
 
 /** Saves models as Spark ML does, parameters in {@code metadata}, and beside them their run, in {@code run}. */
 final class TrainedRunIo {
-    private static final String RUN = "run";
-
     private TrainedRunIo() {}
 
     static final class Writer extends MLWriter {
@@ -30,14 +33,15 @@ final class TrainedRunIo {
         public void saveImpl(String path) {
             DefaultParamsWriter.saveMetadata(model, path, sc(), Option.empty(), Option.empty());
             try {
-                run.write(new Path(path, RUN).toString(), sc().hadoopConfiguration());
+                run.write(new Path(path, SavedRun.IN_STAGE).toString(), sc().hadoopConfiguration());
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
         }
     }
 
-    static final class Reader<M extends Params> extends MLReader<M> {
+    /** Reads a saved model, or the directory of a finished run. */
+    static final class Reader<M extends PredictionModel<?, M>> extends MLReader<M> {
         private final Class<M> type;
         private final BiFunction<String, TrainedRun, M> maker;
 
@@ -48,9 +52,19 @@ final class TrainedRunIo {
 
         @Override
         public M load(String path) {
-            DefaultParamsReader.Metadata metadata = DefaultParamsReader.loadMetadata(path, sc(), type.getName());
             try {
-                TrainedRun run = TrainedRun.read(new Path(path, RUN).toString(), sc().hadoopConfiguration());
+                TrainedRun run = TrainedRun.read(path, sc().hadoopConfiguration());
+                boolean classes = !run.model().classes().isEmpty();
+                if (classes != (type == QuorumClassificationModel.class)) {
+                    throw InvalidInputException.of("Invalid model: " + path + " (expected a " + type.getSimpleName() + "; load this one with "
+                            + (classes ? QuorumClassificationModel.class : QuorumRegressionModel.class).getSimpleName() + ")");
+                }
+                if (HadoopDirectory.of(sc().hadoopConfiguration(), path).has("manifest.json")) {
+                    M model = run.namingFeatures(maker.apply(StageUid.random("quorumModel"), run));
+                    run.labelName().ifPresent(label -> model.set(model.labelCol(), label));
+                    return model;
+                }
+                DefaultParamsReader.Metadata metadata = DefaultParamsReader.loadMetadata(path, sc(), type.getName());
                 M model = maker.apply(metadata.uid(), run);
                 metadata.getAndSetParams(model, Option.empty());
                 return model;

@@ -1,68 +1,160 @@
 package org.quorumsgd.ml;
 
-import java.util.List;
-import org.apache.spark.sql.Column;
+import java.util.ArrayList;
+import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.Dataset;
-import org.apache.spark.sql.Row;
+import java.util.stream.IntStream;
 import org.apache.spark.sql.catalyst.InternalRow;
-import org.apache.spark.sql.catalyst.expressions.GenericInternalRow;
-import org.apache.spark.sql.catalyst.expressions.UnsafeArrayData;
-import org.apache.spark.sql.functions;
+import org.quorumsgd.config.InvalidInputException;
+import java.util.List;
+import org.quorumsgd.score.ModelColumns;
+import org.quorumsgd.model.ModelInput;
+import org.jspecify.annotations.Nullable;
+import org.quorumsgd.score.OutputColumns;
+import org.quorumsgd.features.Preprocessing;
+import org.quorumsgd.config.Problems;
+import org.quorumsgd.score.RowScoring;
+import java.util.stream.Stream;
 import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
-import org.jspecify.annotations.Nullable;
+import org.quorumsgd.reading.TableReading;
 import org.quorumsgd.features.Transform;
-import org.quorumsgd.model.ModelInput;
-import org.quorumsgd.model.TrainedModel;
-import org.quorumsgd.score.ModelColumns;
-import org.quorumsgd.score.Names;
-import org.quorumsgd.score.OutputColumns;
-import org.quorumsgd.score.RowScoring;
+import java.util.function.UnaryOperator;
 
-/** What the {@code transform} methods of the models share. */
-final class Transformation {
+import org.apache.spark.ml.linalg.SQLDataTypes;
+import org.apache.spark.ml.linalg.Vector;
+import org.apache.spark.ml.linalg.VectorUDT;
+import org.apache.spark.sql.Column;
+import org.apache.spark.sql.functions;
+import org.apache.spark.sql.Row;
+import org.apache.spark.sql.catalyst.expressions.GenericInternalRow;
+import org.apache.spark.sql.catalyst.expressions.UnsafeArrayData;
+import org.quorumsgd.features.Column.Kind;
+
+/**
+ * How a model reads its features. A model of one column reads {@code featuresCol}, and a model of several finds them by the names that
+ * they had in training.
+ */
+record Transformation(TrainedRun run, String featuresCol) {
     private static final byte DENSE = 1;
+    private static final String CONVERTED = "_quorum_feature_";
 
-    private Transformation() {}
+    /** Returns the names of the columns to read. */
+    private List<String> sources() {
+        List<String> trained = run.featureNames();
+        return trained.size() == 1 ? List.of(featuresCol) : trained;
+    }
 
     /**
-     * Appends a model's columns to rows whose features are a vector.
+     * Returns the schema with the model's columns appended.
      *
-     * @param schema the schema of the result
-     * @param names the added columns; one with an empty name is left out, as in Spark ML
+     * @throws InvalidInputException if a feature column is missing
      */
-    static Dataset<Row> of(
-            Dataset<?> rows,
-            TrainedModel model,
-            String features,
-            StructType schema,
-            List<String> names,
-            OutputColumns outputs) {
-        List<StructField> added = names.stream()
-                .filter(name -> !name.isEmpty())
-                .map(schema::apply)
-                .toList();
+    StructType schema(StructType schema, List<StructField> added) {
+        Problems problems = new Problems();
+        sources().forEach(name -> Schemas.require(schema, name, "feature column", problems));
+        problems.throwIfAny();
+        return Schemas.append(schema, added);
+    }
+
+    /** Appends the model's columns to the rows. */
+    Dataset<Row> apply(Dataset<?> rows, List<StructField> fields, OutputColumns outputs) {
+        StructType schema = rows.schema();
+        schema(schema, fields);
+        List<StructField> added = Schemas.named(fields);
         if (added.isEmpty()) {
             return rows.toDF();
         }
-        Column vectors = List.of(rows.columns()).contains(features) ? Names.column(features) : functions.col(features);
-        return RowScoring.append(rows, model, ModelColumns.ofVectors(vectors, features), added, outputs);
+        if (sources().size() == 1 && takesVectors() && typeOf(schema, featuresCol).equals(SQLDataTypes.VectorType())) {
+            ModelColumns vectors = ModelColumns.ofVectors(Schemas.column(schema, featuresCol), featuresCol);
+            return RowScoring.append(rows, run.model(), vectors, added, outputs);
+        }
+        if (run.model().input() instanceof ModelInput.Columns table) {
+            return ofTable(rows, table.preparation(), added, outputs);
+        }
+        return RowScoring.append(rows, run.model(), ModelColumns.ofRecords(schema, featuresCol), added, outputs);
+    }
+
+    private static DataType typeOf(StructType schema, String name) {
+        return Schemas.find(schema, name).orElseThrow().dataType();
+    }
+
+    /** Converts the features as {@code score} does, into temporary columns, so that the rows keep their own. */
+    private Dataset<Row> ofTable(Dataset<?> rows, Preprocessing trained, List<StructField> added, OutputColumns outputs) {
+        List<String> names = run.featureNames();
+        List<String> sources = sources();
+        List<Column> converted = new ArrayList<>();
+        for (int i = 0; i < names.size(); i++) {
+            converted.add(converted(rows.schema(), sources.get(i), names.get(i)));
+        }
+        // Columns of the wrong type are reported under their own names.
+        ModelColumns.ofTable(rows.select(converted.toArray(Column[]::new)).toDF(names.toArray(String[]::new)).schema(), trained);
+
+        String[] temporary = IntStream.range(0, names.size()).mapToObj(i -> CONVERTED + i).toArray(String[]::new);
+        Dataset<Row> extended = rows.select(Stream.concat(
+                        Stream.of(functions.col("*")),
+                        IntStream.range(0, names.size()).mapToObj(i -> converted.get(i).as(temporary[i])))
+                .toArray(Column[]::new));
+        ModelColumns features =
+                ModelColumns.ofTable(extended.schema(), renamed(trained, name -> temporary[names.indexOf(name)]));
+        return RowScoring.append(extended, run.model(), features, added, outputs).drop(temporary);
+    }
+
+    private Column converted(StructType schema, String source, String name) {
+        TableReading reading = run.reading();
+        boolean asInTraining = source.equals(name) && Stream.of(schema.fieldNames()).anyMatch(name::equalsIgnoreCase);
+        return reading != null && asInTraining ? reading.column(schema, name) : Schemas.column(schema, source);
+    }
+
+    private static Preprocessing renamed(Preprocessing trained, UnaryOperator<String> name) {
+        return new Preprocessing(
+                trained.loss(),
+                trained.label(),
+                trained.classes(),
+                trained.targetMean(),
+                trained.targetDeviation(),
+                trained.columns().stream()
+                        .map(column -> new org.quorumsgd.features.Column(
+                                name.apply(column.name()),
+                                column.kind(),
+                                column.numbers(),
+                                column.categories(),
+                                column.pooledShare(),
+                                column.minimum(),
+                                column.maximum(),
+                                column.transform()))
+                        .toList());
+    }
+
+    /** Returns whether one vector can hold all features of a row. */
+    private boolean takesVectors() {
+        if (!(run.model().input() instanceof ModelInput.Columns table)) {
+            return true;
+        }
+        List<Kind> kinds = table.preparation().columns().stream().map(column -> column.kind()).toList();
+        return kinds.equals(List.of(Kind.SPARSE)) || List.of(Kind.NUMBER, Kind.NUMBERS).containsAll(kinds);
     }
 
     /** Returns what the network gives for one vector. */
-    static float[] outputs(TrainedModel model, org.apache.spark.ml.linalg.Vector features) {
-        InternalRow row =
-                new GenericInternalRow(new Object[] {new org.apache.spark.ml.linalg.VectorUDT().serialize(features)});
-        return model.outputs(
-                ModelColumns.ofVectors(functions.lit(0), "features").record(model, row));
+    float[] outputs(Vector features) {
+        if (!takesVectors()) {
+            throw InvalidInputException.of("Invalid features: a vector (expected a DataFrame for transform, with the columns "
+                    + String.join(", ", run.featureNames()) + ")");
+        }
+        InternalRow row = new GenericInternalRow(new Object[] {new VectorUDT().serialize(features)});
+        return run.model().outputs(ModelColumns.ofVectors(functions.lit(0), featuresCol).record(run.model(), row));
     }
 
-    /** Returns the length of the vectors that a model takes. */
-    static int numFeatures(TrainedModel model) {
-        return model.input() instanceof ModelInput.Columns table
-                        && table.preparation().columns().get(0).transform() instanceof Transform.Entries entries
-                ? entries.dimension()
-                : model.width();
+    /** Returns the number of values in a row: one for each column, and the length of each array or vector. */
+    int numFeatures() {
+        if (!(run.model().input() instanceof ModelInput.Columns table)) {
+            return run.model().width();
+        }
+        return table.preparation().columns().stream()
+                .mapToInt(column -> column.kind() == Kind.SPARSE
+                        ? ((Transform.Entries) column.transform()).dimension()
+                        : Math.max(1, column.numbers()))
+                .sum();
     }
 
     /** Returns a dense vector in the form in which Spark SQL stores it. */

@@ -40,6 +40,9 @@ public record SavedRun(
         Configuration configuration,
         ModelCard card,
         @Nullable Preprocessing preparation) {
+    /** The subdirectory in which a saved Spark ML model keeps its run. */
+    public static final String IN_STAGE = "run";
+
     private static final String MANIFEST = "manifest.json";
     /** Of runs without a card whose configuration does not say. */
     private static final int USUAL_CLASSES = 10;
@@ -53,6 +56,9 @@ public record SavedRun(
     public static SavedRun open(String path, org.apache.hadoop.conf.Configuration hadoop, List<String> overrides)
             throws IOException {
         HadoopDirectory directory = HadoopDirectory.of(hadoop, path);
+        if (!directory.has(MANIFEST) && directory.has(IN_STAGE + "/" + MANIFEST)) {
+            return open(directory.path() + "/" + IN_STAGE, hadoop, overrides);
+        }
         if (!directory.exists() || !directory.has(MANIFEST)) {
             throw invalid(path, "a run with its " + MANIFEST);
         }

@@ -32,12 +32,12 @@ public record ModelColumns(List<Column> columns, Reader reader) {
     }
 
     /** The columns of a table that the model was trained on, found by their names. */
-    static ModelColumns ofTable(StructType schema, Preprocessing preprocessing) {
+    public static ModelColumns ofTable(StructType schema, Preprocessing preprocessing) {
         return new ModelColumns(new FeatureCoder(preprocessing).select(schema), ModelColumns::coder);
     }
 
     /** One column that holds the whole record, as unsigned bytes or as an array of numbers. */
-    static ModelColumns ofRecords(StructType schema, String name) {
+    public static ModelColumns ofRecords(StructType schema, String name) {
         if (!List.of(schema.fieldNames()).contains(name)) {
             throw InvalidInputException.of(
                     "Invalid column: " + name + " (expected one of " + String.join(", ", schema.fieldNames()) + ")");

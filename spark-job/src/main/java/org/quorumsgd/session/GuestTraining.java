@@ -1,5 +1,6 @@
 package org.quorumsgd.session;
 
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Instant;
@@ -70,7 +71,9 @@ public final class GuestTraining {
         FutureTask<T> task = new FutureTask<>(() -> {
             SparkSession.setActiveSession(training.session);
             training.context.addJobTag(training.tag);
-            return work.in(training);
+            try (StandInJob job = new StandInJob(training.context, training::stop)) {
+                return work.in(training);
+            }
         });
         SparkListener cancellations = new CancelledJobs(training.tag, training::stop);
         caller.sparkContext().addSparkListener(cancellations);
@@ -84,19 +87,22 @@ public final class GuestTraining {
     }
 
     /** Makes rows of the caller a table of this training. They are computed with the settings of the caller's session. */
-    public void register(Dataset<Row> rows, String name) {
+    public Dataset<Row> register(Dataset<Row> rows, String name) {
         SparkSession.setActiveSession(rows.sparkSession());
         RDD<InternalRow> computed = rows.queryExecution().toRdd();
         SparkSession.setActiveSession(session);
-        SparkLine.table(session, computed, rows.schema()).createOrReplaceTempView(name);
+        Dataset<Row> table = SparkLine.table(session, computed, rows.schema());
+        table.createOrReplaceTempView(name);
+        return table;
     }
 
     /** Does one run. Its warnings go to the log. */
     public ExitCode launch(PlannedRun run) throws IOException {
+        if (stopping) {
+            return ExitCode.INTERRUPTED;
+        }
         RunLauncher.warnings(run.experiment()).forEach(warning -> LOG.warn("{}: {}", run.id(), warning));
-        boolean inDriver = run.placement().place() == ChosenPlacement.Place.DRIVER;
-        try (Scratch scratch = run.scratch();
-                StandInJob job = inDriver ? new StandInJob(context, run.id(), this::stop) : null) {
+        try (Scratch scratch = run.scratch()) {
             try {
                 return new RunLauncher(context, Interruption.when(() -> stopping), RunConsole.silent(), scratch)
                         .launch(run, Instant.now());
@@ -104,6 +110,11 @@ public final class GuestTraining {
                 Thread.interrupted(); // files cannot be deleted by an interrupted thread
             }
         }
+    }
+
+    /** Returns whether the caller has asked the training to stop. */
+    public boolean isStopping() {
+        return stopping;
     }
 
     private void stop() {

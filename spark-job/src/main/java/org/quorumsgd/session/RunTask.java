@@ -88,7 +88,7 @@ record RunTask(
             UnbegunRun.clear(hadoop, output, id); // the attempt that was lost may just have made it
         }
         PlannedRun run = new PlannedRun(experiment, hadoop, output, id, begun, Optional.empty(), pauseAfter, placement);
-        try (Interruption interruption = Interruption.when(DriverLink::stops)) {
+        try (Interruption interruption = Interruption.when(RunTask::stops)) {
             if (!begun && interruption.requested()) {
                 return new End(ExitCode.INTERRUPTED, new ArrayList<>());
             }
@@ -108,5 +108,11 @@ record RunTask(
         } finally {
             DriverLink.awaitHeard();
         }
+    }
+
+    /** A task whose job was cancelled ends after its round, also in an application that lacks the plugin of {@link DriverLink}. */
+    private static boolean stops() {
+        TaskContext.get().killTaskIfInterrupted();
+        return DriverLink.stops();
     }
 }

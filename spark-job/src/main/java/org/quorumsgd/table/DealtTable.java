@@ -52,11 +52,7 @@ public record DealtTable(
         batchSizes = List.copyOf(batchSizes);
     }
 
-    /**
-     * Assigns the parts to the agents of a run.
-     *
-     * @throws InvalidInputException if an agent would have no training row
-     */
+    /** Assigns the parts to the agents of a run. If the table is so small that an agent would have no training row, all share all rows. */
     static DealtTable of(
             HadoopFiles files,
             String directory,
@@ -68,8 +64,7 @@ public record DealtTable(
         int shared = run.value(Keys.DATA_ASSIGNMENT) == Assignment.REPLICATE ? parts.size() : run.value(Keys.GROUPS);
         for (int first = 0; first < parts.size(); first += shared) {
             if (trainingRows(parts.subList(first, first + shared)) == 0) {
-                throw InvalidInputException.of("Invalid " + Keys.AGENTS.name() + ": " + parts.size()
-                        + " (expected fewer for " + trainingRows(parts) + " training rows: one agent has none)");
+                shared = parts.size();
             }
         }
         return new DealtTable(

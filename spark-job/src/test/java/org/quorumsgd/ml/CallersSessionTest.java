@@ -1,5 +1,8 @@
 package org.quorumsgd.ml;
 
+import org.quorumsgd.session.GuestTraining;
+import java.util.stream.IntStream;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,6 +16,9 @@ import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.apache.spark.JobExecutionStatus;
+import org.apache.spark.SparkStatusTracker;
+import java.util.concurrent.locks.LockSupport;
 import org.apache.spark.ml.feature.VectorAssembler;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
@@ -89,7 +95,7 @@ final class CallersSessionTest {
                 .as("the jobs of the rounds are in the caller's group")
                 .isGreaterThan((int) model.summary().rounds());
 
-        assertThatThrownBy(() -> classifier().option("agents", 100).fit(rows))
+        assertThatThrownBy(() -> classifier().fit(rows.where("label = 0")))
                 .isInstanceOf(InvalidInputException.class);
         assertThat(state()).isEqualTo(before);
     }
@@ -106,6 +112,41 @@ final class CallersSessionTest {
 
         spark.sparkContext().cancelJobGroup("endless");
         assertThatThrownBy(() -> fit.get(60, TimeUnit.SECONDS)).hasCauseInstanceOf(CancellationException.class);
+    }
+
+    /** The caller cancels its group while the fit runs no job of its own: between two rounds, or before the first. */
+    @ParameterizedTest
+    @ValueSource(strings = {"group", "all"})
+    void aCancellationBetweenTwoJobsIsNotLost(String what) {
+        spark.sparkContext().setJobGroup("between", "a cell", false);
+
+        assertThatThrownBy(() -> GuestTraining.run(spark, training -> {
+                    spark.range(1).count();
+                    if (what.equals("group")) {
+                        spark.sparkContext().cancelJobGroup("between");
+                    } else {
+                        spark.sparkContext().cancelAllJobs();
+                    }
+                    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
+                    while (System.nanoTime() < end && !training.isStopping()) {
+                        LockSupport.parkNanos(10_000_000);
+                    }
+                    throw new IllegalStateException("The work has ended");
+                }))
+                .isInstanceOf(CancellationException.class);
+    }
+
+    @Test
+    void aFitLeavesNoJobActiveOrFailed() throws Exception {
+        spark.sparkContext().setJobGroup("tidy", "a cell", false);
+
+        classifier().fit(rows(spark));
+
+        spark.sparkContext().listenerBus().waitUntilEmpty();
+        SparkStatusTracker status = spark.sparkContext().statusTracker();
+        assertThat(IntStream.of(status.getJobIdsForGroup("tidy")).mapToObj(job -> status.getJobInfo(job).get().status()))
+                .containsOnly(JobExecutionStatus.SUCCEEDED);
+        assertThat(status.getActiveStageIds()).isEmpty();
     }
 
     @ParameterizedTest

@@ -1,0 +1,53 @@
+package org.quorumsgd.config;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** The keys that are parameters of the Spark ML estimators, and their defaults there. */
+public final class EstimatorKeys {
+    /** Prefixes of the keys that the DataFrame or the estimator decides, or that belong to another command. */
+    private static final List<String> EXCLUDED = List.of("name", "problem", "quadratic.", "simulation.", "data.", "model.python", "python.");
+
+    private static final List<Key<?>> OF_DATA =
+            List.of(Keys.DATA_CLASS_WEIGHTS, Keys.DATA_TEST_FRACTION, Keys.DATA_VALIDATION_FRACTION, Keys.DATA_ASSIGNMENT);
+
+    private static final Configuration DEFAULTS = ConfigurationLoader.fromText(
+            "model.preset = table, data { format = table, table = rows, test-fraction = 0 }", "estimator", List.of());
+
+    private static final Set<Key<?>> AUTOMATIC = automaticKeys();
+
+    private EstimatorKeys() {}
+
+    /** Returns the keys in the order of their declaration. */
+    public static List<Key<?>> all() {
+        return Keys.all().stream()
+                .filter(key -> OF_DATA.contains(key) || EXCLUDED.stream().noneMatch(key.name()::startsWith))
+                .toList();
+    }
+
+    /** Returns whether the value of a key that is not set depends on the data or on the estimator. */
+    public static boolean isAutomatic(Key<?> key) {
+        return AUTOMATIC.contains(key);
+    }
+
+    /** Returns a key's default as a number, boolean, text or list; nothing if it is automatic or the key may be left out. */
+    public static <T> Optional<Object> defaultOf(Key<T> key) {
+        return isAutomatic(key) ? Optional.empty() : Optional.ofNullable(key.json(DEFAULTS.value(key)));
+    }
+
+    /** Returns a key's meaning, unit and allowed values. */
+    public static String help(Key<?> key) {
+        String text = key == Keys.OUTPUT_DIR ? key.text() + " By default a temporary one is used and deleted." : key.text();
+        return text + (key.unit().isEmpty() ? "" : " Unit: " + key.unit() + ".") + " Allowed: " + key.expected() + ".";
+    }
+
+    private static Set<Key<?>> automaticKeys() {
+        Set<Key<?>> keys = new HashSet<>(List.of(Keys.MODEL_LOSS, Keys.OUTPUT_DIR));
+        for (long rows : new long[] {100, 10_000_000}) {
+            keys.addAll(DEFAULTS.forTable(new TableSize(rows, rows / 4, 10)).chosenKeys());
+        }
+        return keys;
+    }
+}

@@ -1,0 +1,100 @@
+"""The models that the estimators return."""
+
+from __future__ import annotations
+
+import os
+from pathlib import Path
+from typing import Any
+
+from pyspark.ml.linalg import Vector
+from pyspark.ml.wrapper import JavaModel
+from pyspark.sql import DataFrame
+
+from quorumsgd.errors import one_line
+from quorumsgd.params import declare, with_aliases
+from quorumsgd.results import RunResults
+from quorumsgd.stages import JAVA_PACKAGE, ClassifierStage, Stage, active_session
+
+
+class _Model(Stage, JavaModel, RunResults):
+    describe = declare("describe", "Internal: makes transform describe the model instead of applying it.", str)
+
+    def _transfer_params_to_java(self) -> None:
+        assert self._java_obj is not None
+        for param in self.params:
+            if not self.isSet(param):
+                self._java_obj.clear(self._java_obj.getParam(param.name))
+        super()._transfer_params_to_java()
+
+    def _transform(self, dataset: DataFrame) -> DataFrame:
+        with one_line():
+            predictions = super()._transform(dataset)
+            _ = predictions.schema  # Spark Connect reports a missing column only now.
+        return predictions
+
+    def _describe(self, part: str) -> DataFrame:
+        """Spark Connect calls only a fixed list of methods on a model, so all else travels through transform."""
+        return self.transform(active_session().range(0), {self.describe: part})
+
+    def run_file(self, name: str) -> bytes | None:
+        """Returns a file of the run directory, such as model.onnx, or None if the run has no such file."""
+        return next((bytes(row["content"]) for row in self._describe("file:" + name).collect()), None)
+
+    def save_run(self, directory: str | os.PathLike[str]) -> None:
+        """Writes the run's files to a new local directory, which is also an MLflow model."""
+        files = self._describe("files").collect()
+        Path(directory).mkdir(parents=True)
+        for name, content in files:
+            Path(directory, name).write_bytes(content)
+
+    @property
+    def feature_names(self) -> list[str]:
+        """The names that the feature columns had in training."""
+        return [row[0] for row in self._describe("features").collect()]
+
+    @property
+    def numFeatures(self) -> int:
+        """The number of values in a row: one for each column, and the length of each array or vector."""
+        return int(self._call_java("numFeatures"))
+
+    def _apply(self, method: str, features: Vector) -> Any:
+        with one_line():
+            return self._call_java(method, features)
+
+    def predict(self, value: Vector) -> float:
+        """Predicts for one vector. Of a label that is not a number, it returns the index in `classes`."""
+        return float(self._apply("predict", value))
+
+
+@with_aliases
+class QuorumClassificationModel(_Model, ClassifierStage):
+    """A fitted classifier. `transform` adds the columns rawPrediction, probability and prediction."""
+
+    __module__ = JAVA_PACKAGE
+
+    @property
+    def numClasses(self) -> int:
+        """The length of a probability vector."""
+        return int(self._call_java("numClasses"))
+
+    @property
+    def classes(self) -> list[Any]:
+        """The label of each place in a probability vector."""
+        return [row[0] for row in self._describe("classes").collect()]
+
+    def predictProbability(self, value: Vector) -> Vector:
+        """Returns the probability of each class for one vector."""
+        probabilities: Vector = self._apply("predictProbability", value)
+        return probabilities
+
+    def predictRaw(self, value: Vector) -> Vector:
+        """Returns the log probability of each class for one vector."""
+        logarithms: Vector = self._apply("predictRaw", value)
+        return logarithms
+
+
+@with_aliases
+class QuorumRegressionModel(_Model):
+    """A fitted regressor. `transform` adds the column prediction."""
+
+    __module__ = JAVA_PACKAGE

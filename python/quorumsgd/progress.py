@@ -1,0 +1,113 @@
+"""The progress bar of a fit, in a terminal or a notebook."""
+
+from __future__ import annotations
+
+import html
+import math
+import shutil
+import sys
+import threading
+import time
+from typing import Any, NamedTuple
+
+_POLL_SECONDS = 0.02
+_DRAW_SECONDS = 0.2
+_BAR_WIDTH = 20
+
+
+class Progress(NamedTuple):
+    """How far a fit is. A loss that has not been measured yet is NaN."""
+
+    rounds: int = 0
+    planned_rounds: int = 0
+    training_loss: float = math.nan
+    validation_loss: float = math.nan
+
+    @property
+    def share(self) -> float:
+        return self.rounds / self.planned_rounds if self.planned_rounds else 0.0
+
+    def text(self, seconds: float) -> str:
+        parts = [f"round {self.rounds:,}/{self.planned_rounds:,}" if self.planned_rounds else "working"]
+        if not math.isnan(self.validation_loss):
+            parts.append(f"validation loss {self.validation_loss:.4g}")
+        if not math.isnan(self.training_loss):
+            parts.append(f"training loss {self.training_loss:.4g}")
+        minutes, rest = divmod(round(seconds), 60)
+        return " · ".join([*parts, f"{minutes}:{rest:02d}"])
+
+
+class ProgressBar:
+    """Shows progress as HTML in a notebook, and otherwise as one line on standard error.
+
+    With `show=None` it is shown in a terminal or a notebook, and only for the main thread, because the parallel fits
+    of a CrossValidator would overwrite each other's line.
+    """
+
+    def __init__(self, show: bool | None = None) -> None:
+        self._notebook = _in_notebook()
+        on_main_thread = threading.current_thread() is threading.main_thread()
+        self.shown = on_main_thread and (self._notebook or sys.stderr.isatty()) if show is None else show
+        self._start = time.monotonic()
+        self._display: Any = None
+        self._width = 0
+
+    def draw(self, progress: Progress, finished: bool = False) -> None:
+        if not self.shown:
+            return
+        text = progress.text(time.monotonic() - self._start)
+        if self._notebook:
+            self._draw_html(progress.share, text)
+        else:
+            self._draw_line(progress.share, text, finished)
+
+    def _draw_html(self, share: float, text: str) -> None:
+        from IPython.display import display
+
+        page = {"text/html": f'<progress value="{share:.3f}"></progress> {html.escape(text)}', "text/plain": text}
+        if self._display is None:
+            self._display = display(page, raw=True, display_id=True)  # type: ignore[no-untyped-call]
+        else:
+            self._display.update(page, raw=True)
+
+    def _draw_line(self, share: float, text: str, finished: bool) -> None:
+        columns = shutil.get_terminal_size().columns - 1
+        width = max(5, min(_BAR_WIDTH, columns - 75))
+        filled = round(share * width)
+        line = f"{share:4.0%} {'█' * filled}{'░' * (width - filled)} {text}"[:columns]
+        sys.stderr.write("\r" + line.ljust(self._width) + ("\n" if finished else ""))
+        sys.stderr.flush()
+        self._width = len(line)
+
+
+def _in_notebook() -> bool:
+    ipython = sys.modules.get("IPython")
+    return ipython is not None and hasattr(ipython.get_ipython(), "kernel")
+
+
+def follow(fit: Any, show: bool | None = None) -> None:
+    """Waits for the end of an org.quorumsgd.ml.BackgroundFit and shows its progress. Ctrl-C stops the fit."""
+    bar = ProgressBar(show)
+    next_draw = 0.0
+    try:
+        while not fit.isDone():
+            if bar.shown and time.monotonic() >= next_draw:
+                bar.draw(_progress(fit))
+                next_draw = time.monotonic() + _DRAW_SECONDS
+            time.sleep(_POLL_SECONDS)
+    except BaseException as error:
+        fit.cancel()
+        while not fit.isDone():
+            time.sleep(_POLL_SECONDS)
+        # py4j wraps an interrupt that arrives during one of its calls.
+        if isinstance(error.__context__, KeyboardInterrupt):
+            raise KeyboardInterrupt from None
+        raise
+    finally:
+        if bar.shown:
+            bar.draw(_progress(fit), finished=True)
+
+
+def _progress(fit: Any) -> Progress:
+    rounds, planned, training, validation = fit.progress().split()
+    return Progress(int(rounds), int(planned), float(training), float(validation))

@@ -1,0 +1,100 @@
+package org.quorumsgd.ml;
+
+import org.apache.spark.sql.Dataset;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import org.jspecify.annotations.Nullable;
+import java.util.Objects;
+import org.quorumsgd.event.RoundCompleted;
+import org.quorumsgd.run.RoundsTable;
+import org.quorumsgd.event.RunStarted;
+import org.apache.spark.SparkContext;
+
+import org.apache.spark.ml.Estimator;
+import org.apache.spark.ml.Model;
+import org.apache.spark.scheduler.SparkListener;
+import org.apache.spark.scheduler.SparkListenerEvent;
+
+/**
+ * A fit on a thread of its own, which the Python estimators poll for their progress bar and cancel on Ctrl-C. It is public only for
+ * them. The thread inherits the caller's job group and tags.
+ */
+public final class BackgroundFit {
+    private static final ThreadLocal<@Nullable BackgroundFit> OF_THREAD = new ThreadLocal<>();
+
+    private final FutureTask<Model<?>> task;
+    private final Thread thread;
+    private volatile String runId = "";
+    private volatile long plannedRounds;
+    private volatile @Nullable RoundCompleted lastRound;
+    private volatile double validationLoss = Double.NaN;
+
+    /** Starts the fit. */
+    public BackgroundFit(Estimator<?> estimator, Dataset<?> rows) {
+        SparkContext context = rows.sparkSession().sparkContext();
+        SparkListener listener = new SparkListener() {
+            @Override
+            public void onOtherEvent(SparkListenerEvent event) {
+                record(event);
+            }
+        };
+        task = new FutureTask<>(() -> {
+            OF_THREAD.set(this);
+            context.addSparkListener(listener);
+            try {
+                return estimator.fit(rows);
+            } finally {
+                context.removeSparkListener(listener);
+            }
+        });
+        thread = new Thread(task, "quorum-background-fit");
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    /** Tells the background fit of this thread, if there is one, which run is its own. */
+    static void announce(String runId) {
+        BackgroundFit fit = OF_THREAD.get();
+        if (fit != null) {
+            fit.runId = runId;
+        }
+    }
+
+    private void record(SparkListenerEvent event) {
+        if (event instanceof RunStarted started && started.runId().equals(runId)) {
+            plannedRounds = started.rounds();
+        } else if (event instanceof RoundCompleted round && round.runId().equals(runId)) {
+            lastRound = round;
+            if (!Double.isNaN(round.value(RoundsTable.VALIDATION_LOSS))) {
+                validationLoss = round.value(RoundsTable.VALIDATION_LOSS);
+            }
+        }
+    }
+
+    /** Returns whether the fit has ended and cleaned up. */
+    public boolean isDone() {
+        return task.isDone();
+    }
+
+    /** Returns the completed rounds, the planned rounds, the training loss and the last validation loss, separated by spaces. */
+    public String progress() {
+        RoundCompleted round = lastRound;
+        return round == null
+                ? "0 " + plannedRounds + " NaN NaN"
+                : round.round() + " " + plannedRounds + " " + round.value(RoundsTable.TRAIN_LOSS) + " " + validationLoss;
+    }
+
+    /** Asks the fit to stop. */
+    public void cancel() {
+        thread.interrupt();
+    }
+
+    /** Waits for the model. A failure of the fit is thrown as it is. */
+    public Model<?> model() throws Throwable {
+        try {
+            return task.get();
+        } catch (ExecutionException e) {
+            throw Objects.requireNonNullElse(e.getCause(), e);
+        }
+    }
+}

@@ -1,0 +1,129 @@
+package org.quorumsgd.ml;
+
+import java.util.ArrayList;
+import org.quorumsgd.reading.ColumnType;
+import org.apache.spark.sql.types.DataTypes;
+import org.apache.spark.sql.Dataset;
+import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.config.Keys;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.quorumsgd.score.Names;
+import java.util.Optional;
+import org.quorumsgd.config.Problems;
+import java.util.stream.Stream;
+import org.apache.spark.sql.types.StructType;
+
+import static org.apache.spark.sql.functions.abs;
+import static org.apache.spark.sql.functions.lit;
+import static org.apache.spark.sql.functions.udf;
+import static org.apache.spark.sql.functions.when;
+
+import org.apache.spark.ml.PredictorParams;
+import org.apache.spark.sql.Column;
+import org.apache.spark.sql.Row;
+import org.apache.spark.sql.api.java.UDF1;
+import org.apache.spark.sql.types.LongType;
+import org.apache.spark.sql.types.BooleanType;
+
+/**
+ * The columns that an estimator trains on. They keep their names, so that the model finds them again wherever it is applied.
+ *
+ * @param features names, or patterns as in {@code data.features}
+ * @param validation a boolean column that marks the validation rows
+ */
+record FitColumns(List<String> features, String label, Optional<String> weight, Optional<String> validation) {
+    /** A double holds every whole number up to this size. */
+    private static final long LARGEST_EXACT = 1L << 53;
+
+    /**
+     * Reads an estimator's parameters.
+     *
+     * @throws InvalidInputException with every column that the schema lacks
+     */
+    static FitColumns of(PredictorParams estimator, StructType schema) {
+        Optional<List<String>> several =
+                KeyParams.value(estimator, KeyParams.FEATURES_COLS).map(names -> List.of((String[]) names));
+        FitColumns columns = new FitColumns(
+                several.orElse(List.of(estimator.getFeaturesCol())),
+                estimator.getLabelCol(),
+                KeyParams.text(estimator, KeyParams.WEIGHT_COL),
+                KeyParams.text(estimator, KeyParams.VALIDATION_INDICATOR_COL));
+        Problems problems = new Problems();
+        if (several.isPresent() && estimator.isSet(estimator.featuresCol())) {
+            problems.invalid("featuresCol", estimator.getFeaturesCol(), "none, because featuresCols is set");
+        }
+        columns.named(schema).forEach(name -> Schemas.require(schema, name, "feature column", problems));
+        Schemas.require(schema, columns.label, "label column", problems);
+        columns.weight.ifPresent(name -> Schemas.require(schema, name, "weight column", problems));
+        columns.validation
+                .flatMap(name -> Schemas.require(schema, name, "validation indicator column", problems))
+                .filter(field -> !(field.dataType() instanceof BooleanType))
+                .ifPresent(field -> problems.invalid(
+                        "type of the validation indicator column " + field.name(), field.dataType().simpleString(), "boolean"));
+        problems.throwIfAny();
+        return columns;
+    }
+
+    /** Returns the features that are not patterns. */
+    private List<String> named(StructType schema) {
+        return features.stream()
+                .filter(name -> Schemas.find(schema, name).isPresent() || !(name.contains("*") || name.startsWith("!")))
+                .toList();
+    }
+
+    ColumnType labelType(StructType schema) {
+        return ColumnType.of(Schemas.find(schema, label).orElseThrow().dataType());
+    }
+
+    /**
+     * Returns the table to train on.
+     *
+     * @param classes whether the label's values are classes
+     */
+    Dataset<Row> select(Dataset<?> rows, boolean classes) {
+        StructType schema = rows.schema();
+        List<String> names = new ArrayList<>(named(schema));
+        boolean patterns = names.size() < features.size();
+        names.add(label);
+        weight.ifPresent(names::add);
+        validation.ifPresent(names::add);
+        Map<String, Column> columns = new LinkedHashMap<>();
+        for (String name : names) {
+            columns.put(name, Schemas.column(schema, name));
+        }
+        if (patterns) {
+            Stream.of(rows.columns())
+                    .filter(name -> names.stream().noneMatch(name::equalsIgnoreCase))
+                    .forEach(name -> columns.put(name, Names.column(name)));
+        }
+        validation.ifPresent(name -> columns.put(name, when(Schemas.column(schema, name), lit("validation")).otherwise(lit("train"))));
+        if (classes && Schemas.find(schema, label).orElseThrow().dataType() instanceof LongType) {
+            columns.put(label, exactLabel(Schemas.column(schema, label), label));
+        }
+        return rows.select(columns.entrySet().stream()
+                .map(column -> column.getValue().as(column.getKey()))
+                .toArray(Column[]::new));
+    }
+
+    /** Rejects labels that would change, or fall into one class, as doubles. */
+    private static Column exactLabel(Column label, String name) {
+        UDF1<Long, Long> reject = value -> {
+            throw InvalidInputException.of("Invalid value of label " + name + ": " + value
+                    + " (expected a number of at most 2^53 in size; cast the column to string)");
+        };
+        return when(label.gt(LARGEST_EXACT).or(label.lt(-LARGEST_EXACT)), udf(reject, DataTypes.LongType).apply(label))
+                .otherwise(label);
+    }
+
+    /** Returns the keys that name the columns, each as {@code KEY=VALUE}. */
+    List<String> assignments() {
+        List<String> keys = new ArrayList<>();
+        keys.add(Keys.DATA_FEATURES.name() + "=" + KeyParams.written(features.toArray(String[]::new)));
+        keys.add(Keys.DATA_LABEL_COLUMN.name() + "=" + KeyParams.quoted(label));
+        weight.ifPresent(name -> keys.add(Keys.DATA_WEIGHT_COLUMN.name() + "=" + KeyParams.quoted(name)));
+        validation.ifPresent(name -> keys.add(Keys.DATA_SPLIT_COLUMN.name() + "=" + KeyParams.quoted(name)));
+        return keys;
+    }
+}

@@ -1,0 +1,87 @@
+package org.quorumsgd.ml;
+
+import java.util.Comparator;
+import org.quorumsgd.data.ComposedText;
+import org.apache.spark.sql.types.DataTypes;
+import java.util.List;
+import org.quorumsgd.score.Names;
+import org.quorumsgd.config.NearestName;
+import java.util.Optional;
+import org.quorumsgd.config.Problems;
+import java.util.stream.Stream;
+import org.apache.spark.sql.types.StructField;
+import org.apache.spark.sql.types.StructType;
+
+import org.apache.spark.ml.attribute.AttributeGroup;
+import org.apache.spark.ml.linalg.SQLDataTypes;
+import org.apache.spark.sql.Column;
+import org.apache.spark.sql.functions;
+
+/** Finds columns as Spark does, and describes those that models add. */
+final class Schemas {
+    private Schemas() {}
+
+    /** Finds a column by its name, else by a name that differs in case, else as a field of a struct such as {@code a.b}. */
+    static Optional<StructField> find(StructType schema, String name) {
+        return topLevel(schema, name).or(() -> {
+            int point = name.indexOf('.');
+            return point < 0
+                    ? Optional.empty()
+                    : topLevel(schema, name.substring(0, point))
+                            .flatMap(outer -> outer.dataType() instanceof StructType struct
+                                    ? find(struct, name.substring(point + 1))
+                                    : Optional.empty());
+        });
+    }
+
+    private static Optional<StructField> topLevel(StructType schema, String name) {
+        return Stream.of(schema.fields())
+                .filter(field -> ComposedText.of(field.name()).equalsIgnoreCase(ComposedText.of(name)))
+                .max(Comparator.comparing(field -> field.name().equals(name)));
+    }
+
+    /** Returns the column that {@link #find} finds. */
+    static Column column(StructType schema, String name) {
+        return topLevel(schema, name).map(field -> Names.column(field.name())).orElseGet(() -> functions.col(name));
+    }
+
+    /** Finds a column, or adds a problem that suggests another. */
+    static Optional<StructField> require(StructType schema, String name, String role, Problems problems) {
+        Optional<StructField> field = find(schema, name);
+        if (field.isEmpty()) {
+            List<String> names = List.of(schema.fieldNames());
+            problems.invalid(
+                    role,
+                    name,
+                    "a column of the DataFrame"
+                            + NearestName.to(name, names)
+                                    .map(near -> "; did you mean " + near + "?")
+                                    .orElse(": " + String.join(", ", names)));
+        }
+        return field;
+    }
+
+    /** Describes a column of vectors; a size of -1 is unknown. */
+    static StructField vector(String name, int size) {
+        return size < 0
+                ? DataTypes.createStructField(name, SQLDataTypes.VectorType(), false)
+                : new AttributeGroup(name, size).toStructField();
+    }
+
+    /** Appends fields to a schema. As in Spark ML, one with an empty name is left out. */
+    static StructType append(StructType schema, List<StructField> fields) {
+        StructType result = schema;
+        for (StructField field : named(fields)) {
+            if (List.of(result.fieldNames()).contains(field.name())) {
+                throw new IllegalArgumentException("Invalid output column: " + field.name()
+                        + " (expected a name that the DataFrame does not have yet)");
+            }
+            result = result.add(field);
+        }
+        return result;
+    }
+
+    static List<StructField> named(List<StructField> fields) {
+        return fields.stream().filter(field -> !field.name().isEmpty()).toList();
+    }
+}

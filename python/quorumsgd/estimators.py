@@ -10,7 +10,7 @@ from pyspark.ml.param.shared import HasValidationIndicatorCol, HasWeightCol
 from pyspark.ml.wrapper import JavaEstimator
 from pyspark.sql import DataFrame
 
-from quorumsgd import jars
+from quorumsgd import jars, tracking
 from quorumsgd.errors import InvalidInputError, ParameterError, one_line
 from quorumsgd.models import QuorumClassificationModel, QuorumRegressionModel, _Model
 from quorumsgd.params import KeyParams, declare, with_keywords
@@ -136,8 +136,13 @@ class _Estimator(KeyParams, Stage, JavaEstimator[M], HasWeightCol, HasValidation
             )
         jars.require(dataset.sparkSession)
         fitted = self.copy()  # A CrossValidator calls fit from several threads.
+        logs = tracking.is_wanted() and self.getOrDefault("output.mlflow")
+        if logs:
+            fitted.option("output.mlflow", False)  # Python logs the run, so the JVM must not.
         with one_line():
             model = fitted._fit_remotely(dataset) if is_connect(dataset.sparkSession) else fitted._fit_locally(dataset)
+        if logs:
+            tracking.log_fit(model.run_files())
         return model
 
     def _fit_locally(self, dataset: DataFrame) -> M:

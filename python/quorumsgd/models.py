@@ -40,11 +40,15 @@ class _Model(Stage, JavaModel, RunResults):
         """Returns a file of the run directory, such as model.onnx, or None if the run has no such file."""
         return next((bytes(row["content"]) for row in self._describe("file:" + name).collect()), None)
 
+    def run_files(self) -> dict[str, bytes]:
+        """Returns all files of the run directory by their names."""
+        return {name: bytes(content) for name, content in self._describe("files").collect()}
+
     def save_run(self, directory: str | os.PathLike[str]) -> None:
         """Writes the run's files to a new local directory, which is also an MLflow model."""
-        files = self._describe("files").collect()
+        files = self.run_files()
         Path(directory).mkdir(parents=True)
-        for name, content in files:
+        for name, content in files.items():
             Path(directory, name).write_bytes(content)
 
     @property

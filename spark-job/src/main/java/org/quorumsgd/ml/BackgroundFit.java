@@ -6,6 +6,7 @@ import java.util.concurrent.FutureTask;
 import org.jspecify.annotations.Nullable;
 import java.util.Objects;
 import org.quorumsgd.event.RoundCompleted;
+import org.quorumsgd.session.Listening;
 import org.quorumsgd.run.RoundsTable;
 import org.quorumsgd.event.RunStarted;
 import org.apache.spark.SparkContext;
@@ -40,11 +41,8 @@ public final class BackgroundFit {
         };
         task = new FutureTask<>(() -> {
             OF_THREAD.set(this);
-            context.addSparkListener(listener);
-            try {
+            try (Listening listening = new Listening(context, listener)) {
                 return estimator.fit(rows);
-            } finally {
-                context.removeSparkListener(listener);
             }
         });
         thread = new Thread(task, "quorum-background-fit");

@@ -113,6 +113,13 @@ public final class QuorumClassifier extends ProbabilisticClassifier<Vector, Quor
                 ClassLabels.field(getPredictionCol(), FitColumns.of(this, schema).labelType(schema))));
     }
 
+    /** Trains a model. Unlike the inherited method, it does not cast the label to a double. */
+    @Override
+    public QuorumClassificationModel fit(Dataset<?> rows) {
+        transformSchema(rows.schema());
+        return copyValues(train(rows).setParent(this), ParamMap.empty());
+    }
+
     @Override
     public QuorumClassificationModel train(Dataset<?> rows) {
         TrainedRun run = EstimatorFit.of(this, rows, true);

@@ -111,6 +111,13 @@ public final class QuorumRegressor extends Regressor<Vector, QuorumRegressor, Qu
         return Schemas.append(schema, List.of(DataTypes.createStructField(getPredictionCol(), DataTypes.DoubleType, false)));
     }
 
+    /** Trains a model. Unlike the inherited method, it does not cast the label to a double. */
+    @Override
+    public QuorumRegressionModel fit(Dataset<?> rows) {
+        transformSchema(rows.schema());
+        return copyValues(train(rows).setParent(this), ParamMap.empty());
+    }
+
     @Override
     public QuorumRegressionModel train(Dataset<?> rows) {
         TrainedRun run = EstimatorFit.of(this, rows, false);

@@ -75,14 +75,10 @@ public final class GuestTraining {
                 return work.in(training);
             }
         });
-        SparkListener cancellations = new CancelledJobs(training.tag, training::stop);
-        caller.sparkContext().addSparkListener(cancellations);
-        try {
+        try (Listening cancellations = new Listening(caller.sparkContext(), new CancelledJobs(training.tag, training::stop))) {
             Thread thread = new Thread(task, "quorum-fit");
             thread.start();
             return training.await(task, thread);
-        } finally {
-            caller.sparkContext().removeSparkListener(cancellations);
         }
     }
 

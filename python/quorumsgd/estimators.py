@@ -142,7 +142,7 @@ class _Estimator(KeyParams, Stage, JavaEstimator[M], HasWeightCol, HasValidation
         with one_line():
             model = fitted._fit_remotely(dataset) if is_connect(dataset.sparkSession) else fitted._fit_locally(dataset)
         if logs:
-            tracking.log_fit(model.run_files())
+            tracking.log_fit(model.run_file)
         return model
 
     def _fit_locally(self, dataset: DataFrame) -> M:

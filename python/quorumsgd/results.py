@@ -77,7 +77,7 @@ class RunResults(ABC):
 
     @property
     def metrics(self) -> dict[str, float]:
-        """Metrics such as auc or rmse on the test rows, or else on the validation rows."""
+        """Metrics such as roc_auc or rmse on the test rows, or else on the validation rows."""
         return {_identifier(metric["name"]): float(metric["model"]) for metric in self.evaluation.get("metrics", [])}
 
     @property

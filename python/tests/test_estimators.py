@@ -2,6 +2,7 @@
 
 import datetime
 import io
+import json
 import os
 import signal
 import sys
@@ -91,7 +92,7 @@ def test_history_metrics_importance_and_report(model):
     assert model.history["round"].iloc[-1] == model.summary["rounds"] == 8
     assert np.isfinite(model.history[["train_loss", "validation_loss"]].dropna()).all(axis=None)
     assert model.history.validation_loss.count() > 1
-    assert model.metrics["auc"] == 1
+    assert model.metrics["roc_auc"] == 1
     assert set(model.feature_importance.feature) == set(FEATURES)
     assert model.feature_importance.feature[0] in ("plan", "usage")
     assert model.configuration["agents"] == 2
@@ -290,14 +291,14 @@ def endless(directory, **keys):
 
 
 def await_rounds(directory):
-    deadline = time.monotonic() + 120
+    deadline = time.monotonic() + 90
     while not list(directory.glob("*/rounds.csv")):
         assert time.monotonic() < deadline
         time.sleep(0.05)
 
 
 def has_ended(directory):
-    return '"running"' not in next(directory.glob("*/manifest.json")).read_text().lower()
+    return json.loads(next(directory.glob("*/manifest.json")).read_text())["status"] != "running"
 
 
 def test_ctrl_c_stops_the_training(points, tmp_path):

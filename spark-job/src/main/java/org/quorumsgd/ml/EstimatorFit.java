@@ -9,6 +9,7 @@ import org.quorumsgd.driver.ExitCode;
 import org.quorumsgd.session.GuestTraining;
 import java.io.IOException;
 import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.config.KeptModel;
 import org.quorumsgd.config.Key;
 import org.quorumsgd.config.Keys;
 import java.util.List;
@@ -30,7 +31,7 @@ import org.quorumsgd.config.Configuration;
 
 /** One fit of an estimator. It trains as {@code quorum train} does, on a view of the rows that only this fit sees. */
 final class EstimatorFit {
-    /** A table with fewer rows has none to spare for validation. */
+    /** A table with fewer rows has none to spare for validation, and too few to select a model by. */
     private static final int FEWEST_TO_SPLIT = 20;
 
     private final PredictorParams estimator;
@@ -68,7 +69,7 @@ final class EstimatorFit {
         BackgroundFit.announce(fit.id);
         return GuestTraining.run(rows.sparkSession(), training -> {
             Dataset<Row> table = training.register(selected, fit.view);
-            boolean tiny = fit.holdsOutRows()
+            boolean tiny = fit.usesTablePreset()
                     && TaskErrors.unwrapped(() -> table.select().takeAsList(FEWEST_TO_SPLIT)).size() < FEWEST_TO_SPLIT;
             return fit.train(training, fit.configuration(tiny));
         });
@@ -95,7 +96,10 @@ final class EstimatorFit {
         if (usesTablePreset()) {
             keys.add(Keys.MODEL_PRESET.name() + "=" + ModelPreset.TABLE.label());
         }
-        if (tiny || !holdsOutRows()) {
+        if (tiny) {
+            keys.add(Keys.SELECTION_KEEP.name() + "=" + KeptModel.LAST.label());
+        }
+        if (tiny || !usesTablePreset() || columns.validation().isPresent()) {
             keys.add(Keys.DATA_VALIDATION_FRACTION.name() + "=0");
         }
         if (!classes) {
@@ -106,11 +110,6 @@ final class EstimatorFit {
         }
         keys.addAll(KeyParams.assignments(estimator));
         return ConfigurationLoader.fromText("", estimator.uid(), keys);
-    }
-
-    /** Returns whether a share of the rows is held out for validation unless the user says otherwise. */
-    private boolean holdsOutRows() {
-        return usesTablePreset() && columns.validation().isEmpty();
     }
 
     /** The table preset is the default, unless the estimator names another network, its layers, or a backend that lacks the preset. */

@@ -44,9 +44,10 @@ def everywhere(test):
 def rows(spark):
     """Customers who leave if their plan is "pro", and whose spending is linear in their usage."""
     return spark.sql(f"""
-        select id, if(id % 7 = 0, null, 20 + id % 50) age, element_at(array('basic', 'plus', 'pro'), int(id % 3) + 1) plan,
+        select id, if(id % 7 = 0, null, 20 + id % 50) age, array('basic', 'plus', 'pro')[int(id % 3)] plan,
             date_add(date'2024-01-01', int(id)) since, array(double(id % 3), id % 11 / 10) usage,
-            if(id % 3 = 2, 'yes', 'no') churn, double(id % 3 = 2) label, 10 * (id % 3) + id % 11 spending, id % 5 = 0 held
+            if(id % 3 = 2, 'yes', 'no') churn, double(id % 3 = 2) label, 10 * (id % 3) + id % 11 spending,
+            id % 5 = 0 held
         from range(0, {ROWS}, 1, 2)""")
 
 
@@ -207,8 +208,10 @@ def test_long_sparse_vectors_are_learnt(rows):
 
 
 def test_class_weights_and_one_vs_rest_weights_move_the_probabilities(points):
-    blind = points.selectExpr("array(1.0d) one", "label", "1 + 99 * label w").withColumn("features", array_to_vector("one"))
-    classifier = QuorumClassifier(validation_fraction=0, **SHORT)
+    blind = points.selectExpr("array(1.0d) one", "label", "1 + 99 * label w").withColumn(
+        "features", array_to_vector("one")
+    )
+    classifier = QuorumClassifier(validation_fraction=0, learning_rate=0.1, **SHORT)
 
     balanced = classifier.fit(blind, {classifier.class_weights: "balanced"})
     weighted = OneVsRest(classifier=classifier, weightCol="w").fit(blind).models[1]
@@ -227,7 +230,9 @@ def test_a_warm_start_continues_from_a_model_or_its_path(regression, rows, tmp_p
 
 
 def test_tiny_tables_and_empty_partitions(rows):
-    four = rows.where("id between 2 and 5").selectExpr("usage features", "label", "id = 5 held").repartition(6)
+    four = (
+        rows.where("id between 2 and 5").selectExpr("array(usage[0]) features", "label", "id = 5 held").repartition(6)
+    )
 
     one_validation_row = QuorumClassifier(agents=2, validation_indicator_col="held").fit(four)
     one_training_row = QuorumRegressor(agents=2, validation_indicator_col="held").fit(
@@ -245,7 +250,11 @@ def test_the_best_pipeline_of_a_cross_validation_is_saved(rows, tmp_path):
     grid = ParamGridBuilder().addGrid(classifier.learning_rate, [1e-9, 0.02]).build()
 
     tuned = CrossValidator(
-        estimator=pipeline, estimatorParamMaps=grid, evaluator=BinaryClassificationEvaluator(), numFolds=2, parallelism=2
+        estimator=pipeline,
+        estimatorParamMaps=grid,
+        evaluator=BinaryClassificationEvaluator(),
+        numFolds=2,
+        parallelism=2,
     ).fit(rows)
     tuned.save(str(tmp_path / "tuned"))
     loaded = CrossValidatorModel.load(str(tmp_path / "tuned"))

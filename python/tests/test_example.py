@@ -21,6 +21,8 @@ def test_the_served_model_agrees_with_transform(tmp_path):
 
     NotebookClient(notebook, timeout=600, resources={"metadata": {"path": tmp_path}}).execute()
 
-    pages = [output.get("data", {}).get("text/html", "") for cell in notebook.cells for output in cell.get("outputs", [])]
+    pages = [
+        output.get("data", {}).get("text/html", "") for cell in notebook.cells for output in cell.get("outputs", [])
+    ]
     assert any(page.startswith('<progress value="1.000">') and "validation loss" in page for page in pages)
     assert any(page.startswith("<iframe") for page in pages)

@@ -8,10 +8,11 @@ import java.util.Set;
 /** The keys that are parameters of the Spark ML estimators, and their defaults there. */
 public final class EstimatorKeys {
     /** Prefixes of the keys that the DataFrame or the estimator decides, or that belong to another command. */
-    private static final List<String> EXCLUDED = List.of("name", "problem", "quadratic.", "simulation.", "data.", "model.python", "python.");
+    private static final List<String> EXCLUDED =
+            List.of("name", "problem", "quadratic.", "simulation.", "data.", "model.python", "python.");
 
-    private static final List<Key<?>> OF_DATA =
-            List.of(Keys.DATA_CLASS_WEIGHTS, Keys.DATA_TEST_FRACTION, Keys.DATA_VALIDATION_FRACTION, Keys.DATA_ASSIGNMENT);
+    private static final List<Key<?>> OF_DATA = List.of(
+            Keys.DATA_CLASS_WEIGHTS, Keys.DATA_TEST_FRACTION, Keys.DATA_VALIDATION_FRACTION, Keys.DATA_ASSIGNMENT);
 
     private static final Configuration DEFAULTS = ConfigurationLoader.fromText(
             "model.preset = table, data { format = table, table = rows, test-fraction = 0 }", "estimator", List.of());
@@ -39,7 +40,8 @@ public final class EstimatorKeys {
 
     /** Returns a key's meaning, unit and allowed values. */
     public static String help(Key<?> key) {
-        String text = key == Keys.OUTPUT_DIR ? key.text() + " By default a temporary one is used and deleted." : key.text();
+        String text =
+                key == Keys.OUTPUT_DIR ? key.text() + " By default a temporary one is used and deleted." : key.text();
         return text + (key.unit().isEmpty() ? "" : " Unit: " + key.unit() + ".") + " Allowed: " + key.expected() + ".";
     }
 

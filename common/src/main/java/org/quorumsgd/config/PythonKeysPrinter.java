@@ -1,8 +1,8 @@
 package org.quorumsgd.config;
 
-import java.util.stream.Collectors;
-import java.util.function.Function;
 import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /** Prints the {@link EstimatorKeys} as a Python module, so that the estimators know their parameters without a JVM. */
 final class PythonKeysPrinter {
@@ -34,15 +34,16 @@ final class PythonKeysPrinter {
 
                 KEYS = (
                 %s)
-                """
-                .formatted(
+                """.formatted(
                         ReferencePrinter.COMMAND,
                         lines(key -> keyword(key) + ": " + type(key) + " | None"),
                         lines(PythonKeysPrinter::declaration));
     }
 
     private static String lines(Function<Key<?>, String> line) {
-        return EstimatorKeys.all().stream().map(key -> "    " + line.apply(key) + "\n").collect(Collectors.joining());
+        return EstimatorKeys.all().stream()
+                .map(key -> "    " + line.apply(key) + "\n")
+                .collect(Collectors.joining());
     }
 
     private static String declaration(Key<?> key) {
@@ -51,7 +52,9 @@ final class PythonKeysPrinter {
                         literal(key.name()),
                         literal(keyword(key)),
                         type(key),
-                        EstimatorKeys.defaultOf(key).map(PythonKeysPrinter::literal).orElse("None"),
+                        EstimatorKeys.defaultOf(key)
+                                .map(PythonKeysPrinter::literal)
+                                .orElse("None"),
                         literal(EstimatorKeys.isAutomatic(key)),
                         literal(EstimatorKeys.help(key)));
     }

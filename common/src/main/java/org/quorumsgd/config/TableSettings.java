@@ -156,7 +156,8 @@ final class TableSettings {
                 Math.max(5, Math.min(MOST_EVALUATIONS, rows < 100_000 ? MOST_EVALUATIONS : Math.floor(affordable)));
         choose(Keys.EVALUATION_EVERY_EPOCHS, rounded(epochs() / (rows < TINY ? 4 * evaluations : evaluations)));
         // The size of a table that has not been read yet says nothing about its validation rows.
-        boolean validates = value(Keys.DATA_VALIDATION_FRACTION) > 0 || value(Keys.DATA_SPLIT_COLUMN).isPresent();
+        boolean validates = value(Keys.DATA_VALIDATION_FRACTION) > 0
+                || value(Keys.DATA_SPLIT_COLUMN).isPresent();
         choose(Keys.SELECTION_KEEP, validates && size.validationRows() > 0 ? KeptModel.BEST : KeptModel.LAST);
         double rounds = epochs() * rows / examplesPerStep() / value(Keys.COUPLING_PERIOD);
         if (!isAsynchronous() && choose(Keys.QUORUM_AVERAGE, AverageName.EXPONENTIAL) == AverageName.EXPONENTIAL) {

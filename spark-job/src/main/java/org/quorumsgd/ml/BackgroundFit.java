@@ -1,20 +1,19 @@
 package org.quorumsgd.ml;
 
-import org.apache.spark.sql.Dataset;
+import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
-import org.quorumsgd.event.RoundCompleted;
-import org.quorumsgd.session.Listening;
-import org.quorumsgd.run.RoundsTable;
-import org.quorumsgd.event.RunStarted;
 import org.apache.spark.SparkContext;
-
 import org.apache.spark.ml.Estimator;
 import org.apache.spark.ml.Model;
 import org.apache.spark.scheduler.SparkListener;
 import org.apache.spark.scheduler.SparkListenerEvent;
+import org.apache.spark.sql.Dataset;
+import org.jspecify.annotations.Nullable;
+import org.quorumsgd.event.RoundCompleted;
+import org.quorumsgd.event.RunStarted;
+import org.quorumsgd.run.RoundsTable;
+import org.quorumsgd.session.Listening;
 
 /**
  * A fit on a thread of its own, which the Python estimators poll for their progress bar and cancel on Ctrl-C. It is public only for
@@ -79,7 +78,8 @@ public final class BackgroundFit {
         RoundCompleted round = lastRound;
         return round == null
                 ? "0 " + plannedRounds + " NaN NaN"
-                : round.round() + " " + plannedRounds + " " + round.value(RoundsTable.TRAIN_LOSS) + " " + validationLoss;
+                : round.round() + " " + plannedRounds + " " + round.value(RoundsTable.TRAIN_LOSS) + " "
+                        + validationLoss;
     }
 
     /** Asks the fit to stop. */

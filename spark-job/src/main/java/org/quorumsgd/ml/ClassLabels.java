@@ -1,22 +1,21 @@
 package org.quorumsgd.ml;
 
+import java.io.Serializable;
 import java.math.BigDecimal;
+import java.math.RoundingMode;
+import java.time.Instant;
+import java.time.LocalDate;
 import java.time.temporal.ChronoUnit;
-import org.quorumsgd.reading.ColumnType;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.spark.ml.attribute.NominalAttribute;
 import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.DataTypes;
-import java.time.Instant;
-import java.util.stream.IntStream;
-import java.util.List;
-import java.time.LocalDate;
-import java.util.regex.Pattern;
-import java.math.RoundingMode;
-import java.io.Serializable;
-import java.util.stream.Stream;
 import org.apache.spark.sql.types.StructField;
-
-import org.apache.spark.ml.attribute.NominalAttribute;
 import org.apache.spark.unsafe.types.UTF8String;
+import org.quorumsgd.reading.ColumnType;
 
 /**
  * The labels that a classifier predicts, in the order of its probability vectors.
@@ -49,7 +48,9 @@ final class ClassLabels implements Serializable {
                 ? classes.stream().mapToInt(Integer::parseInt).toArray()
                 : IntStream.range(0, classes.size()).toArray();
         names = indices
-                ? IntStream.rangeClosed(0, IntStream.of(places).max().orElse(0)).mapToObj(Integer::toString).toArray(String[]::new)
+                ? IntStream.rangeClosed(0, IntStream.of(places).max().orElse(0))
+                        .mapToObj(Integer::toString)
+                        .toArray(String[]::new)
                 : classes.toArray(String[]::new);
         values = Stream.of(names).map(this::parse).toArray();
     }
@@ -65,7 +66,10 @@ final class ClassLabels implements Serializable {
     }
 
     private static Long micros(String days) {
-        return new BigDecimal(Double.parseDouble(days)).multiply(BigDecimal.valueOf(MICROS_PER_DAY)).setScale(0, RoundingMode.HALF_EVEN).longValue();
+        return new BigDecimal(Double.parseDouble(days))
+                .multiply(BigDecimal.valueOf(MICROS_PER_DAY))
+                .setScale(0, RoundingMode.HALF_EVEN)
+                .longValue();
     }
 
     /** Describes the predictions for labels of a type. Numbers are doubles, as everywhere in Spark ML. */
@@ -82,7 +86,10 @@ final class ClassLabels implements Serializable {
 
     StructField field(String name) {
         return indices && !name.isEmpty()
-                ? NominalAttribute.defaultAttr().withName(name).withNumValues(size()).toStructField()
+                ? NominalAttribute.defaultAttr()
+                        .withName(name)
+                        .withNumValues(size())
+                        .toStructField()
                 : field(name, type);
     }
 

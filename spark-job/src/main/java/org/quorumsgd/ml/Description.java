@@ -1,17 +1,16 @@
 package org.quorumsgd.ml;
 
-import org.apache.spark.sql.types.DataTypes;
-import org.apache.spark.sql.Dataset;
-import org.apache.spark.sql.Encoders;
 import java.util.Optional;
-import org.apache.spark.sql.RowFactory;
-import org.apache.spark.sql.SparkSession;
 import java.util.stream.Stream;
-import org.apache.spark.sql.types.StructType;
-
 import org.apache.spark.ml.param.Param;
 import org.apache.spark.ml.param.Params;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Encoders;
 import org.apache.spark.sql.Row;
+import org.apache.spark.sql.RowFactory;
+import org.apache.spark.sql.SparkSession;
+import org.apache.spark.sql.types.DataTypes;
+import org.apache.spark.sql.types.StructType;
 
 /**
  * The parameter through which Python learns about a model. Spark Connect calls only a fixed list of methods on a model, so its files,
@@ -25,23 +24,30 @@ final class Description {
 
     /** Returns the inherited parameters of a model, followed by this one. */
     static Param<?>[] addedTo(Params model, Param<?>[] inherited) {
-        Param<String> param = new Param<>(model, PARAM, "Internal: makes transform describe the model instead of applying it.");
+        Param<String> param =
+                new Param<>(model, PARAM, "Internal: makes transform describe the model instead of applying it.");
         return Stream.concat(Stream.of(inherited), Stream.of(param)).toArray(Param<?>[]::new);
     }
 
     /** Returns the table that the parameter asks for, if it is set: {@code features}, {@code classes}, {@code files} or {@code file:NAME}. */
     static Optional<Dataset<Row>> of(Params model, TrainedRun run, SparkSession session) {
         return KeyParams.text(model, PARAM).map(part -> switch (part) {
-            case "features" -> session.createDataset(run.featureNames(), Encoders.STRING()).toDF();
-            case "classes" -> session.createDataFrame(
-                    new ClassLabels(run.model().classes(), run.labelType()).labels().stream().map(label -> RowFactory.create(label)).toList(),
-                    new StructType().add(ClassLabels.field("label", run.labelType())));
-            default -> session.createDataFrame(
-                    run.files().entrySet().stream()
-                            .filter(file -> part.equals("files") || part.equals(FILE + file.getKey()))
-                            .map(file -> RowFactory.create(file.getKey(), file.getValue()))
-                            .toList(),
-                    new StructType().add("name", DataTypes.StringType).add("content", DataTypes.BinaryType));
+            case "features" ->
+                session.createDataset(run.featureNames(), Encoders.STRING()).toDF();
+            case "classes" ->
+                session.createDataFrame(
+                        new ClassLabels(run.model().classes(), run.labelType())
+                                .labels().stream()
+                                        .map(label -> RowFactory.create(label))
+                                        .toList(),
+                        new StructType().add(ClassLabels.field("label", run.labelType())));
+            default ->
+                session.createDataFrame(
+                        run.files().entrySet().stream()
+                                .filter(file -> part.equals("files") || part.equals(FILE + file.getKey()))
+                                .map(file -> RowFactory.create(file.getKey(), file.getValue()))
+                                .toList(),
+                        new StructType().add("name", DataTypes.StringType).add("content", DataTypes.BinaryType));
         });
     }
 }

@@ -1,33 +1,31 @@
 package org.quorumsgd.ml;
 
-import java.util.ArrayList;
-import org.quorumsgd.config.Backend;
-import java.util.concurrent.CancellationException;
-import org.quorumsgd.config.ConfigurationLoader;
-import org.apache.spark.sql.Dataset;
-import org.quorumsgd.driver.ExitCode;
-import org.quorumsgd.session.GuestTraining;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CancellationException;
+import java.util.stream.Stream;
+import org.apache.hadoop.fs.Path;
+import org.apache.spark.ml.PredictorParams;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Row;
+import org.quorumsgd.config.Backend;
+import org.quorumsgd.config.Configuration;
+import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.KeptModel;
 import org.quorumsgd.config.Key;
 import org.quorumsgd.config.Keys;
-import java.util.List;
-import java.util.Locale;
 import org.quorumsgd.config.ModelPreset;
-import java.util.Optional;
-import org.quorumsgd.session.PlannedRun;
 import org.quorumsgd.config.Problems;
-import java.util.stream.Stream;
-import org.quorumsgd.reading.TaskErrors;
 import org.quorumsgd.config.TrainingLoss;
-
-import org.apache.hadoop.fs.FileSystem;
-import java.util.UUID;
-import org.apache.hadoop.fs.Path;
-import org.apache.spark.ml.PredictorParams;
-import org.apache.spark.sql.Row;
-import org.quorumsgd.config.Configuration;
+import org.quorumsgd.driver.ExitCode;
+import org.quorumsgd.reading.TaskErrors;
+import org.quorumsgd.session.GuestTraining;
+import org.quorumsgd.session.PlannedRun;
 
 /** One fit of an estimator. It trains as {@code quorum train} does, on a view of the rows that only this fit sees. */
 final class EstimatorFit {
@@ -49,7 +47,8 @@ final class EstimatorFit {
         this.id = estimator.uid() + "-" + UUID.randomUUID().toString().substring(0, 8);
         this.view = id.replaceAll("\\W", "_");
         // What a command caches for its runs is keyed by its Hadoop configuration, so each fit has its own.
-        this.hadoop = new org.apache.hadoop.conf.Configuration(rows.sparkSession().sparkContext().hadoopConfiguration());
+        this.hadoop = new org.apache.hadoop.conf.Configuration(
+                rows.sparkSession().sparkContext().hadoopConfiguration());
         this.temporary = new Path(hadoop.get("hadoop.tmp.dir"), "quorum-" + id);
     }
 
@@ -60,7 +59,8 @@ final class EstimatorFit {
      */
     static TrainedRun of(PredictorParams estimator, Dataset<?> rows, boolean classes) {
         if (rows.isStreaming()) {
-            throw InvalidInputException.of("Invalid DataFrame to fit: a stream (expected a batch; a fitted model transforms streams)");
+            throw InvalidInputException.of(
+                    "Invalid DataFrame to fit: a stream (expected a batch; a fitted model transforms streams)");
         }
         EstimatorFit fit = new EstimatorFit(estimator, rows, classes);
         fit.checkLoss();
@@ -70,7 +70,9 @@ final class EstimatorFit {
         return GuestTraining.run(rows.sparkSession(), training -> {
             Dataset<Row> table = training.register(selected, fit.view);
             boolean tiny = fit.usesTablePreset()
-                    && TaskErrors.unwrapped(() -> table.select().takeAsList(FEWEST_TO_SPLIT)).size() < FEWEST_TO_SPLIT;
+                    && TaskErrors.unwrapped(() -> table.select().takeAsList(FEWEST_TO_SPLIT))
+                                    .size()
+                            < FEWEST_TO_SPLIT;
             return fit.train(training, fit.configuration(tiny));
         });
     }
@@ -124,8 +126,9 @@ final class EstimatorFit {
     private Optional<TrainedRun> initialRun() {
         return KeyParams.value(estimator, KeyParams.INITIAL_MODEL).map(model -> {
             if (text(Keys.START_FROM).isPresent()) {
-                throw InvalidInputException.of("Invalid " + Keys.START_FROM.name() + ": " + text(Keys.START_FROM).get()
-                        + " (expected none, because " + KeyParams.INITIAL_MODEL + " is set)");
+                throw InvalidInputException.of("Invalid " + Keys.START_FROM.name() + ": "
+                        + text(Keys.START_FROM).get() + " (expected none, because " + KeyParams.INITIAL_MODEL
+                        + " is set)");
             }
             if (model instanceof QuorumClassificationModel classifier) {
                 return classifier.run();
@@ -161,7 +164,8 @@ final class EstimatorFit {
             }
             return TrainedRun.read(new Path(output, id).toString(), hadoop);
         } finally {
-            if (text(Keys.OUTPUT_DIR).isEmpty() || KeyParams.value(estimator, KeyParams.INITIAL_MODEL).isPresent()) {
+            if (text(Keys.OUTPUT_DIR).isEmpty()
+                    || KeyParams.value(estimator, KeyParams.INITIAL_MODEL).isPresent()) {
                 temporary.getFileSystem(hadoop).delete(temporary, true);
             }
         }

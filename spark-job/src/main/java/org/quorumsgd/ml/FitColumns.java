@@ -1,31 +1,29 @@
 package org.quorumsgd.ml;
 
-import java.util.ArrayList;
-import org.quorumsgd.reading.ColumnType;
-import org.apache.spark.sql.types.DataTypes;
-import org.apache.spark.sql.Dataset;
-import org.quorumsgd.config.InvalidInputException;
-import org.quorumsgd.config.Keys;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
-import org.quorumsgd.score.Names;
-import java.util.Optional;
-import org.quorumsgd.config.Problems;
-import java.util.stream.Stream;
-import org.apache.spark.sql.types.StructType;
-
-import static org.apache.spark.sql.functions.abs;
 import static org.apache.spark.sql.functions.lit;
 import static org.apache.spark.sql.functions.udf;
 import static org.apache.spark.sql.functions.when;
 
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.spark.ml.PredictorParams;
 import org.apache.spark.sql.Column;
+import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.api.java.UDF1;
-import org.apache.spark.sql.types.LongType;
 import org.apache.spark.sql.types.BooleanType;
+import org.apache.spark.sql.types.DataTypes;
+import org.apache.spark.sql.types.LongType;
+import org.apache.spark.sql.types.StructType;
+import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.config.Keys;
+import org.quorumsgd.config.Problems;
+import org.quorumsgd.reading.ColumnType;
+import org.quorumsgd.score.Names;
 
 /**
  * The columns that an estimator trains on. They keep their names, so that the model finds them again wherever it is applied.
@@ -61,7 +59,9 @@ record FitColumns(List<String> features, String label, Optional<String> weight, 
                 .flatMap(name -> Schemas.require(schema, name, "validation indicator column", problems))
                 .filter(field -> !(field.dataType() instanceof BooleanType))
                 .ifPresent(field -> problems.invalid(
-                        "type of the validation indicator column " + field.name(), field.dataType().simpleString(), "boolean"));
+                        "type of the validation indicator column " + field.name(),
+                        field.dataType().simpleString(),
+                        "boolean"));
         problems.throwIfAny();
         return columns;
     }
@@ -98,7 +98,8 @@ record FitColumns(List<String> features, String label, Optional<String> weight, 
                     .filter(name -> names.stream().noneMatch(name::equalsIgnoreCase))
                     .forEach(name -> columns.put(name, Names.column(name)));
         }
-        validation.ifPresent(name -> columns.put(name, when(Schemas.column(schema, name), lit("validation")).otherwise(lit("train"))));
+        validation.ifPresent(name -> columns.put(
+                name, when(Schemas.column(schema, name), lit("validation")).otherwise(lit("train"))));
         if (classes && Schemas.find(schema, label).orElseThrow().dataType() instanceof LongType) {
             columns.put(label, exactLabel(Schemas.column(schema, label), label));
         }
@@ -113,7 +114,9 @@ record FitColumns(List<String> features, String label, Optional<String> weight, 
             throw InvalidInputException.of("Invalid value of label " + name + ": " + value
                     + " (expected a number of at most 2^53 in size; cast the column to string)");
         };
-        return when(label.gt(LARGEST_EXACT).or(label.lt(-LARGEST_EXACT)), udf(reject, DataTypes.LongType).apply(label))
+        return when(
+                        label.gt(LARGEST_EXACT).or(label.lt(-LARGEST_EXACT)),
+                        udf(reject, DataTypes.LongType).apply(label))
                 .otherwise(label);
     }
 

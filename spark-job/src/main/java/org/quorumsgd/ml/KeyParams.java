@@ -2,16 +2,10 @@ package org.quorumsgd.ml;
 
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.stream.Collectors;
-import org.quorumsgd.config.EstimatorKeys;
-import org.quorumsgd.config.InvalidInputException;
-import org.quorumsgd.config.Key;
-import org.quorumsgd.config.Keys;
 import java.util.List;
-import org.quorumsgd.config.NearestName;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
-
 import org.apache.spark.ml.param.BooleanParam;
 import org.apache.spark.ml.param.DoubleArrayParam;
 import org.apache.spark.ml.param.DoubleParam;
@@ -21,6 +15,11 @@ import org.apache.spark.ml.param.LongParam;
 import org.apache.spark.ml.param.Param;
 import org.apache.spark.ml.param.Params;
 import org.apache.spark.ml.param.StringArrayParam;
+import org.quorumsgd.config.EstimatorKeys;
+import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.config.Key;
+import org.quorumsgd.config.Keys;
+import org.quorumsgd.config.NearestName;
 
 /** The parameters of the estimators: their columns, and the configuration keys under their own names, such as {@code coupling.gain}. */
 final class KeyParams {
@@ -35,9 +34,13 @@ final class KeyParams {
     static Param<?>[] of(Params stage, Param<?>[] inherited) {
         List<Param<?>> params = new ArrayList<>(List.of(inherited));
         params.add(new Param<String>(
-                stage, VALIDATION_INDICATOR_COL, "Boolean column that is true for the validation rows, which are not trained on."));
+                stage,
+                VALIDATION_INDICATOR_COL,
+                "Boolean column that is true for the validation rows, which are not trained on."));
         params.add(new StringArrayParam(
-                stage, FEATURES_COLS, "Feature columns of any type, instead of featuresCol; * matches any letters, and ! excludes."));
+                stage,
+                FEATURES_COLS,
+                "Feature columns of any type, instead of featuresCol; * matches any letters, and ! excludes."));
         params.add(new InitialModel(stage));
         EstimatorKeys.all().forEach(key -> params.add(param(stage, key)));
         return params.toArray(Param<?>[]::new);
@@ -90,7 +93,9 @@ final class KeyParams {
             List<String> names = Stream.of(stage.params()).map(Param::name).toList();
             throw InvalidInputException.of("Invalid parameter: " + name + " (expected a key of the configuration that "
                     + stage.uid() + " takes"
-                    + NearestName.to(name, names).map(near -> "; did you mean " + near + "?").orElse("") + ")");
+                    + NearestName.to(name, names)
+                            .map(near -> "; did you mean " + near + "?")
+                            .orElse("") + ")");
         }
         stage.set(stage.getParam(name), converted(stage.getParam(name), value));
     }

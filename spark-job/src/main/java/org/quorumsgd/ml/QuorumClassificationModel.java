@@ -1,11 +1,8 @@
 package org.quorumsgd.ml;
 
-import org.quorumsgd.run.EvaluationReport;
-import java.util.Optional;
-import org.apache.spark.sql.types.StructField;
-
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import org.apache.spark.ml.classification.ProbabilisticClassificationModel;
 import org.apache.spark.ml.linalg.DenseVector;
 import org.apache.spark.ml.linalg.Vector;
@@ -17,10 +14,12 @@ import org.apache.spark.ml.util.MLWritable;
 import org.apache.spark.ml.util.MLWriter;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
+import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.EvaluationSums;
 import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.run.EvaluationReport;
 import org.quorumsgd.run.Summary;
 import org.quorumsgd.score.OutputColumns;
 
@@ -132,7 +131,8 @@ public final class QuorumClassificationModel extends ProbabilisticClassification
 
     @Override
     public Dataset<Row> transform(Dataset<?> rows) {
-        return Description.of(this, run, rows.sparkSession()).orElseGet(() -> transformation().apply(rows, fields(), outputColumns()));
+        return Description.of(this, run, rows.sparkSession())
+                .orElseGet(() -> transformation().apply(rows, fields(), outputColumns()));
     }
 
     private OutputColumns outputColumns() {

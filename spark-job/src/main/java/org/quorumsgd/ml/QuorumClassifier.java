@@ -1,10 +1,6 @@
 package org.quorumsgd.ml;
 
-import org.apache.spark.sql.types.StructType;
-
-import java.util.Arrays;
 import java.util.List;
-import java.util.stream.Stream;
 import org.apache.spark.ml.classification.ProbabilisticClassifier;
 import org.apache.spark.ml.linalg.Vector;
 import org.apache.spark.ml.param.Param;
@@ -14,6 +10,7 @@ import org.apache.spark.ml.util.DefaultParamsReader;
 import org.apache.spark.ml.util.DefaultParamsWritable;
 import org.apache.spark.ml.util.MLReader;
 import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.types.StructType;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -106,11 +103,14 @@ public final class QuorumClassifier extends ProbabilisticClassifier<Vector, Quor
 
     @Override
     public StructType transformSchema(StructType schema) {
-        
-        return Schemas.append(schema, List.of(
-                Schemas.vector(getRawPredictionCol(), -1),
-                Schemas.vector(getProbabilityCol(), -1),
-                ClassLabels.field(getPredictionCol(), FitColumns.of(this, schema).labelType(schema))));
+
+        return Schemas.append(
+                schema,
+                List.of(
+                        Schemas.vector(getRawPredictionCol(), -1),
+                        Schemas.vector(getProbabilityCol(), -1),
+                        ClassLabels.field(
+                                getPredictionCol(), FitColumns.of(this, schema).labelType(schema))));
     }
 
     /** Trains a model. Unlike the inherited method, it does not cast the label to a double. */

@@ -1,14 +1,9 @@
 package org.quorumsgd.ml;
 
-import org.quorumsgd.reading.ColumnType;
-import org.quorumsgd.run.EvaluationReport;
-import java.util.Optional;
-import org.apache.spark.sql.types.StructField;
-import org.apache.spark.sql.types.StructType;
-
 import java.util.List;
-import org.apache.spark.ml.linalg.Vector;
+import java.util.Optional;
 import org.apache.spark.ml.attribute.NumericAttribute;
+import org.apache.spark.ml.linalg.Vector;
 import org.apache.spark.ml.param.Param;
 import org.apache.spark.ml.param.ParamMap;
 import org.apache.spark.ml.regression.RegressionModel;
@@ -17,7 +12,11 @@ import org.apache.spark.ml.util.MLWritable;
 import org.apache.spark.ml.util.MLWriter;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
+import org.apache.spark.sql.types.StructField;
+import org.apache.spark.sql.types.StructType;
 import org.jspecify.annotations.Nullable;
+import org.quorumsgd.reading.ColumnType;
+import org.quorumsgd.run.EvaluationReport;
 import org.quorumsgd.run.Summary;
 import org.quorumsgd.score.OutputColumns;
 
@@ -103,12 +102,18 @@ public final class QuorumRegressionModel extends RegressionModel<Vector, QuorumR
     }
 
     private List<StructField> fields() {
-        return List.of(getPredictionCol().isEmpty() ? ClassLabels.field("", ColumnType.NUMBER) : NumericAttribute.defaultAttr().withName(getPredictionCol()).toStructField());
+        return List.of(
+                getPredictionCol().isEmpty()
+                        ? ClassLabels.field("", ColumnType.NUMBER)
+                        : NumericAttribute.defaultAttr()
+                                .withName(getPredictionCol())
+                                .toStructField());
     }
 
     @Override
     public Dataset<Row> transform(Dataset<?> rows) {
-        return Description.of(this, run, rows.sparkSession()).orElseGet(() -> transformation().apply(rows, fields(), OutputColumns.regression()));
+        return Description.of(this, run, rows.sparkSession())
+                .orElseGet(() -> transformation().apply(rows, fields(), OutputColumns.regression()));
     }
 
     /** Applies the model to one row; {@link #transform} is much faster for many. */

@@ -1,20 +1,17 @@
 package org.quorumsgd.ml;
 
-import org.apache.spark.sql.types.DataTypes;
-import org.apache.spark.sql.types.StructType;
-
-import java.util.Arrays;
 import java.util.List;
-import java.util.stream.Stream;
 import org.apache.spark.ml.linalg.Vector;
 import org.apache.spark.ml.param.Param;
 import org.apache.spark.ml.param.ParamMap;
-import org.apache.spark.ml.regression.Regressor;
 import org.apache.spark.ml.param.shared.HasWeightCol;
+import org.apache.spark.ml.regression.Regressor;
 import org.apache.spark.ml.util.DefaultParamsReader;
 import org.apache.spark.ml.util.DefaultParamsWritable;
 import org.apache.spark.ml.util.MLReader;
 import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.types.DataTypes;
+import org.apache.spark.sql.types.StructType;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -108,7 +105,8 @@ public final class QuorumRegressor extends Regressor<Vector, QuorumRegressor, Qu
     @Override
     public StructType transformSchema(StructType schema) {
         FitColumns.of(this, schema);
-        return Schemas.append(schema, List.of(DataTypes.createStructField(getPredictionCol(), DataTypes.DoubleType, false)));
+        return Schemas.append(
+                schema, List.of(DataTypes.createStructField(getPredictionCol(), DataTypes.DoubleType, false)));
     }
 
     /** Trains a model. Unlike the inherited method, it does not cast the label to a double. */

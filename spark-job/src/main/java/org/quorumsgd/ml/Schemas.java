@@ -1,21 +1,20 @@
 package org.quorumsgd.ml;
 
 import java.util.Comparator;
-import org.quorumsgd.data.ComposedText;
-import org.apache.spark.sql.types.DataTypes;
 import java.util.List;
-import org.quorumsgd.score.Names;
-import org.quorumsgd.config.NearestName;
 import java.util.Optional;
-import org.quorumsgd.config.Problems;
 import java.util.stream.Stream;
-import org.apache.spark.sql.types.StructField;
-import org.apache.spark.sql.types.StructType;
-
 import org.apache.spark.ml.attribute.AttributeGroup;
 import org.apache.spark.ml.linalg.SQLDataTypes;
 import org.apache.spark.sql.Column;
 import org.apache.spark.sql.functions;
+import org.apache.spark.sql.types.DataTypes;
+import org.apache.spark.sql.types.StructField;
+import org.apache.spark.sql.types.StructType;
+import org.quorumsgd.config.NearestName;
+import org.quorumsgd.config.Problems;
+import org.quorumsgd.data.ComposedText;
+import org.quorumsgd.score.Names;
 
 /** Finds columns as Spark does, and describes those that models add. */
 final class Schemas {

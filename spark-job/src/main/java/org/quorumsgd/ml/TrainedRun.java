@@ -1,16 +1,5 @@
 package org.quorumsgd.ml;
 
-import org.quorumsgd.reading.ColumnReading;
-import org.quorumsgd.reading.ColumnType;
-import org.quorumsgd.run.EvaluationReport;
-import org.quorumsgd.config.Keys;
-import org.quorumsgd.model.ModelInput;
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
-import org.quorumsgd.reading.TableReading;
-
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.Serializable;
@@ -18,7 +7,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.FileSystem;
@@ -28,8 +20,15 @@ import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Encoders;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
+import org.jspecify.annotations.Nullable;
+import org.quorumsgd.config.Keys;
+import org.quorumsgd.model.ModelInput;
 import org.quorumsgd.model.SavedRun;
 import org.quorumsgd.model.TrainedModel;
+import org.quorumsgd.reading.ColumnReading;
+import org.quorumsgd.reading.ColumnType;
+import org.quorumsgd.reading.TableReading;
+import org.quorumsgd.run.EvaluationReport;
 import org.quorumsgd.run.Summary;
 
 /**
@@ -39,7 +38,8 @@ import org.quorumsgd.run.Summary;
  * @param imageColumn where a model of images finds them by default
  * @param files name to content
  */
-record TrainedRun(TrainedModel model, @Nullable TableReading reading, String imageColumn, Map<String, byte[]> files) implements Serializable {
+record TrainedRun(TrainedModel model, @Nullable TableReading reading, String imageColumn, Map<String, byte[]> files)
+        implements Serializable {
     private static final String SUMMARY = "summary.json";
     private static final String ROUNDS = "rounds.csv";
     private static final Pattern NUMBER = Pattern.compile("-?(0|[1-9]\\d*)(\\.\\d+(E-?\\d+)?)?");
@@ -61,7 +61,11 @@ record TrainedRun(TrainedModel model, @Nullable TableReading reading, String ima
                 }
             }
         }
-        return new TrainedRun(saved.model(), saved.reading().orElse(null), saved.configuration().value(Keys.DATA_IMAGE_COLUMN), files);
+        return new TrainedRun(
+                saved.model(),
+                saved.reading().orElse(null),
+                saved.configuration().value(Keys.DATA_IMAGE_COLUMN),
+                files);
     }
 
     static TrainedRun none() {
@@ -82,12 +86,17 @@ record TrainedRun(TrainedModel model, @Nullable TableReading reading, String ima
     /** Returns the names of the feature columns in training. */
     List<String> featureNames() {
         return model.input() instanceof ModelInput.Columns table
-                ? table.preparation().columns().stream().map(column -> column.name()).distinct().toList()
+                ? table.preparation().columns().stream()
+                        .map(column -> column.name())
+                        .distinct()
+                        .toList()
                 : List.of(imageColumn);
     }
 
     Optional<String> labelName() {
-        return model.input() instanceof ModelInput.Columns table ? Optional.of(table.preparation().label()) : Optional.empty();
+        return model.input() instanceof ModelInput.Columns table
+                ? Optional.of(table.preparation().label())
+                : Optional.empty();
     }
 
     /** Returns the type that the label had in training. A run that has not recorded it is judged by the names of its classes. */
@@ -97,7 +106,9 @@ record TrainedRun(TrainedModel model, @Nullable TableReading reading, String ima
                 .filter(column -> labelName().equals(Optional.of(column.name())))
                 .map(ColumnReading::type)
                 .findFirst()
-                .orElseGet(() -> model.classes().stream().allMatch(NUMBER.asMatchPredicate()) ? ColumnType.NUMBER : ColumnType.TEXT);
+                .orElseGet(() -> model.classes().stream().allMatch(NUMBER.asMatchPredicate())
+                        ? ColumnType.NUMBER
+                        : ColumnType.TEXT);
     }
 
     /** Makes a model of one feature column read that column. */

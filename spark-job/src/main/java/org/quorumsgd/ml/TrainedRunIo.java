@@ -1,9 +1,5 @@
 package org.quorumsgd.ml;
 
-import org.quorumsgd.files.HadoopDirectory;
-import org.quorumsgd.config.InvalidInputException;
-import org.quorumsgd.model.SavedRun;
-
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.function.BiFunction;
@@ -14,6 +10,9 @@ import org.apache.spark.ml.util.DefaultParamsReader;
 import org.apache.spark.ml.util.DefaultParamsWriter;
 import org.apache.spark.ml.util.MLReader;
 import org.apache.spark.ml.util.MLWriter;
+import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.files.HadoopDirectory;
+import org.quorumsgd.model.SavedRun;
 import scala.Option;
 
 /** Saves models as Spark ML does, parameters in {@code metadata}, and beside them their run, in {@code run}. */
@@ -56,8 +55,10 @@ final class TrainedRunIo {
                 TrainedRun run = TrainedRun.read(path, sc().hadoopConfiguration());
                 boolean classes = !run.model().classes().isEmpty();
                 if (classes != (type == QuorumClassificationModel.class)) {
-                    throw InvalidInputException.of("Invalid model: " + path + " (expected a " + type.getSimpleName() + "; load this one with "
-                            + (classes ? QuorumClassificationModel.class : QuorumRegressionModel.class).getSimpleName() + ")");
+                    throw InvalidInputException.of("Invalid model: " + path + " (expected a " + type.getSimpleName()
+                            + "; load this one with "
+                            + (classes ? QuorumClassificationModel.class : QuorumRegressionModel.class).getSimpleName()
+                            + ")");
                 }
                 if (HadoopDirectory.of(sc().hadoopConfiguration(), path).has("manifest.json")) {
                     M model = run.namingFeatures(maker.apply(StageUid.random("quorumModel"), run));

@@ -1,35 +1,34 @@
 package org.quorumsgd.ml;
 
 import java.util.ArrayList;
-import org.apache.spark.sql.types.DataType;
-import org.apache.spark.sql.Dataset;
-import java.util.stream.IntStream;
-import org.apache.spark.sql.catalyst.InternalRow;
-import org.quorumsgd.config.InvalidInputException;
 import java.util.List;
-import org.quorumsgd.score.ModelColumns;
-import org.quorumsgd.model.ModelInput;
-import org.jspecify.annotations.Nullable;
-import org.quorumsgd.score.OutputColumns;
-import org.quorumsgd.features.Preprocessing;
-import org.quorumsgd.config.Problems;
-import org.quorumsgd.score.RowScoring;
-import java.util.stream.Stream;
-import org.apache.spark.sql.types.StructField;
-import org.apache.spark.sql.types.StructType;
-import org.quorumsgd.reading.TableReading;
-import org.quorumsgd.features.Transform;
 import java.util.function.UnaryOperator;
-
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.spark.ml.linalg.SQLDataTypes;
 import org.apache.spark.ml.linalg.Vector;
 import org.apache.spark.ml.linalg.VectorUDT;
 import org.apache.spark.sql.Column;
-import org.apache.spark.sql.functions;
+import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
+import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.expressions.GenericInternalRow;
 import org.apache.spark.sql.catalyst.expressions.UnsafeArrayData;
+import org.apache.spark.sql.functions;
+import org.apache.spark.sql.types.DataType;
+import org.apache.spark.sql.types.StructField;
+import org.apache.spark.sql.types.StructType;
+import org.jspecify.annotations.Nullable;
+import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.config.Problems;
 import org.quorumsgd.features.Column.Kind;
+import org.quorumsgd.features.Preprocessing;
+import org.quorumsgd.features.Transform;
+import org.quorumsgd.model.ModelInput;
+import org.quorumsgd.reading.TableReading;
+import org.quorumsgd.score.ModelColumns;
+import org.quorumsgd.score.OutputColumns;
+import org.quorumsgd.score.RowScoring;
 
 /**
  * How a model reads its features. A model of one column reads {@code featuresCol}, and a model of several finds them by the names that
@@ -65,7 +64,9 @@ record Transformation(TrainedRun run, String featuresCol) {
         if (added.isEmpty()) {
             return rows.toDF();
         }
-        if (sources().size() == 1 && takesVectors() && typeOf(schema, featuresCol).equals(SQLDataTypes.VectorType())) {
+        if (sources().size() == 1
+                && takesVectors()
+                && typeOf(schema, featuresCol).equals(SQLDataTypes.VectorType())) {
             ModelColumns vectors = ModelColumns.ofVectors(Schemas.column(schema, featuresCol), featuresCol);
             return RowScoring.append(rows, run.model(), vectors, added, outputs);
         }
@@ -80,7 +81,8 @@ record Transformation(TrainedRun run, String featuresCol) {
     }
 
     /** Converts the features as {@code score} does, into temporary columns, so that the rows keep their own. */
-    private Dataset<Row> ofTable(Dataset<?> rows, Preprocessing trained, List<StructField> added, OutputColumns outputs) {
+    private Dataset<Row> ofTable(
+            Dataset<?> rows, Preprocessing trained, List<StructField> added, OutputColumns outputs) {
         List<String> names = run.featureNames();
         List<String> sources = sources();
         List<Column> converted = new ArrayList<>();
@@ -88,21 +90,29 @@ record Transformation(TrainedRun run, String featuresCol) {
             converted.add(converted(rows.schema(), sources.get(i), names.get(i)));
         }
         // Columns of the wrong type are reported under their own names.
-        ModelColumns.ofTable(rows.select(converted.toArray(Column[]::new)).toDF(names.toArray(String[]::new)).schema(), trained);
+        ModelColumns.ofTable(
+                rows.select(converted.toArray(Column[]::new))
+                        .toDF(names.toArray(String[]::new))
+                        .schema(),
+                trained);
 
-        String[] temporary = IntStream.range(0, names.size()).mapToObj(i -> CONVERTED + i).toArray(String[]::new);
+        String[] temporary =
+                IntStream.range(0, names.size()).mapToObj(i -> CONVERTED + i).toArray(String[]::new);
         Dataset<Row> extended = rows.select(Stream.concat(
                         Stream.of(functions.col("*")),
-                        IntStream.range(0, names.size()).mapToObj(i -> converted.get(i).as(temporary[i])))
+                        IntStream.range(0, names.size())
+                                .mapToObj(i -> converted.get(i).as(temporary[i])))
                 .toArray(Column[]::new));
         ModelColumns features =
                 ModelColumns.ofTable(extended.schema(), renamed(trained, name -> temporary[names.indexOf(name)]));
-        return RowScoring.append(extended, run.model(), features, added, outputs).drop(temporary);
+        return RowScoring.append(extended, run.model(), features, added, outputs)
+                .drop(temporary);
     }
 
     private Column converted(StructType schema, String source, String name) {
         TableReading reading = run.reading();
-        boolean asInTraining = source.equals(name) && Stream.of(schema.fieldNames()).anyMatch(name::equalsIgnoreCase);
+        boolean asInTraining =
+                source.equals(name) && Stream.of(schema.fieldNames()).anyMatch(name::equalsIgnoreCase);
         return reading != null && asInTraining ? reading.column(schema, name) : Schemas.column(schema, source);
     }
 
@@ -131,18 +141,23 @@ record Transformation(TrainedRun run, String featuresCol) {
         if (!(run.model().input() instanceof ModelInput.Columns table)) {
             return true;
         }
-        List<Kind> kinds = table.preparation().columns().stream().map(column -> column.kind()).toList();
-        return kinds.equals(List.of(Kind.SPARSE)) || List.of(Kind.NUMBER, Kind.NUMBERS).containsAll(kinds);
+        List<Kind> kinds = table.preparation().columns().stream()
+                .map(column -> column.kind())
+                .toList();
+        return kinds.equals(List.of(Kind.SPARSE))
+                || List.of(Kind.NUMBER, Kind.NUMBERS).containsAll(kinds);
     }
 
     /** Returns what the network gives for one vector. */
     float[] outputs(Vector features) {
         if (!takesVectors()) {
-            throw InvalidInputException.of("Invalid features: a vector (expected a DataFrame for transform, with the columns "
-                    + String.join(", ", run.featureNames()) + ")");
+            throw InvalidInputException.of(
+                    "Invalid features: a vector (expected a DataFrame for transform, with the columns "
+                            + String.join(", ", run.featureNames()) + ")");
         }
         InternalRow row = new GenericInternalRow(new Object[] {new VectorUDT().serialize(features)});
-        return run.model().outputs(ModelColumns.ofVectors(functions.lit(0), featuresCol).record(run.model(), row));
+        return run.model()
+                .outputs(ModelColumns.ofVectors(functions.lit(0), featuresCol).record(run.model(), row));
     }
 
     /** Returns the number of values in a row: one for each column, and the length of each array or vector. */

@@ -1,6 +1,5 @@
 package org.quorumsgd.session;
 
-
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Instant;
@@ -13,7 +12,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.rdd.RDD;
-import org.apache.spark.scheduler.SparkListener;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
@@ -24,7 +22,6 @@ import org.quorumsgd.driver.Interruption;
 import org.quorumsgd.engine.SparkDefaults;
 import org.quorumsgd.engine.StandInJob;
 import org.quorumsgd.files.Scratch;
-import org.quorumsgd.preflight.ChosenPlacement;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -75,7 +72,8 @@ public final class GuestTraining {
                 return work.in(training);
             }
         });
-        try (Listening cancellations = new Listening(caller.sparkContext(), new CancelledJobs(training.tag, training::stop))) {
+        try (Listening cancellations =
+                new Listening(caller.sparkContext(), new CancelledJobs(training.tag, training::stop))) {
             Thread thread = new Thread(task, "quorum-fit");
             thread.start();
             return training.await(task, thread);

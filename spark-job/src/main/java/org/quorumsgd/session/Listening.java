@@ -13,6 +13,9 @@ public record Listening(SparkContext context, SparkListener listener) implements
     /** Uses another thread: if an interrupted one removes the last listener, Spark delivers no events to later listeners. */
     @Override
     public void close() {
-        CompletableFuture.runAsync(() -> context.removeSparkListener(listener), task -> new Thread(task, "quorum-listener").start()).join();
+        CompletableFuture.runAsync(
+                        () -> context.removeSparkListener(listener),
+                        task -> new Thread(task, "quorum-listener").start())
+                .join();
     }
 }

@@ -5,7 +5,6 @@ import java.util.stream.IntStream;
 import org.apache.hadoop.fs.Path;
 import org.quorumsgd.config.Assignment;
 import org.quorumsgd.config.Configuration;
-import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.Shuffle;
 import org.quorumsgd.data.AgentExamples;

@@ -1,8 +1,5 @@
 package org.quorumsgd.ml;
 
-import org.quorumsgd.session.GuestTraining;
-import java.util.stream.IntStream;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -15,10 +12,11 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.spark.JobExecutionStatus;
 import org.apache.spark.SparkStatusTracker;
-import java.util.concurrent.locks.LockSupport;
 import org.apache.spark.ml.feature.VectorAssembler;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
@@ -31,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.session.GuestTraining;
 
 /** {@code fit} in a session that has settings, a job group and views of its own. */
 @Timeout(300)
@@ -95,8 +94,7 @@ final class CallersSessionTest {
                 .as("the jobs of the rounds are in the caller's group")
                 .isGreaterThan((int) model.summary().rounds());
 
-        assertThatThrownBy(() -> classifier().fit(rows.where("label = 0")))
-                .isInstanceOf(InvalidInputException.class);
+        assertThatThrownBy(() -> classifier().fit(rows.where("label = 0"))).isInstanceOf(InvalidInputException.class);
         assertThat(state()).isEqualTo(before);
     }
 
@@ -144,7 +142,8 @@ final class CallersSessionTest {
 
         spark.sparkContext().listenerBus().waitUntilEmpty();
         SparkStatusTracker status = spark.sparkContext().statusTracker();
-        assertThat(IntStream.of(status.getJobIdsForGroup("tidy")).mapToObj(job -> status.getJobInfo(job).get().status()))
+        assertThat(IntStream.of(status.getJobIdsForGroup("tidy"))
+                        .mapToObj(job -> status.getJobInfo(job).get().status()))
                 .containsOnly(JobExecutionStatus.SUCCEEDED);
         assertThat(status.getActiveStageIds()).isEmpty();
     }

@@ -1,30 +1,29 @@
 package org.quorumsgd.ml;
 
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import org.apache.spark.sql.Dataset;
-import java.nio.file.Files;
-import java.io.IOException;
-import org.quorumsgd.config.InvalidInputException;
-import java.util.List;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.quorumsgd.model.SavedRun;
-import org.apache.spark.sql.SparkSession;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
 import org.apache.spark.ml.classification.OneVsRest;
 import org.apache.spark.ml.feature.VectorAssembler;
 import org.apache.spark.ml.linalg.Vector;
 import org.apache.spark.ml.linalg.Vectors;
+import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
-import org.apache.spark.sql.functions;
+import org.apache.spark.sql.SparkSession;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.model.SavedRun;
 
 /** The estimators on the columns and labels that the command line takes. */
 final class ColumnsAndLabelsTest {
@@ -78,18 +77,28 @@ final class ColumnsAndLabelsTest {
         assertThat(model.evaluation().orElseThrow().split()).isEqualTo("validation");
         assertThat(scored.where("prediction != churn").count()).isZero();
         assertThat(scored.schema()).isEqualTo(model.transformSchema(rows.schema()));
-        assertThat(scored.drop("rawPrediction", "probability", "prediction").collectAsList()).isEqualTo(rows.collectAsList());
-        assertThat(predictions(model, rows.selectExpr("date(written) written", "scores", "string(since) since", "plan PLAN", "`age.years`")))
+        assertThat(scored.drop("rawPrediction", "probability", "prediction").collectAsList())
+                .isEqualTo(rows.collectAsList());
+        assertThat(predictions(
+                        model,
+                        rows.selectExpr(
+                                "date(written) written", "scores", "string(since) since", "plan PLAN", "`age.years`")))
                 .isEqualTo(predictions(model, rows));
         assertThatThrownBy(() -> model.transform(rows.withColumnRenamed("plan", "plans")))
                 .hasMessage("Invalid feature column: plan (expected a column of the DataFrame; did you mean plans?)");
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {
-        "id % 2 * 2 - 1", "id % 2 + 0.5", "id % 2 = 0", "string(id % 2)", "date_add(date'2024-02-28', int(id % 2))",
-        "timestamp_micros(1700000000123457 + id % 2)", "if(id % 2 = 0, '2024-01-01', '2024-02-01')"
-    })
+    @ValueSource(
+            strings = {
+                "id % 2 * 2 - 1",
+                "id % 2 + 0.5",
+                "id % 2 = 0",
+                "string(id % 2)",
+                "date_add(date'2024-02-28', int(id % 2))",
+                "timestamp_micros(1700000000123457 + id % 2)",
+                "if(id % 2 = 0, '2024-01-01', '2024-02-01')"
+            })
     void labelsComeBackAsTheyWere(String label) {
         Dataset<Row> labelled = rows.selectExpr("scores features", label + " label");
         QuorumClassifier classifier = classifier();
@@ -98,7 +107,10 @@ final class ColumnsAndLabelsTest {
 
         assertThat(scored.where("prediction = label").count()).isEqualTo(120);
         assertThat(scored.schema().apply("prediction").dataType())
-                .isEqualTo(classifier.transformSchema(labelled.schema()).apply("prediction").dataType());
+                .isEqualTo(classifier
+                        .transformSchema(labelled.schema())
+                        .apply("prediction")
+                        .dataType());
     }
 
     @Test
@@ -109,7 +121,8 @@ final class ColumnsAndLabelsTest {
                 .transform(rows.selectExpr("1.0 x", "double(id % 2) label", "id % 2 * 99 + 1 w"));
 
         QuorumClassificationModel second = (QuorumClassificationModel) new OneVsRest()
-                .setClassifier(classifier().option("data.validation-fraction", 0))
+                .setClassifier(
+                        classifier().option("data.validation-fraction", 0).option("learning-rate.initial", 0.1))
                 .setWeightCol("w")
                 .fit(weighted)
                 .models()[1];
@@ -123,13 +136,19 @@ final class ColumnsAndLabelsTest {
         model.save(saved);
         String run;
         try (Stream<Path> runs = Files.list(directory.resolve("runs"))) {
-            run = runs.filter(path -> Files.exists(path.resolve("manifest.json"))).findFirst().orElseThrow().toString();
+            run = runs.filter(path -> Files.exists(path.resolve("manifest.json")))
+                    .findFirst()
+                    .orElseThrow()
+                    .toString();
         }
 
         assertThat(predictions(QuorumClassificationModel.load(run), rows)).isEqualTo(predictions(model, rows));
-        assertThat(SavedRun.open(saved, spark.sparkContext().hadoopConfiguration(), List.of()).card().classes())
+        assertThat(SavedRun.open(saved, spark.sparkContext().hadoopConfiguration(), List.of())
+                        .card()
+                        .classes())
                 .containsExactly("no", "yes");
-        assertThatThrownBy(() -> QuorumRegressionModel.load(saved)).hasMessageEndingWith("load this one with QuorumClassificationModel)");
+        assertThatThrownBy(() -> QuorumRegressionModel.load(saved))
+                .hasMessageEndingWith("load this one with QuorumClassificationModel)");
     }
 
     @Test
@@ -143,23 +162,39 @@ final class ColumnsAndLabelsTest {
 
         Vector continued = predictions(still.fit(rows), rows).get(0).getAs(1);
 
-        assertThat(continued.apply(0)).isCloseTo(predictions(model, rows).get(0).<Vector>getAs(1).apply(0), within(1e-4));
+        assertThat(continued.apply(0))
+                .isCloseTo(predictions(model, rows).get(0).<Vector>getAs(1).apply(0), within(1e-4));
     }
 
     @Test
     void threeRowsAreEnoughForFourAgents() {
         Dataset<Row> three = rows.limit(3).selectExpr("scores features", "churn label");
 
-        assertThat(new QuorumClassifier().fit(three).transform(three).where("prediction = label").count()).isEqualTo(3);
+        assertThat(new QuorumClassifier()
+                        .fit(three)
+                        .transform(three)
+                        .where("prediction = label")
+                        .count())
+                .isEqualTo(3);
     }
 
     @Test
     void mistakesGetOneLine() {
-        assertThatThrownBy(() -> new QuorumRegressor().setFeaturesCol("scores").setLabelCol("id").option("model.loss", "cross-entropy").fit(rows))
-                .hasMessage("Invalid model.loss: cross-entropy (expected squared or absolute or huber or poisson; QuorumClassifier predicts classes)");
-        assertThatThrownBy(() -> classifier().setFeaturesCol("scores").setLabelCol("churn").setValidationIndicatorCol("id").fit(rows))
+        assertThatThrownBy(() -> new QuorumRegressor()
+                        .setFeaturesCol("scores")
+                        .setLabelCol("id")
+                        .option("model.loss", "cross-entropy")
+                        .fit(rows))
+                .hasMessage(
+                        "Invalid model.loss: cross-entropy (expected squared or absolute or huber or poisson; QuorumClassifier predicts classes)");
+        assertThatThrownBy(() -> classifier()
+                        .setFeaturesCol("scores")
+                        .setLabelCol("churn")
+                        .setValidationIndicatorCol("id")
+                        .fit(rows))
                 .hasMessage("Invalid type of the validation indicator column id: bigint (expected boolean)");
-        assertThatThrownBy(() -> classifier().fit(rows.selectExpr("scores features", "9007199254740992 + id % 2 label")))
+        assertThatThrownBy(
+                        () -> classifier().fit(rows.selectExpr("scores features", "9007199254740992 + id % 2 label")))
                 .isInstanceOf(InvalidInputException.class)
                 .hasMessageContaining("cast the column to string");
     }

@@ -1,5 +1,6 @@
 package org.quorumsgd.engine;
 
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -71,7 +72,8 @@ public final class StandInJob implements AutoCloseable {
             active.get().finished()[task] = true;
             // Progress bars and dynamic allocation must not wait for the stage.
             Stage stage = active.get().finalStage();
-            stage.latestInfo().completionTime_$eq(Option.<Object>apply(System.currentTimeMillis()));
+            stage.latestInfo()
+                    .completionTime_$eq(Option.<Object>apply(Instant.now().toEpochMilli()));
             context.sc().listenerBus().post(new SparkListenerStageCompleted(stage.latestInfo()));
         }
     }

@@ -5,7 +5,12 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.VectorSchemaRoot;
 import org.apache.arrow.vector.ipc.ArrowStreamWriter;
@@ -44,8 +49,20 @@ public final class ArrowOutput implements Closeable {
         return bytes.toByteArray();
     }
 
+    /** Calls Spark by reflection, because the number of options differs between Spark 4.1 and 4.3, which share one jar. */
     static Schema schema(StructType schema) {
-        return ArrowUtils.toArrowSchema(schema, "UTC", true, false);
+        Method conversion = Stream.of(ArrowUtils.class.getMethods())
+                .filter(method -> method.getName().equals("toArrowSchema"))
+                .max(Comparator.comparingInt(Method::getParameterCount))
+                .orElseThrow();
+        // The first option rejects duplicate field names; the others would ask for special types.
+        List<Object> arguments = new ArrayList<>(List.of(schema, "UTC", true));
+        arguments.addAll(Collections.nCopies(conversion.getParameterCount() - arguments.size(), false));
+        try {
+            return (Schema) conversion.invoke(null, arguments.toArray());
+        } catch (ReflectiveOperationException e) {
+            throw e.getCause() instanceof RuntimeException thrown ? thrown : new IllegalStateException(e);
+        }
     }
 
     static BufferAllocator newAllocator() {

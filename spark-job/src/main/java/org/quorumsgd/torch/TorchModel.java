@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.commons.rng.UniformRandomProvider;
 import org.bytedeco.javacpp.Pointer;
@@ -30,6 +31,8 @@ import org.quorumsgd.network.ParameterSpec;
 final class TorchModel implements AutoCloseable {
     private final Architecture network;
     private final List<Layer> layers;
+    private final Set<String> inPlace;
+
     private final Input.Floats dense;
     private final DeviceMemory memory;
     private final Arithmetic arithmetic;
@@ -44,11 +47,13 @@ final class TorchModel implements AutoCloseable {
 
     TorchModel(Architecture network, Arithmetic arithmetic, TensorLayout layout, DeviceMemory memory) {
         this.network = network;
-        this.layers = poolingFirst(network.layers());
+        this.layers = Shortcuts.poolingFirst(network.layers());
+        this.inPlace = Shortcuts.inPlace(layers);
         this.dense = Input.dense(network.inputs());
         this.memory = memory;
         this.arithmetic = arithmetic;
         this.layout = layout;
+
         try (PointerScope passing = new PointerScope()) {
             TensorOptions options = memory.options(arithmetic.parameters);
             parameters = keep(zeros(new long[] {network.parameterCount()}, options));
@@ -57,31 +62,6 @@ final class TorchModel implements AutoCloseable {
             trained = keep(new TensorVector());
             cut();
         }
-    }
-
-    /**
-     * Swaps each ReLU with a max pooling that is its only use. The two commute exactly, in their gradients too, and the ReLU then has a
-     * quarter of the values to go through.
-     */
-    private static List<Layer> poolingFirst(List<Layer> given) {
-        List<Layer> layers = new ArrayList<>(given);
-        for (int i = 0; i + 1 < layers.size(); i++) {
-            Layer relu = layers.get(i);
-            Layer pool = layers.get(i + 1);
-            List<Layer> uses = layers.stream()
-                    .filter(layer -> layer.inputs().contains(relu.name()))
-                    .toList();
-            if (relu.op().equals(Op.Activation.RELU) && pool.op() instanceof Op.MaxPool && uses.equals(List.of(pool))) {
-                layers.set(
-                        i,
-                        new Layer(relu.name(), pool.op(), relu.inputs(), relu.inputShapes(), pool.shape(), List.of()));
-                layers.set(
-                        i + 1,
-                        new Layer(
-                                pool.name(), relu.op(), pool.inputs(), List.of(pool.shape()), pool.shape(), List.of()));
-            }
-        }
-        return layers;
     }
 
     private void cut() {
@@ -167,6 +147,10 @@ final class TorchModel implements AutoCloseable {
                         inputs.sparse().get(layer.inputs().get(0)));
                 last = TorchOps.embedding(layer.op(), bags, blocks.get(i), memory)
                         .to(arithmetic.activations);
+
+            } else if (inPlace.contains(layer.name())) {
+                last = Objects.requireNonNull(outputs.get(layer.inputs().get(0)))
+                        .relu_();
             } else {
                 last = TorchOps.apply(
                         layer, layer.inputs().stream().map(outputs::get).toList(), blocks.get(i), pass);

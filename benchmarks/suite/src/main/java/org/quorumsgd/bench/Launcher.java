@@ -61,6 +61,11 @@ public record Launcher(Path jar, Path benchJar, Path sparkHome, Path root, Path 
         return start(name, List.of(PYTHON, numpyProgram().toString()), List.of(), ONE_THREAD_AN_AGENT);
     }
 
+    /** Starts a preset in PyTorch's DistributedDataParallel. */
+    public Contender pytorch(String name, List<String> arguments) {
+        return start(name, List.of(sparksPython(), pytorchProgram().toString()), arguments, ONE_THREAD_AN_AGENT);
+    }
+
     /** Deeplearning4j's own training on Spark, with the helper fix. */
     public Contender parameterAveraging(String name, String master, List<String> arguments) {
         return start(name, submitPeer(master, jar.toString()), arguments, ONE_THREAD_AN_AGENT);
@@ -101,17 +106,31 @@ public record Launcher(Path jar, Path benchJar, Path sparkHome, Path root, Path 
 
     /** Whether NumPy and its program are there. */
     public boolean hasNumpy() {
-        if (!Files.exists(numpyProgram()) || !Files.isExecutable(Path.of(PYTHON))) {
-            return false;
-        }
+        return Files.exists(numpyProgram()) && imports(PYTHON, "numpy");
+    }
+
+    /** Returns whether PyTorch and its program are there. */
+    public boolean hasPytorch() {
+        return Files.exists(pytorchProgram()) && imports(sparksPython(), "torch");
+    }
+
+    private static String sparksPython() {
+        return System.getenv().getOrDefault("PYSPARK_PYTHON", "python3");
+    }
+
+    private Path pytorchProgram() {
+        return root.resolve("benchmarks/pytorch/ddp.py");
+    }
+
+    private static boolean imports(String python, String module) {
         try {
-            return new ProcessBuilder(PYTHON, "-c", "import numpy")
+            return new ProcessBuilder(python, "-c", "import " + module)
                             .redirectError(ProcessBuilder.Redirect.DISCARD)
                             .start()
                             .waitFor()
                     == 0;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+        } catch (IOException noPython) {
+            return false;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException(e);

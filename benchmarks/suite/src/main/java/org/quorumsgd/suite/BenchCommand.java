@@ -51,9 +51,9 @@ public final class BenchCommand implements AddedCommand {
             paramLabel = "NAME",
             split = ",",
             description =
-                    "These comparisons, of: training, long-rounds, round, small-round, driver, memory, start, evaluation,"
+                    "These comparisons, of: training, convolutions, long-rounds, round, small-round, driver, memory, start, evaluation,"
                             + " machine, simulation, score, tables, exchange, small-runs, checkout. Default: all, the last with --against;"
-                            + " --quick leaves out long-rounds, memory, and those from evaluation to small-runs.")
+                            + " --quick leaves out convolutions, long-rounds, memory, and those from evaluation to small-runs.")
     private List<String> only = List.of();
 
     @Option(

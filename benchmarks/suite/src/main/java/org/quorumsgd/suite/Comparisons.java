@@ -36,6 +36,7 @@ public record Comparisons(
 
     public static final List<String> NAMES = List.of(
             "training",
+            "convolutions",
             "long-rounds",
             "round",
             "small-round",
@@ -52,6 +53,7 @@ public record Comparisons(
             "checkout");
 
     private static final List<String> LEFT_OUT_WHEN_QUICK = List.of(
+            "convolutions",
             "long-rounds",
             "memory",
             "evaluation",
@@ -73,6 +75,7 @@ public record Comparisons(
     public Comparison named(String name) {
         return switch (name) {
             case "training" -> new TrainingComparison(launcher, quick, overrides).of(repetitions(3, 5));
+            case "convolutions" -> new ConvolutionComparison(launcher).of(repetitions(3, 7));
             case "long-rounds" -> TrainingComparison.ofLongRounds(launcher, repetitions(1, 7));
             case "round" -> round();
             case "small-round" -> smallRound();
@@ -225,6 +228,9 @@ public record Comparisons(
     public String obstacle(String name) {
         if (name.equals("simulation") && !launcher.hasNumpy()) {
             return "no NumPy for /usr/bin/python3 or no sources; bin/install-tools numpy installs it";
+        }
+        if (name.equals("convolutions") && !launcher.hasPytorch()) {
+            return "no PyTorch for python3 or for the Python in PYSPARK_PYTHON, or no sources";
         }
         boolean types = List.of("start", "evaluation", "simulation", "small-runs", "checkout")
                 .contains(name);

@@ -9,7 +9,10 @@ import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.contender.Contender;
 import org.quorumsgd.contender.ContenderServer;
+import org.quorumsgd.data.image.ImageShape;
 import org.quorumsgd.driver.ExitCode;
+import org.quorumsgd.experiment.NoiseWorkload;
+import org.quorumsgd.experiment.Workload;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -29,10 +32,20 @@ public final class ContenderCommand implements AddedCommand {
     @Option(names = "--threads", paramLabel = "N")
     private int threads = 1;
 
+    @Option(names = "--image", split = ",", paramLabel = "CHANNELS,HEIGHT,WIDTH")
+    private @Nullable List<Integer> image;
+
     @Override
     public Integer call() {
         ContenderServer.serve(this::contender);
         return ExitCode.DONE.code;
+    }
+
+    private Workload workload(Configuration configuration) {
+        return image == null
+                ? NoiseWorkload.of(configuration)
+                : NoiseWorkload.images(
+                        configuration, new ImageShape(image.get(0), image.get(1), image.get(2)), NoiseWorkload.CLASSES);
     }
 
     private Contender contender() {
@@ -40,7 +53,8 @@ public final class ContenderCommand implements AddedCommand {
                 ? ConfigurationLoader.fromFile(file, settings)
                 : ConfigurationLoader.fromText("", "bench", settings);
         return switch (kind) {
-            case JOB -> new JobContender(configuration, JobContender.Measure.IMAGES_PER_SECOND);
+            case JOB ->
+                new JobContender(configuration, workload(configuration), JobContender.Measure.IMAGES_PER_SECOND);
             case OVERHEAD -> new JobContender(configuration, JobContender.Measure.OVERHEAD_MILLIS);
             case ROUND -> new JobContender(configuration, JobContender.Measure.ROUND_MILLIS);
             case EXCHANGE -> new ExchangeContender();

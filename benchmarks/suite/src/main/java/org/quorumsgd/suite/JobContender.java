@@ -19,6 +19,7 @@ import org.quorumsgd.ensemble.TrainingLoop;
 import org.quorumsgd.experiment.Experiment;
 import org.quorumsgd.experiment.LoadedWorkload;
 import org.quorumsgd.experiment.NoiseWorkload;
+import org.quorumsgd.experiment.Workload;
 import org.quorumsgd.run.RunIds;
 import org.quorumsgd.session.Ensembles;
 import org.quorumsgd.session.Exchange;
@@ -46,8 +47,12 @@ public final class JobContender implements Contender {
     private @Nullable RoundRecord last;
 
     public JobContender(Configuration configuration, Measure measure) {
+        this(configuration, NoiseWorkload.of(configuration), measure);
+    }
+
+    JobContender(Configuration configuration, Workload workload, Measure measure) {
         this.measure = measure;
-        this.experiment = new Experiment(configuration, NoiseWorkload.of(configuration));
+        this.experiment = new Experiment(configuration, workload);
         this.library = String.join("; ", experiment.workload().enable());
         this.context = openContext(measure.name());
         LoadedWorkload loaded = experiment.workload().load(context, "");

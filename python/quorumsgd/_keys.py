@@ -115,8 +115,17 @@ class Keywords(TypedDict, total=False):
     model_batch_norm_evaluation: str | None
     class_weights: str | None
     test_fraction: float | None
+    channels: int | None
+    height: int | None
+    width: int | None
+    pixel_order: str | None
     validation_fraction: float | None
     assignment: str | None
+    crop_padding: int | None
+    flip: bool | None
+    erase: float | None
+    jitter: float | None
+    augmentation_multipliers: list[float] | None
     evaluation_every_epochs: float | None
     evaluation_batch_size: int | None
     evaluation_each_agent: bool | None
@@ -236,8 +245,17 @@ KEYS = (
     Key("model.batch-norm-evaluation", "model_batch_norm_evaluation", str, "running", False, "Statistics that batch normalisation uses in evaluation: those of the evaluated minibatch, the running ones, or those of one pass over the training images. Allowed: one of batch, running, recalibrated."),
     Key("data.class-weights", "class_weights", str, "none", False, "With balanced, rare classes count as much as common ones in training; table only. Allowed: one of none, balanced."),
     Key("data.test-fraction", "test_fraction", float, 0.0, False, "Share of the examples held out for testing if the data has no test split; the same examples for all seeds. Unit: fraction. Allowed: a finite number >= 0 and < 1."),
+    Key("data.channels", "channels", int, None, True, "Image channels, 1 for grey or 3 for colour. Required for a table of raw pixels; image files are converted. Unit: channels. Allowed: null or a whole number >= 1 and < 2^31."),
+    Key("data.height", "height", int, None, True, "Image height. Required for a table of raw pixels; image files are resized. Unit: pixels. Allowed: null or a whole number >= 1 and < 2^31."),
+    Key("data.width", "width", int, None, True, "Image width. Required for a table of raw pixels; image files are resized. Unit: pixels. Allowed: null or a whole number >= 1 and < 2^31."),
+    Key("data.pixel-order", "pixel_order", str, None, True, "Order in a table of pixels: channel x height x width (channel-first, the default) or height x width x channel. Allowed: null or one of channel-first, channel-last."),
     Key("data.validation-fraction", "validation_fraction", float, 0.2, False, "Share of the training examples held out for validation; for images it depends on the seed. Unit: fraction. Allowed: a finite number >= 0 and < 1."),
     Key("data.assignment", "assignment", str, "partition", False, "Whether each agent samples from its own partition of the training examples or from all of them (replicate). Allowed: one of partition, replicate."),
+    Key("data.crop-padding", "crop_padding", int, None, True, "Augmentation: training images are shifted at random by up to this many pixels in each direction; 0 turns it off. Unit: pixels. Allowed: a whole number >= 0 and < 2^31."),
+    Key("data.flip", "flip", bool, None, True, "Augmentation: whether training images are flipped horizontally at random. Allowed: true or false."),
+    Key("data.erase", "erase", float, None, True, "Augmentation: a square at a random place of each training image is erased; its side is this share of the image's smaller side. Unit: fraction. Allowed: a finite number >= 0 and < 1."),
+    Key("data.jitter", "jitter", float, None, True, "Augmentation: the contrast of each training image changes by up to this share, and its brightness by up to this many standard deviations. Allowed: a finite number >= 0 and < 1."),
+    Key("data.augmentation-multipliers", "augmentation_multipliers", list[float], None, True, "A factor on crop-padding, erase and jitter for each of the p agents; [] makes all equal. Allowed: a list, each element a finite number >= 0."),
     Key("evaluation.every-epochs", "evaluation_every_epochs", float, None, True, "Time between two evaluations of the reported model. With selection.keep = best or selection.patience it decides the result, and a resumed run must keep it. Unit: epochs. Allowed: a finite number > 0."),
     Key("evaluation.batch-size", "evaluation_batch_size", int, 256, False, "Minibatch size in evaluation. Unit: examples. Allowed: a whole number >= 1 and < 2^31."),
     Key("evaluation.each-agent", "evaluation_each_agent", bool, False, False, "Whether each agent's own model is also evaluated on the validation split once per epoch, for agents.csv; this costs p evaluations. Allowed: true or false."),

@@ -1,5 +1,6 @@
 package org.quorumsgd.experiment;
 
+
 import com.typesafe.config.ConfigUtil;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,12 +54,9 @@ public record FirstConfiguration(String text, List<String> remarks, Optional<Ima
         if (isPath && options.isEmpty()) {
             String source = place + "\n" + labelColumn(label);
             Optional<ImageSurvey> survey =
-                    ImageSurvey.of(DataSettings.of(configuration(source)), HadoopFiles.of(hadoop));
+                    ImageSurvey.ifImages(DataSettings.of(configuration(source)), HadoopFiles.of(hadoop));
             if (survey.isPresent()) {
-                SparkConf conf = new SparkConf();
-                ImageRecipe recipe = ImageRecipe.of(
-                        survey.get(),
-                        conf.get("spark.master", "local").matches("local(\\[.*)?") ? 0 : Math.max(1, asked(conf)));
+                ImageRecipe recipe = ImageRecipe.of(survey.get(), new SparkConf());
                 String text = String.join(
                         "\n",
                         "# " + recipe.summary(),
@@ -86,7 +84,8 @@ public record FirstConfiguration(String text, List<String> remarks, Optional<Ima
         return Math.max(running, asked(context.getConf()));
     }
 
-    private static int asked(SparkConf conf) {
+    /** Returns the number of executors that a configuration asks for. */
+static int asked(SparkConf conf) {
         int asked = conf.getInt("spark.executor.instances", 0);
         if (conf.getBoolean("spark.dynamicAllocation.enabled", false)) {
             for (String setting : List.of("minExecutors", "initialExecutors")) {

@@ -1,5 +1,7 @@
 package org.quorumsgd.experiment;
 
+import org.apache.spark.SparkConf;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -14,7 +16,7 @@ import org.quorumsgd.network.Presets;
 
 /**
  * The settings that {@code init} chooses for images: the residual preset, trained for about as long as two cores need for CIFAR-10 in 25
- * minutes, or less if the data set is small. docs/models-and-data.md explains the rules.
+ * minutes, or less if the data set is small. docs/images.md explains the rules.
  */
 public record ImageRecipe(ImageSurvey survey, ImageShape shape, int agents) {
     /** The multiply-adds of the forward passes that one agent may spend on training. */
@@ -32,11 +34,10 @@ public record ImageRecipe(ImageSurvey survey, ImageShape shape, int agents) {
     private static final int LARGE_DATA_SET = 10_000;
     private static final int MOST_LOCAL_AGENTS = 8;
 
-    /** @param executors the executors of the cluster; 0 on one machine */
-    static ImageRecipe of(ImageSurvey survey, int executors) {
-        int wanted = executors > 0
-                ? executors
-                : Math.min(MOST_LOCAL_AGENTS, Runtime.getRuntime().availableProcessors());
+    /** Chooses one agent for each core of a machine, or for each executor of a cluster, unless the data set is small. */
+public static ImageRecipe of(ImageSurvey survey, SparkConf spark) {
+    boolean isLocal = spark.get("spark.master", "local").matches("local(\\[.*)?");
+    int wanted = isLocal ? Math.min(MOST_LOCAL_AGENTS, Runtime.getRuntime().availableProcessors()) : FirstConfiguration.asked(spark);
         int agents = survey.dataSet().train().size() < LARGE_DATA_SET ? 2 : Math.max(2, wanted);
         ImageRecipe detailed = new ImageRecipe(survey, shape(survey, 64), agents);
         return detailed.affordableEpochs() >= ENOUGH_EPOCHS
@@ -126,7 +127,7 @@ public record ImageRecipe(ImageSurvey survey, ImageShape shape, int agents) {
     }
 
     /** Returns the keys of agents, network and optimiser. */
-    String training() {
+    public String training() {
         double rate = 0.1 * Math.min(4, Math.max(0.5, (double) agents * batchSize() / USUAL_BATCH));
         return String.format(
                 Locale.ROOT, """
@@ -137,7 +138,8 @@ public record ImageRecipe(ImageSurvey survey, ImageShape shape, int agents) {
                 # A residual network whose depth follows the size of the images. Twice the width takes about four times as long.
                 model { preset = resnet, width = %d, label-smoothing = 0.1, l2 = 0.001 }
                 optimiser { name = nesterov, momentum = 0.9 }
-                learning-rate { initial = %.3f, warm-up-epochs = 1, schedule = cosine, over-epochs = ${epochs} }
+                learning-rate.initial = %.3f
+                learning-rate { warm-up-epochs = 1, schedule = cosine, over-epochs = ${epochs} }
                 # At the highest learning rate, each step takes an agent half of the way to the agents' mean.
                 coupling.gain = %.2f
                 # The run delivers the epoch with the lowest validation loss, and skips the measurements for research.
@@ -148,7 +150,7 @@ public record ImageRecipe(ImageSurvey survey, ImageShape shape, int agents) {
     }
 
     /** Returns the keys of the images' size, splits and augmentation. */
-    String data() {
+    public String data() {
         List<String> lines = new ArrayList<>();
         if (survey.isResizable()) {
             lines.add(String.format(

@@ -1,5 +1,7 @@
 package org.quorumsgd.ml;
 
+import org.quorumsgd.data.image.ImageReading;
+
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.Serializable;
@@ -36,12 +38,14 @@ import org.quorumsgd.run.Summary;
  *
  * @param reading how its table was read; null for images, and for runs of versions that did not record it
  * @param imageColumn where a model of images finds them by default
+ * @param images how a model of images reads them; null for a table
  * @param files name to content
  */
-record TrainedRun(TrainedModel model, @Nullable TableReading reading, String imageColumn, Map<String, byte[]> files)
+record TrainedRun(TrainedModel model, @Nullable TableReading reading, String imageColumn, @Nullable ImageReading images, Map<String, byte[]> files)
         implements Serializable {
     private static final String SUMMARY = "summary.json";
     private static final String ROUNDS = "rounds.csv";
+private static final String LABEL_TYPE = "label-type.txt";
     private static final Pattern NUMBER = Pattern.compile("-?(0|[1-9]\\d*)(\\.\\d+(E-?\\d+)?)?");
 
     TrainedRun {
@@ -64,7 +68,7 @@ record TrainedRun(TrainedModel model, @Nullable TableReading reading, String ima
         return new TrainedRun(
                 saved.model(),
                 saved.reading().orElse(null),
-                saved.configuration().value(Keys.DATA_IMAGE_COLUMN),
+                saved.configuration().value(Keys.DATA_IMAGE_COLUMN), saved.preparation() == null ? saved.images() : null,
                 files);
     }
 
@@ -101,6 +105,9 @@ record TrainedRun(TrainedModel model, @Nullable TableReading reading, String ima
 
     /** Returns the type that the label had in training. A run that has not recorded it is judged by the names of its classes. */
     ColumnType labelType() {
+if (files.containsKey(LABEL_TYPE)) {
+return ColumnType.valueOf(new String(file(LABEL_TYPE), StandardCharsets.UTF_8).strip());
+}
         return Stream.ofNullable(reading)
                 .flatMap(known -> known.columns().stream())
                 .filter(column -> labelName().equals(Optional.of(column.name())))
@@ -111,7 +118,14 @@ record TrainedRun(TrainedModel model, @Nullable TableReading reading, String ima
                         : ColumnType.TEXT);
     }
 
-    /** Makes a model of one feature column read that column. */
+    /** Records the type of the label of images, which have no record of how a table was read. */
+TrainedRun withLabelType(ColumnType type) {
+Map<String, byte[]> all = new TreeMap<>(files);
+all.put(LABEL_TYPE, (type.name() + "\n").getBytes(StandardCharsets.UTF_8));
+return new TrainedRun(model, reading, imageColumn, images, all);
+}
+
+/** Makes a model of one feature column read that column. */
     <M extends PredictionModel<?, M>> M namingFeatures(M fitted) {
         return featureNames().size() == 1 && !featureNames().get(0).equals(fitted.getFeaturesCol())
                 ? fitted.setFeaturesCol(featureNames().get(0))

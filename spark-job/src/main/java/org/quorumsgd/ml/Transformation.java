@@ -1,5 +1,8 @@
 package org.quorumsgd.ml;
 
+import org.quorumsgd.score.ImageColumn;
+import org.quorumsgd.data.image.ImageReading;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -64,16 +67,18 @@ record Transformation(TrainedRun run, String featuresCol) {
         if (added.isEmpty()) {
             return rows.toDF();
         }
-        if (sources().size() == 1
+        ImageReading images = run.images();
+if (images != null) {
+ModelColumns pixels = ImageColumn.of(schema, Schemas.column(schema, featuresCol), Schemas.find(schema, featuresCol).orElseThrow(), images);
+return RowScoring.append(rows, run.model(), pixels, added, outputs);
+}
+if (sources().size() == 1
                 && takesVectors()
                 && typeOf(schema, featuresCol).equals(SQLDataTypes.VectorType())) {
             ModelColumns vectors = ModelColumns.ofVectors(Schemas.column(schema, featuresCol), featuresCol);
             return RowScoring.append(rows, run.model(), vectors, added, outputs);
         }
-        if (run.model().input() instanceof ModelInput.Columns table) {
-            return ofTable(rows, table.preparation(), added, outputs);
-        }
-        return RowScoring.append(rows, run.model(), ModelColumns.ofRecords(schema, featuresCol), added, outputs);
+        return ofTable(rows, ((ModelInput.Columns) run.model().input()).preparation(), added, outputs);
     }
 
     private static DataType typeOf(StructType schema, String name) {
@@ -155,7 +160,14 @@ record Transformation(TrainedRun run, String featuresCol) {
                     "Invalid features: a vector (expected a DataFrame for transform, with the columns "
                             + String.join(", ", run.featureNames()) + ")");
         }
-        InternalRow row = new GenericInternalRow(new Object[] {new VectorUDT().serialize(features)});
+        ImageReading images = run.images();
+if (images != null) {
+double[] values = features.toArray();
+float[] pixels = new float[values.length];
+IntStream.range(0, values.length).forEach(i -> pixels[i] = (float) values[i]);
+return run.model().outputs(images.ofPixels(pixels, "in a vector"));
+}
+InternalRow row = new GenericInternalRow(new Object[] {new VectorUDT().serialize(features)});
         return run.model()
                 .outputs(ModelColumns.ofVectors(functions.lit(0), featuresCol).record(run.model(), row));
     }

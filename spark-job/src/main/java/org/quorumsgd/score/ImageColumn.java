@@ -1,5 +1,6 @@
 package org.quorumsgd.score;
 
+
 import java.io.Serializable;
 import java.util.List;
 import java.util.Optional;
@@ -51,30 +52,31 @@ public final class ImageColumn {
     }
 
     /** Returns the path that a struct gives its image. */
-    static Optional<Column> path(StructField field) {
+    static Optional<Column> path(Column image, DataType type) {
         return Stream.of("origin", "path")
-                .filter(name -> has(field.dataType(), List.of(name)))
+                .filter(name -> has(type, List.of(name)))
                 .findFirst()
-                .map(Names.column(field.name())::getField);
+                .map(image::getField);
     }
 
-    /** @throws InvalidInputException if the table has no such column of images */
-    public static ModelColumns of(StructType schema, String name, ImageReading reading) {
-        List<String> names = List.of(schema.fieldNames());
-        if (!names.contains(name)) {
-            throw InvalidInputException.of(
-                    "Invalid column: " + name + " (expected one of " + String.join(", ", names) + ")");
-        }
-        DataType type = schema.apply(name).dataType();
+    /**
+ * Returns how to read a column of a table.
+ *
+ * @throws InvalidInputException if its type holds no images
+ */
+public static ModelColumns of(StructType schema, Column image, StructField field, ImageReading reading) {
+List<String> names = List.of(schema.fieldNames());
+String name = field.name();
+DataType type = field.dataType();
         if (!accepts(type)) {
             throw InvalidInputException.of("Invalid type of column " + name + ": " + type.simpleString()
                     + " (expected binary, an image struct, an array of numbers or a vector)");
         }
-        Column image = Names.column(name);
+        
         Column path =
                 names.contains(ImageRows.PATH) && schema.apply(ImageRows.PATH).dataType() instanceof StringType
                         ? Names.column(ImageRows.PATH)
-                        : path(schema.apply(name)).orElse(functions.lit(null)).cast("string");
+                        : path(image, type).orElse(functions.lit(null)).cast("string");
         if (has(type, OPENCV)) {
             return columns(
                     name,

@@ -1,5 +1,7 @@
 package org.quorumsgd.score;
 
+import org.apache.spark.sql.types.StructField;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -161,10 +163,14 @@ record ImageRows(SavedRun run, SparkSession session) {
                 .toList();
         boolean isDefault = trained.equals(Keys.DATA_IMAGE_COLUMN.defaultValue());
         String image = isDefault && !names.contains(trained) && possible.size() == 1 ? possible.get(0) : trained;
-        ModelColumns pixels = ImageColumn.of(table.schema(), image, run.images());
+        if (!names.contains(image)) {
+throw InvalidInputException.of("Invalid column: " + image + " (expected one of " + String.join(", ", names) + ")");
+}
+StructField field = table.schema().apply(image);
+ModelColumns pixels = ImageColumn.of(table.schema(), Names.column(image), field, run.images());
         Optional<Column> path = names.stream().anyMatch(PATH::equalsIgnoreCase)
                 ? Optional.empty()
-                : ImageColumn.path(table.schema().apply(image));
+                : ImageColumn.path(Names.column(image), field.dataType());
         Dataset<Row> named = path.map(column -> table.select(column.as(PATH), functions.col("*")))
                 .orElse(table);
         return RunRows.Rows.of(named, pixels, Set.of(image), label(table));

@@ -1,5 +1,7 @@
 package org.quorumsgd.data.image;
 
+import org.quorumsgd.config.InvalidInputException;
+
 import java.io.Serializable;
 import java.util.Optional;
 import org.quorumsgd.config.Configuration;
@@ -28,7 +30,12 @@ record ImageExtents(int channels, int height, int width) implements Serializable
                 : Optional.empty();
     }
 
-    @Override
+    /** Returns the problem of plain pixels whose shape is not given in full. */
+InvalidInputException incomplete() {
+    return InvalidInputException.of("Invalid data.channels x data.height x data.width: " + this + " (expected " + ImageShape.BOUNDS + ": a column of pixels does not say it)");
+}
+
+@Override
     public String toString() {
         return channels + " x " + height + " x " + width;
     }

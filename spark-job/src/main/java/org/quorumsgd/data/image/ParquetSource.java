@@ -1,5 +1,6 @@
 package org.quorumsgd.data.image;
 
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -121,9 +122,7 @@ record ParquetSource(
         return StoredImages.ofPixels(
                 settings.extents()
                         .shape()
-                        .orElseThrow(() -> InvalidInputException.of(
-                                "Invalid data.channels x data.height x data.width: " + settings.extents()
-                                        + " (expected " + ImageShape.BOUNDS + ": a column of pixels does not say it)")),
+                        .orElseThrow(settings.extents()::incomplete),
                 settings.pixelOrder().orElse(PixelOrder.CHANNEL_FIRST));
     }
 

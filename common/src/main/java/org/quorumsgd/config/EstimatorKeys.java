@@ -1,6 +1,5 @@
 package org.quorumsgd.config;
 
-
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -16,10 +15,18 @@ public final class EstimatorKeys {
             Keys.DATA_CLASS_WEIGHTS, Keys.DATA_TEST_FRACTION, Keys.DATA_VALIDATION_FRACTION, Keys.DATA_ASSIGNMENT);
 
     /** Keys that apply to a column of images, and that follow from the images unless they are set. */
-private static final List<Key<?>> OF_IMAGES = List.of(Keys.DATA_CHANNELS, Keys.DATA_HEIGHT, Keys.DATA_WIDTH, Keys.DATA_PIXEL_ORDER,
- Keys.DATA_CROP_PADDING, Keys.DATA_FLIP, Keys.DATA_ERASE, Keys.DATA_JITTER, Keys.DATA_AUGMENTATION_MULTIPLIERS);
+    private static final List<Key<?>> OF_IMAGES = List.of(
+            Keys.DATA_CHANNELS,
+            Keys.DATA_HEIGHT,
+            Keys.DATA_WIDTH,
+            Keys.DATA_PIXEL_ORDER,
+            Keys.DATA_CROP_PADDING,
+            Keys.DATA_FLIP,
+            Keys.DATA_ERASE,
+            Keys.DATA_JITTER,
+            Keys.DATA_AUGMENTATION_MULTIPLIERS);
 
-private static final Configuration DEFAULTS = ConfigurationLoader.fromText(
+    private static final Configuration DEFAULTS = ConfigurationLoader.fromText(
             "model.preset = table, data { format = table, table = rows, test-fraction = 0 }", "estimator", List.of());
 
     private static final Set<Key<?>> AUTOMATIC = automaticKeys();
@@ -29,7 +36,9 @@ private static final Configuration DEFAULTS = ConfigurationLoader.fromText(
     /** Returns the keys in the order of their declaration. */
     public static List<Key<?>> all() {
         return Keys.all().stream()
-                .filter(key -> OF_DATA.contains(key) || OF_IMAGES.contains(key) || EXCLUDED.stream().noneMatch(key.name()::startsWith))
+                .filter(key -> OF_DATA.contains(key)
+                        || OF_IMAGES.contains(key)
+                        || EXCLUDED.stream().noneMatch(key.name()::startsWith))
                 .toList();
     }
 
@@ -53,7 +62,7 @@ private static final Configuration DEFAULTS = ConfigurationLoader.fromText(
     private static Set<Key<?>> automaticKeys() {
         Set<Key<?>> keys = new HashSet<>(List.of(Keys.MODEL_LOSS, Keys.OUTPUT_DIR));
         keys.addAll(OF_IMAGES);
-for (long rows : new long[] {100, 10_000_000}) {
+        for (long rows : new long[] {100, 10_000_000}) {
             keys.addAll(DEFAULTS.forTable(new TableSize(rows, rows / 4, 10)).chosenKeys());
         }
         return keys;

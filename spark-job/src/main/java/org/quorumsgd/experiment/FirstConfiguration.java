@@ -1,6 +1,5 @@
 package org.quorumsgd.experiment;
 
-
 import com.typesafe.config.ConfigUtil;
 import java.util.ArrayList;
 import java.util.List;
@@ -85,7 +84,7 @@ public record FirstConfiguration(String text, List<String> remarks, Optional<Ima
     }
 
     /** Returns the number of executors that a configuration asks for. */
-static int asked(SparkConf conf) {
+    static int asked(SparkConf conf) {
         int asked = conf.getInt("spark.executor.instances", 0);
         if (conf.getBoolean("spark.dynamicAllocation.enabled", false)) {
             for (String setting : List.of("minExecutors", "initialExecutors")) {

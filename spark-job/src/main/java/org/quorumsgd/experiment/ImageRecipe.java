@@ -1,10 +1,9 @@
 package org.quorumsgd.experiment;
 
-import org.apache.spark.SparkConf;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import org.apache.spark.SparkConf;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.Keys;
@@ -35,9 +34,11 @@ public record ImageRecipe(ImageSurvey survey, ImageShape shape, int agents) {
     private static final int MOST_LOCAL_AGENTS = 8;
 
     /** Chooses one agent for each core of a machine, or for each executor of a cluster, unless the data set is small. */
-public static ImageRecipe of(ImageSurvey survey, SparkConf spark) {
-    boolean isLocal = spark.get("spark.master", "local").matches("local(\\[.*)?");
-    int wanted = isLocal ? Math.min(MOST_LOCAL_AGENTS, Runtime.getRuntime().availableProcessors()) : FirstConfiguration.asked(spark);
+    public static ImageRecipe of(ImageSurvey survey, SparkConf spark) {
+        boolean isLocal = spark.get("spark.master", "local").matches("local(\\[.*)?");
+        int wanted = isLocal
+                ? Math.min(MOST_LOCAL_AGENTS, Runtime.getRuntime().availableProcessors())
+                : FirstConfiguration.asked(spark);
         int agents = survey.dataSet().train().size() < LARGE_DATA_SET ? 2 : Math.max(2, wanted);
         ImageRecipe detailed = new ImageRecipe(survey, shape(survey, 64), agents);
         return detailed.affordableEpochs() >= ENOUGH_EPOCHS

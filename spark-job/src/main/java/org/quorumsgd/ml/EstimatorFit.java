@@ -1,6 +1,5 @@
 package org.quorumsgd.ml;
 
-
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,17 +65,17 @@ final class EstimatorFit {
         EstimatorFit fit = new EstimatorFit(estimator, rows, classes);
         fit.checkLoss();
         Optional<ImageFit> images = ImageFit.of(estimator, fit.columns, rows.schema(), classes);
-if (images.isEmpty()) {
-fit.configuration(false); // reports invalid parameters before any job runs
-}
+        if (images.isEmpty()) {
+            fit.configuration(false); // reports invalid parameters before any job runs
+        }
         Dataset<Row> selected = fit.columns.select(rows, classes);
         BackgroundFit.announce(fit.id);
         return GuestTraining.run(rows.sparkSession(), training -> {
             Dataset<Row> table = training.register(selected, fit.view);
             if (images.isPresent()) {
-return fit.train(training, images.get(), table).withLabelType(fit.columns.labelType(rows.schema()));
-}
-boolean tiny = fit.usesTablePreset()
+                return fit.train(training, images.get(), table).withLabelType(fit.columns.labelType(rows.schema()));
+            }
+            boolean tiny = fit.usesTablePreset()
                     && TaskErrors.unwrapped(() -> table.select().takeAsList(FEWEST_TO_SPLIT))
                                     .size()
                             < FEWEST_TO_SPLIT;
@@ -153,17 +152,18 @@ boolean tiny = fit.usesTablePreset()
     }
 
     private TrainedRun train(GuestTraining training, ImageFit images, Dataset<Row> rows) throws IOException {
-Path shared = text(Keys.OUTPUT_DIR).map(Path::new).orElse(temporary.getParent());
-Path directory = new Path(shared, id + "-images");
-try {
-List<String> start = initialRun().map(run -> Keys.START_FROM.name() + "=" + initialPath()).stream().toList();
-return train(training, images.write(rows, directory.toString(), hadoop, start));
-} finally {
-directory.getFileSystem(hadoop).delete(directory, true);
-}
-}
+        Path shared = text(Keys.OUTPUT_DIR).map(Path::new).orElse(temporary.getParent());
+        Path directory = new Path(shared, id + "-images");
+        try {
+            List<String> start = initialRun().map(run -> Keys.START_FROM.name() + "=" + initialPath()).stream()
+                    .toList();
+            return train(training, images.write(rows, directory.toString(), hadoop, start));
+        } finally {
+            directory.getFileSystem(hadoop).delete(directory, true);
+        }
+    }
 
-private TrainedRun train(GuestTraining training, Configuration configuration) throws IOException {
+    private TrainedRun train(GuestTraining training, Configuration configuration) throws IOException {
         Path output = text(Keys.OUTPUT_DIR).isPresent() ? new Path(configuration.value(Keys.OUTPUT_DIR)) : temporary;
         try {
             Optional<TrainedRun> initial = initialRun();

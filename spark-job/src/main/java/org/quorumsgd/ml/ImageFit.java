@@ -1,35 +1,34 @@
 package org.quorumsgd.ml;
 
-
 import java.util.ArrayList;
-import java.util.stream.Collectors;
-import org.quorumsgd.config.ConfigurationLoader;
-import org.quorumsgd.config.DataFormat;
-import org.quorumsgd.data.image.DataSettings;
-import org.apache.spark.sql.Dataset;
-import org.quorumsgd.data.io.HadoopFiles;
-import org.quorumsgd.score.ImageColumn;
-import org.quorumsgd.experiment.ImageRecipe;
-import org.quorumsgd.data.image.ImageSurvey;
-import org.quorumsgd.config.Key;
-import org.quorumsgd.config.Keys;
 import java.util.List;
 import java.util.Map;
-import org.quorumsgd.config.ModelPreset;
 import java.util.Optional;
-import org.quorumsgd.config.Problems;
-import org.apache.spark.sql.SparkSession;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.spark.ml.PredictorParams;
+import org.apache.spark.sql.Column;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Row;
+import org.apache.spark.sql.SparkSession;
+import org.apache.spark.sql.functions;
 import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
-import org.quorumsgd.reading.TaskErrors;
-
-import org.apache.spark.sql.functions;
-import org.apache.spark.sql.Row;
-import org.apache.spark.sql.Column;
 import org.quorumsgd.config.Configuration;
-import org.apache.spark.ml.PredictorParams;
+import org.quorumsgd.config.ConfigurationLoader;
+import org.quorumsgd.config.DataFormat;
+import org.quorumsgd.config.Key;
+import org.quorumsgd.config.Keys;
+import org.quorumsgd.config.ModelPreset;
+import org.quorumsgd.config.Problems;
+import org.quorumsgd.data.image.DataSettings;
+import org.quorumsgd.data.image.ImageSurvey;
+import org.quorumsgd.data.io.HadoopFiles;
+import org.quorumsgd.experiment.ImageRecipe;
+import org.quorumsgd.reading.TaskErrors;
+import org.quorumsgd.score.ImageColumn;
 import org.quorumsgd.score.Names;
+
 /**
  * The fit of a classifier to a column of images. The rows are written as Parquet, which training reads as it reads any images, with the
  * settings that {@code init} would choose.
@@ -55,15 +54,18 @@ record ImageFit(PredictorParams estimator, FitColumns columns, String image) {
         Optional<String> image = Optional.of(columns.features())
                 .filter(features -> features.size() == 1)
                 .map(features -> features.get(0))
-                .filter(name -> Schemas.find(schema, name).map(StructField::dataType)
-                        .filter(type -> ImageColumn.isEncoded(type) || (hasHeight && ImageColumn.accepts(type))).isPresent());
+                .filter(name -> Schemas.find(schema, name)
+                        .map(StructField::dataType)
+                        .filter(type -> ImageColumn.isEncoded(type) || (hasHeight && ImageColumn.accepts(type)))
+                        .isPresent());
         if (image.isPresent()) {
             Problems problems = new Problems();
             if (!classes) {
                 problems.invalid("feature column", image.get(), "no images; only QuorumClassifier takes them");
             }
             columns.weight().ifPresent(name -> problems.invalid(KeyParams.WEIGHT_COL, name, "none with images"));
-            columns.validation().ifPresent(name -> problems.invalid(KeyParams.VALIDATION_INDICATOR_COL, name, "none with images"));
+            columns.validation()
+                    .ifPresent(name -> problems.invalid(KeyParams.VALIDATION_INDICATOR_COL, name, "none with images"));
             problems.throwIfAny();
         }
         return image.map(name -> new ImageFit(estimator, columns, name));
@@ -74,7 +76,8 @@ record ImageFit(PredictorParams estimator, FitColumns columns, String image) {
      *
      * @param more assignments of further keys
      */
-    Configuration write(Dataset<Row> rows, String directory, org.apache.hadoop.conf.Configuration hadoop, List<String> more) {
+    Configuration write(
+            Dataset<Row> rows, String directory, org.apache.hadoop.conf.Configuration hadoop, List<String> more) {
         SparkSession session = rows.sparkSession();
         TaskErrors.unwrapped(() -> {
             rows.write().parquet(directory);
@@ -88,26 +91,40 @@ record ImageFit(PredictorParams estimator, FitColumns columns, String image) {
                 Keys.DATA_TEST_FRACTION.name() + "=0"));
         classes(session.read().parquet(directory)).ifPresent(count -> data.add(Keys.DATA_CLASSES.name() + "=" + count));
         List<String> given = KeyParams.assignments(estimator);
-        given.stream().filter(key -> key.matches("data\\.(channels|height|width|pixel-order|test-fraction)=.*")).forEach(data::add);
-        ImageSurvey survey = ImageSurvey.of(DataSettings.of(ConfigurationLoader.fromText("", estimator.uid(), data)), HadoopFiles.of(hadoop));
+        given.stream()
+                .filter(key -> key.matches("data\\.(channels|height|width|pixel-order|test-fraction)=.*"))
+                .forEach(data::add);
+        ImageSurvey survey = ImageSurvey.of(
+                DataSettings.of(ConfigurationLoader.fromText("", estimator.uid(), data)), HadoopFiles.of(hadoop));
         ImageRecipe recipe = ImageRecipe.of(survey, session.sparkContext().getConf());
-        return ConfigurationLoader.fromText(training(recipe) + "\n" + recipe.data(), estimator.uid(), Stream.of(data, more, given).flatMap(List::stream).toList());
+        return ConfigurationLoader.fromText(
+                training(recipe) + "\n" + recipe.data(),
+                estimator.uid(),
+                Stream.of(data, more, given).flatMap(List::stream).toList());
     }
 
     /** Labels that are whole numbers are their own indices, as everywhere in Spark ML, even if some numbers do not occur. */
     private Optional<Integer> classes(Dataset<Row> rows) {
         Column index = functions.expr("try_cast(label as int)");
-        Row found = rows.select(Names.column(columns.label()).as("label")).agg(functions.max(index), functions.count(index).equalTo(functions.count("label"))).head();
-        return !found.isNullAt(0) && found.getBoolean(1) ? Optional.of(Math.max(2, found.getInt(0) + 1)) : Optional.empty();
+        Row found = rows.select(Names.column(columns.label()).as("label"))
+                .agg(functions.max(index), functions.count(index).equalTo(functions.count("label")))
+                .head();
+        return !found.isNullAt(0) && found.getBoolean(1)
+                ? Optional.of(Math.max(2, found.getInt(0) + 1))
+                : Optional.empty();
     }
 
     /** The chosen settings suit only the residual preset; another network starts from the ordinary defaults. */
     private String training(ImageRecipe recipe) {
-        boolean isResidual = KeyParams.text(estimator, Keys.MODEL_PRESET.name()).map(ModelPreset.RESNET.label()::equals)
+        boolean isResidual = KeyParams.text(estimator, Keys.MODEL_PRESET.name())
+                .map(ModelPreset.RESNET.label()::equals)
                 .orElse(!isSet(Keys.MODEL_FILE) && !isSet(Keys.MODEL_HIDDEN));
-        return recipe.training().lines()
+        return recipe.training()
+                .lines()
                 .filter(line -> isResidual)
-                .filter(line -> YIELDS_TO.entrySet().stream().noneMatch(rule -> line.startsWith(rule.getKey()) && rule.getValue().stream().anyMatch(this::isSet)))
+                .filter(line -> YIELDS_TO.entrySet().stream()
+                        .noneMatch(rule -> line.startsWith(rule.getKey())
+                                && rule.getValue().stream().anyMatch(this::isSet)))
                 .collect(Collectors.joining("\n"));
     }
 

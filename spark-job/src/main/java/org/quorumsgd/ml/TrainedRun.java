@@ -1,7 +1,5 @@
 package org.quorumsgd.ml;
 
-import org.quorumsgd.data.image.ImageReading;
-
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.Serializable;
@@ -24,6 +22,7 @@ import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.Keys;
+import org.quorumsgd.data.image.ImageReading;
 import org.quorumsgd.model.ModelInput;
 import org.quorumsgd.model.SavedRun;
 import org.quorumsgd.model.TrainedModel;
@@ -41,11 +40,16 @@ import org.quorumsgd.run.Summary;
  * @param images how a model of images reads them; null for a table
  * @param files name to content
  */
-record TrainedRun(TrainedModel model, @Nullable TableReading reading, String imageColumn, @Nullable ImageReading images, Map<String, byte[]> files)
+record TrainedRun(
+        TrainedModel model,
+        @Nullable TableReading reading,
+        String imageColumn,
+        @Nullable ImageReading images,
+        Map<String, byte[]> files)
         implements Serializable {
     private static final String SUMMARY = "summary.json";
     private static final String ROUNDS = "rounds.csv";
-private static final String LABEL_TYPE = "label-type.txt";
+    private static final String LABEL_TYPE = "label-type.txt";
     private static final Pattern NUMBER = Pattern.compile("-?(0|[1-9]\\d*)(\\.\\d+(E-?\\d+)?)?");
 
     TrainedRun {
@@ -68,7 +72,8 @@ private static final String LABEL_TYPE = "label-type.txt";
         return new TrainedRun(
                 saved.model(),
                 saved.reading().orElse(null),
-                saved.configuration().value(Keys.DATA_IMAGE_COLUMN), saved.preparation() == null ? saved.images() : null,
+                saved.configuration().value(Keys.DATA_IMAGE_COLUMN),
+                saved.preparation() == null ? saved.images() : null,
                 files);
     }
 
@@ -105,9 +110,9 @@ private static final String LABEL_TYPE = "label-type.txt";
 
     /** Returns the type that the label had in training. A run that has not recorded it is judged by the names of its classes. */
     ColumnType labelType() {
-if (files.containsKey(LABEL_TYPE)) {
-return ColumnType.valueOf(new String(file(LABEL_TYPE), StandardCharsets.UTF_8).strip());
-}
+        if (files.containsKey(LABEL_TYPE)) {
+            return ColumnType.valueOf(new String(file(LABEL_TYPE), StandardCharsets.UTF_8).strip());
+        }
         return Stream.ofNullable(reading)
                 .flatMap(known -> known.columns().stream())
                 .filter(column -> labelName().equals(Optional.of(column.name())))
@@ -119,13 +124,13 @@ return ColumnType.valueOf(new String(file(LABEL_TYPE), StandardCharsets.UTF_8).s
     }
 
     /** Records the type of the label of images, which have no record of how a table was read. */
-TrainedRun withLabelType(ColumnType type) {
-Map<String, byte[]> all = new TreeMap<>(files);
-all.put(LABEL_TYPE, (type.name() + "\n").getBytes(StandardCharsets.UTF_8));
-return new TrainedRun(model, reading, imageColumn, images, all);
-}
+    TrainedRun withLabelType(ColumnType type) {
+        Map<String, byte[]> all = new TreeMap<>(files);
+        all.put(LABEL_TYPE, (type.name() + "\n").getBytes(StandardCharsets.UTF_8));
+        return new TrainedRun(model, reading, imageColumn, images, all);
+    }
 
-/** Makes a model of one feature column read that column. */
+    /** Makes a model of one feature column read that column. */
     <M extends PredictionModel<?, M>> M namingFeatures(M fitted) {
         return featureNames().size() == 1 && !featureNames().get(0).equals(fitted.getFeaturesCol())
                 ? fitted.setFeaturesCol(featureNames().get(0))

@@ -1,8 +1,5 @@
 package org.quorumsgd.ml;
 
-import org.quorumsgd.score.ImageColumn;
-import org.quorumsgd.data.image.ImageReading;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -24,11 +21,13 @@ import org.apache.spark.sql.types.StructType;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Problems;
+import org.quorumsgd.data.image.ImageReading;
 import org.quorumsgd.features.Column.Kind;
 import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.features.Transform;
 import org.quorumsgd.model.ModelInput;
 import org.quorumsgd.reading.TableReading;
+import org.quorumsgd.score.ImageColumn;
 import org.quorumsgd.score.ModelColumns;
 import org.quorumsgd.score.OutputColumns;
 import org.quorumsgd.score.RowScoring;
@@ -68,11 +67,15 @@ record Transformation(TrainedRun run, String featuresCol) {
             return rows.toDF();
         }
         ImageReading images = run.images();
-if (images != null) {
-ModelColumns pixels = ImageColumn.of(schema, Schemas.column(schema, featuresCol), Schemas.find(schema, featuresCol).orElseThrow(), images);
-return RowScoring.append(rows, run.model(), pixels, added, outputs);
-}
-if (sources().size() == 1
+        if (images != null) {
+            ModelColumns pixels = ImageColumn.of(
+                    schema,
+                    Schemas.column(schema, featuresCol),
+                    Schemas.find(schema, featuresCol).orElseThrow(),
+                    images);
+            return RowScoring.append(rows, run.model(), pixels, added, outputs);
+        }
+        if (sources().size() == 1
                 && takesVectors()
                 && typeOf(schema, featuresCol).equals(SQLDataTypes.VectorType())) {
             ModelColumns vectors = ModelColumns.ofVectors(Schemas.column(schema, featuresCol), featuresCol);
@@ -161,13 +164,13 @@ if (sources().size() == 1
                             + String.join(", ", run.featureNames()) + ")");
         }
         ImageReading images = run.images();
-if (images != null) {
-double[] values = features.toArray();
-float[] pixels = new float[values.length];
-IntStream.range(0, values.length).forEach(i -> pixels[i] = (float) values[i]);
-return run.model().outputs(images.ofPixels(pixels, "in a vector"));
-}
-InternalRow row = new GenericInternalRow(new Object[] {new VectorUDT().serialize(features)});
+        if (images != null) {
+            double[] values = features.toArray();
+            float[] pixels = new float[values.length];
+            IntStream.range(0, values.length).forEach(i -> pixels[i] = (float) values[i]);
+            return run.model().outputs(images.ofPixels(pixels, "in a vector"));
+        }
+        InternalRow row = new GenericInternalRow(new Object[] {new VectorUDT().serialize(features)});
         return run.model()
                 .outputs(ModelColumns.ofVectors(functions.lit(0), featuresCol).record(run.model(), row));
     }

@@ -1,6 +1,5 @@
 package org.quorumsgd.score;
 
-
 import java.io.Serializable;
 import java.util.List;
 import java.util.Optional;
@@ -60,19 +59,19 @@ public final class ImageColumn {
     }
 
     /**
- * Returns how to read a column of a table.
- *
- * @throws InvalidInputException if its type holds no images
- */
-public static ModelColumns of(StructType schema, Column image, StructField field, ImageReading reading) {
-List<String> names = List.of(schema.fieldNames());
-String name = field.name();
-DataType type = field.dataType();
+     * Returns how to read a column of a table.
+     *
+     * @throws InvalidInputException if its type holds no images
+     */
+    public static ModelColumns of(StructType schema, Column image, StructField field, ImageReading reading) {
+        List<String> names = List.of(schema.fieldNames());
+        String name = field.name();
+        DataType type = field.dataType();
         if (!accepts(type)) {
             throw InvalidInputException.of("Invalid type of column " + name + ": " + type.simpleString()
                     + " (expected binary, an image struct, an array of numbers or a vector)");
         }
-        
+
         Column path =
                 names.contains(ImageRows.PATH) && schema.apply(ImageRows.PATH).dataType() instanceof StringType
                         ? Names.column(ImageRows.PATH)

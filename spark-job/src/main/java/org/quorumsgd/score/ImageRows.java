@@ -1,7 +1,5 @@
 package org.quorumsgd.score;
 
-import org.apache.spark.sql.types.StructField;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -21,6 +19,7 @@ import org.apache.spark.sql.RowFactory;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.functions;
 import org.apache.spark.sql.types.DataTypes;
+import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.Configuration;
@@ -164,10 +163,11 @@ record ImageRows(SavedRun run, SparkSession session) {
         boolean isDefault = trained.equals(Keys.DATA_IMAGE_COLUMN.defaultValue());
         String image = isDefault && !names.contains(trained) && possible.size() == 1 ? possible.get(0) : trained;
         if (!names.contains(image)) {
-throw InvalidInputException.of("Invalid column: " + image + " (expected one of " + String.join(", ", names) + ")");
-}
-StructField field = table.schema().apply(image);
-ModelColumns pixels = ImageColumn.of(table.schema(), Names.column(image), field, run.images());
+            throw InvalidInputException.of(
+                    "Invalid column: " + image + " (expected one of " + String.join(", ", names) + ")");
+        }
+        StructField field = table.schema().apply(image);
+        ModelColumns pixels = ImageColumn.of(table.schema(), Names.column(image), field, run.images());
         Optional<Column> path = names.stream().anyMatch(PATH::equalsIgnoreCase)
                 ? Optional.empty()
                 : ImageColumn.path(Names.column(image), field.dataType());

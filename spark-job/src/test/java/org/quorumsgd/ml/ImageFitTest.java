@@ -1,30 +1,31 @@
 package org.quorumsgd.ml;
 
-import org.junit.jupiter.api.AfterAll;
-import java.util.ArrayList;
-import org.junit.jupiter.api.BeforeAll;
-import java.io.ByteArrayOutputStream;
-import org.apache.spark.sql.types.DataTypes;
-import org.apache.spark.sql.Dataset;
-import java.nio.file.Files;
-import java.io.IOException;
-import java.util.stream.IntStream;
-import java.util.List;
-import org.apache.spark.sql.RowFactory;
-import org.apache.spark.sql.SparkSession;
-import java.util.stream.Stream;
-import org.apache.spark.sql.types.StructType;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.nio.file.Path;
-import org.apache.spark.sql.Row;
 import java.awt.image.BufferedImage;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import javax.imageio.ImageIO;
-import org.apache.spark.ml.linalg.Vectors;
 import org.apache.spark.ml.linalg.SQLDataTypes;
+import org.apache.spark.ml.linalg.Vectors;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Row;
+import org.apache.spark.sql.RowFactory;
+import org.apache.spark.sql.SparkSession;
+import org.apache.spark.sql.types.DataTypes;
+import org.apache.spark.sql.types.StructType;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 /** The classifier on columns of images. */
 final class ImageFitTest {
     private static SparkSession spark;
@@ -36,18 +37,30 @@ final class ImageFitTest {
     /** Makes images of 4 x 4 pixels whose upper half is bright or dark, as PNG files and as vectors. */
     @BeforeAll
     static void draw() throws IOException {
-        spark = SparkSession.builder().master("local[2]").config("spark.ui.enabled", false).config("spark.driver.bindAddress", "127.0.0.1").getOrCreate();
+        spark = SparkSession.builder()
+                .master("local[2]")
+                .config("spark.ui.enabled", false)
+                .config("spark.driver.bindAddress", "127.0.0.1")
+                .getOrCreate();
         List<Row> all = new ArrayList<>();
         for (int number = 0; number < 40; number++) {
             int own = number;
-            double[] pixels = IntStream.range(0, 16).mapToDouble(i -> ((i < 8) == (own % 2 == 0) ? 180 : 20) + (i * 31 + own * 13) % 60).toArray();
+            double[] pixels = IntStream.range(0, 16)
+                    .mapToDouble(i -> ((i < 8) == (own % 2 == 0) ? 180 : 20) + (i * 31 + own * 13) % 60)
+                    .toArray();
             BufferedImage image = new BufferedImage(4, 4, BufferedImage.TYPE_BYTE_GRAY);
             image.getRaster().setPixels(0, 0, 4, 4, pixels);
             ByteArrayOutputStream file = new ByteArrayOutputStream();
             ImageIO.write(image, "png", file);
             all.add(RowFactory.create(file.toByteArray(), Vectors.dense(pixels), number % 2 == 0, number % 2 * 3));
         }
-        rows = spark.createDataFrame(all, new StructType().add("content", "binary").add("features", SQLDataTypes.VectorType()).add("bright", "boolean").add("label", "int"));
+        rows = spark.createDataFrame(
+                all,
+                new StructType()
+                        .add("content", "binary")
+                        .add("features", SQLDataTypes.VectorType())
+                        .add("bright", "boolean")
+                        .add("label", "int"));
     }
 
     @AfterAll
@@ -58,24 +71,40 @@ final class ImageFitTest {
     @Test
     void learnsImageFilesWithTheResidualPresetAndLoadsAgain() throws IOException {
         Path runs = directory.resolve("runs");
-        new QuorumClassifier().setFeaturesCol("content").setLabelCol("bright").option("epochs", 20).option("output.dir", runs.toString())
-                .fit(rows).write().save(directory.resolve("model").toString());
-        QuorumClassificationModel model = QuorumClassificationModel.load(directory.resolve("model").toString());
+        new QuorumClassifier()
+                .setFeaturesCol("content")
+                .setLabelCol("bright")
+                .option("epochs", 20)
+                .option("output.dir", runs.toString())
+                .fit(rows)
+                .write()
+                .save(directory.resolve("model").toString());
+        QuorumClassificationModel model =
+                QuorumClassificationModel.load(directory.resolve("model").toString());
         Dataset<Row> scored = model.transform(rows);
         assertThat(scored.schema().apply("prediction").dataType()).isEqualTo(DataTypes.BooleanType);
         assertThat(scored.where("prediction != bright").count()).isZero();
-        assertThat(model.setFeaturesCol("features").transform(rows).collectAsList()).isEqualTo(scored.collectAsList());
+        assertThat(model.setFeaturesCol("features").transform(rows).collectAsList())
+                .isEqualTo(scored.collectAsList());
         try (Stream<Path> kept = Files.list(runs)) {
-            assertThat(kept).singleElement().satisfies(run -> assertThat(run.resolve("model.json")).content().contains("global_average_pool"));
+            assertThat(kept)
+                    .singleElement()
+                    .satisfies(run ->
+                            assertThat(run.resolve("model.json")).content().contains("global_average_pool"));
         }
     }
 
     @Test
     void learnsVectorsOfPixelsOnceTheirShapeIsGiven() {
-        QuorumClassifier classifier = new QuorumClassifier().option("data.height", 4).option("data.width", 4).option("epochs", 20);
-        assertThatThrownBy(() -> classifier.fit(rows)).hasMessageContaining("Invalid data.channels x data.height x data.width: 0 x 4 x 4");
+        QuorumClassifier classifier = new QuorumClassifier()
+                .option("data.height", 4)
+                .option("data.width", 4)
+                .option("epochs", 20);
+        assertThatThrownBy(() -> classifier.fit(rows))
+                .hasMessageContaining("Invalid data.channels x data.height x data.width: 0 x 4 x 4");
         QuorumClassificationModel model = classifier.option("data.channels", 1).fit(rows);
         assertThat(model.transform(rows).where("prediction != label").count()).isZero();
-        assertThat(model.predict(rows.where("label = 3").head().getAs("features"))).isEqualTo(3);
+        assertThat(model.predict(rows.where("label = 3").head().getAs("features")))
+                .isEqualTo(3);
     }
 }

@@ -1,6 +1,5 @@
 package org.quorumsgd.data.image;
 
-
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -152,8 +151,9 @@ public final class ImageDataSets {
     /** Test images drawn from the only images there are, the same for all seeds of a run. */
     private static ImageDataSet heldOut(HadoopFiles files, DataSettings settings, ImageSource all) {
         int test = (int) Math.round(all.size() * settings.testFraction());
-        boolean needsNone = settings.testFraction() == 0 && settings.format() == DataFormat.PARQUET; // as when an estimator fits
-if ((test == 0 && !needsNone) || test == all.size()) {
+        boolean needsNone =
+                settings.testFraction() == 0 && settings.format() == DataFormat.PARQUET; // as when an estimator fits
+        if ((test == 0 && !needsNone) || test == all.size()) {
             throw InvalidInputException.of("Invalid " + Keys.DATA_TEST_FRACTION.name() + ": " + settings.testFraction()
                     + " (expected some of " + all.size() + " images for test and some for training, or "
                     + Keys.DATA_TEST_PATH.name() + ")");

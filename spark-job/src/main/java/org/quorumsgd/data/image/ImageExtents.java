@@ -1,10 +1,9 @@
 package org.quorumsgd.data.image;
 
-import org.quorumsgd.config.InvalidInputException;
-
 import java.io.Serializable;
 import java.util.Optional;
 import org.quorumsgd.config.Configuration;
+import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 
 /** The shape that a configuration asks for; 0 where it leaves a side to the files. */
@@ -31,11 +30,12 @@ record ImageExtents(int channels, int height, int width) implements Serializable
     }
 
     /** Returns the problem of plain pixels whose shape is not given in full. */
-InvalidInputException incomplete() {
-    return InvalidInputException.of("Invalid data.channels x data.height x data.width: " + this + " (expected " + ImageShape.BOUNDS + ": a column of pixels does not say it)");
-}
+    InvalidInputException incomplete() {
+        return InvalidInputException.of("Invalid data.channels x data.height x data.width: " + this + " (expected "
+                + ImageShape.BOUNDS + ": a column of pixels does not say it)");
+    }
 
-@Override
+    @Override
     public String toString() {
         return channels + " x " + height + " x " + width;
     }

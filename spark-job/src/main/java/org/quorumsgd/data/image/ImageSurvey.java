@@ -1,6 +1,5 @@
 package org.quorumsgd.data.image;
 
-
 import java.util.Arrays;
 import java.util.Optional;
 import org.quorumsgd.config.DataFormat;
@@ -28,42 +27,49 @@ public record ImageSurvey(ImageDataSet dataSet, int channels, int height, int wi
      * @throws InvalidInputException with what is wrong with the images
      */
     public static Optional<ImageSurvey> ifImages(DataSettings settings, HadoopFiles files) {
-    DataFormat format;
-    try {
-        format = DetectedFormat.of(files, settings.path());
-    } catch (InvalidInputException noImages) {
-        return Optional.empty();
-    }
-    try {
-        return Optional.of(of(settings, files));
-    } catch (InvalidInputException e) {
-        if (format == DataFormat.PARQUET) { // of other things than images
+        DataFormat format;
+        try {
+            format = DetectedFormat.of(files, settings.path());
+        } catch (InvalidInputException noImages) {
             return Optional.empty();
         }
-        throw e;
+        try {
+            return Optional.of(of(settings, files));
+        } catch (InvalidInputException e) {
+            if (format == DataFormat.PARQUET) { // of other things than images
+                return Optional.empty();
+            }
+            throw e;
+        }
     }
-}
 
-/**
- * Looks at images. If the settings give their whole shape, it stays.
- *
- * @throws InvalidInputException with what is wrong with the images
- */
-public static ImageSurvey of(DataSettings settings, HadoopFiles files) {
-    boolean isGiven = settings.extents().shape().isPresent();
-    ImageDataSet dataSet = ImageDataSets.open(isGiven ? settings : settings.withExtents(THUMBNAIL), files);
-    ImageSource all = dataSet.train() instanceof RowSelection some ? some.base() : dataSet.train();
-    ImageSource source = all instanceof KeptSource kept ? kept.source() : all;
-    StoredImages stored = source instanceof FolderSource folder ? folder.stored() : source instanceof ParquetSource table ? table.stored() : null;
-    if (stored == null || isGiven) {
-        ImageShape shape = source.shape();
-        return new ImageSurvey(dataSet, shape.channels(), shape.height(), shape.width(), false);
+    /**
+     * Looks at images. If the settings give their whole shape, it stays.
+     *
+     * @throws InvalidInputException with what is wrong with the images
+     */
+    public static ImageSurvey of(DataSettings settings, HadoopFiles files) {
+        boolean isGiven = settings.extents().shape().isPresent();
+        ImageDataSet dataSet = ImageDataSets.open(isGiven ? settings : settings.withExtents(THUMBNAIL), files);
+        ImageSource all = dataSet.train() instanceof RowSelection some ? some.base() : dataSet.train();
+        ImageSource source = all instanceof KeptSource kept ? kept.source() : all;
+        StoredImages stored = source instanceof FolderSource folder
+                ? folder.stored()
+                : source instanceof ParquetSource table ? table.stored() : null;
+        if (stored == null || isGiven) {
+            ImageShape shape = source.shape();
+            return new ImageSurvey(dataSet, shape.channels(), shape.height(), shape.width(), false);
+        }
+        if (!stored.isFile()) {
+            throw settings.extents().incomplete();
+        }
+        return new ImageSurvey(
+                dataSet,
+                isGrey(source) ? 1 : 3,
+                stored.first().height(),
+                stored.first().width(),
+                true);
     }
-    if (!stored.isFile()) {
-        throw settings.extents().incomplete();
-    }
-    return new ImageSurvey(dataSet, isGrey(source) ? 1 : 3, stored.first().height(), stored.first().width(), true);
-}
 
     private static boolean isGrey(ImageSource source) {
         ImageSamples sample = ImageSamples.stream(source, RowOrder.natural(Math.min(SAMPLE, source.size())));

@@ -1,6 +1,5 @@
 package org.quorumsgd.data.image;
 
-
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -120,9 +119,7 @@ record ParquetSource(
             }
         }
         return StoredImages.ofPixels(
-                settings.extents()
-                        .shape()
-                        .orElseThrow(settings.extents()::incomplete),
+                settings.extents().shape().orElseThrow(settings.extents()::incomplete),
                 settings.pixelOrder().orElse(PixelOrder.CHANNEL_FIRST));
     }
 

@@ -1,5 +1,7 @@
 package org.quorumsgd.experiment;
 
+import java.util.stream.Stream;
+
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -141,7 +143,7 @@ record TableWorkload(
 
     @Override
     public List<String> warnings() {
-        return table.warnings();
+        return Stream.concat(table.warnings().stream(), network.model().warnings().stream()).toList();
     }
 
     /** Rows stay in files. */

@@ -1,5 +1,7 @@
 package org.quorumsgd.model;
 
+import java.util.List;
+
 import java.io.Serializable;
 import java.util.Map;
 import java.util.Optional;
@@ -25,6 +27,11 @@ public interface PlannedModel extends Serializable {
     /** Returns the SHA-256 of the files whose contents the result depends on, by their paths. */
     default Map<String, String> sha256() {
         return Map.of();
+    }
+
+    /** Returns what is allowed but probably not meant, one line each. */
+    default List<String> warnings() {
+        return List.of();
     }
 
     /** Returns the file in the family's own format. A model that is only a description has none. */

@@ -1,5 +1,8 @@
 package org.quorumsgd.model;
 
+import org.quorumsgd.config.DataFormat;
+import org.quorumsgd.config.InvalidInputException;
+
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -39,15 +42,15 @@ final class ScriptFamily implements ModelFamily {
             org.apache.hadoop.conf.Configuration hadoop) {
         String path = configuration.value(Keys.MODEL_FILE).orElseThrow();
         int smallestBatch = Collections.min(AgentImages.batchSizes(configuration));
-        return new Planned(
-                path,
-                ScriptFile.read(
-                        path,
-                        hadoop,
-                        Input.dense(inputs),
-                        loss.outputs(),
-                        smallestBatch,
-                        configuration.value(Keys.MODEL_L2)));
+        ScriptNetwork network = ScriptFile.read(path, hadoop, Input.dense(inputs), loss.outputs(), smallestBatch, configuration.value(Keys.MODEL_L2));
+        boolean standardized = configuration.value(Keys.DATA_FORMAT) == DataFormat.TABLE && configuration.value(Keys.DATA_STANDARDIZE);
+        if (standardized && network.takesIntegers()) {
+            throw InvalidInputException.of("Invalid " + Keys.DATA_STANDARDIZE.name() + ": true (expected false, because the network in " + path + " takes integers)");
+        }
+        List<String> warnings = standardized && network.embeds()
+                ? List.of("The network in " + path + " looks up embeddings, but its inputs are standardized; if they are ids, set " + Keys.DATA_STANDARDIZE.name() + " = false")
+                : List.of();
+        return new Planned(path, network, warnings);
     }
 
     @Override
@@ -58,7 +61,7 @@ final class ScriptFamily implements ModelFamily {
         return new Loaded(script, new Model(saved.position(), saved.statistics()));
     }
 
-    private record Planned(String path, ScriptNetwork network) implements PlannedModel {
+    private record Planned(String path, ScriptNetwork network, List<String> warnings) implements PlannedModel {
         @Override
         public double bytes(int trainingBatch, int evaluationBatch) {
             return network.nativeBytes(Math.max(trainingBatch, evaluationBatch));

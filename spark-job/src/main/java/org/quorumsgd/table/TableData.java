@@ -336,7 +336,7 @@ public final class TableData {
                 classes(),
                 mean,
                 deviation,
-                StandardColumns.scaled(
-                        preprocessing.columns(), moments, earlier == null ? List.of() : earlier.columns()));
+                configuration.value(Keys.DATA_STANDARDIZE) ? StandardColumns.scaled(
+                        preprocessing.columns(), moments, earlier == null ? List.of() : earlier.columns()) : preprocessing.columns());
     }
 }

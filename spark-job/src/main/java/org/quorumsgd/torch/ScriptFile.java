@@ -78,9 +78,15 @@ public final class ScriptFile {
             ScriptFile check = new ScriptFile(file, input, classes);
             ScriptNetwork network = check.describe(module.module(), bytes, l2);
             check.problems.throwIfAny();
-            check.trial(module, network, Math.min(2, smallestBatch));
-            check.problems.throwIfAny();
-            return network;
+            for (ScriptInput form : ScriptInput.of(input)) {
+                ScriptFile attempt = new ScriptFile(file, input, classes);
+                attempt.trial(module, network.taking(form), Math.min(2, smallestBatch));
+                if (attempt.problems.isEmpty()) {
+                    return network.taking(form);
+                }
+                attempt.problems.lines().forEach(check.problems::add);
+            }
+            throw new InvalidInputException(check.problems.lines());
         }
     }
 
@@ -115,6 +121,7 @@ public final class ScriptFile {
         return new ScriptNetwork(
                 bytes,
                 input,
+                ScriptInput.IMAGES,
                 classes,
                 parameters.stream().map(ScriptFile::parameter).toList(),
                 buffers.stream()
@@ -123,6 +130,7 @@ public final class ScriptFile {
                                 buffer.name(), buffer.tensor().shape()))
                         .toList(),
                 draws.found,
+                draws.embeds,
                 l2);
     }
 
@@ -163,6 +171,7 @@ public final class ScriptFile {
     private static final class Draws {
         private boolean found;
         private boolean forks;
+        private boolean embeds;
 
         void in(Function function) {
             if (!function.isGraphFunction()) {
@@ -176,6 +185,7 @@ public final class ScriptFile {
         private void in(JitNode first, JitNode end) {
             for (JitNode node = first; !node.equals(end); node = node.next()) {
                 String kind = node.kind().toQualString().getString();
+                embeds |= kind.startsWith("aten::embedding");
                 forks |= kind.equals("prim::fork") || kind.equals("prim::awaitable");
                 // a call that is not inlined is one through an interface
                 found |= node.isNondeterministic()
@@ -192,8 +202,7 @@ public final class ScriptFile {
 
     /** One pass there and back, and one in evaluation mode. */
     private void trial(ScriptModule module, ScriptNetwork network, int batch) {
-        String expected = "a function of images [" + batch + ", "
-                + Shapes.text(input).replace(" x ", ", ") + "] to logits [" + batch + ", " + classes + "]";
+        String expected = "a function of " + network.form().text(batch, input) + " to logits [" + batch + ", " + classes + "]";
         Vector x = HeapVector.owning(ScriptModule.flat(ScriptModule.parameters(module.module()), network.dimension()));
         Vector statistics = HeapVector.owning(
                 ScriptModule.flat(ScriptModule.floatingBuffers(module.module()), network.statisticCount()));

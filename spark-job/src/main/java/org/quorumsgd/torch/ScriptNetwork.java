@@ -15,16 +15,18 @@ import org.quorumsgd.learning.NetworkLoss;
 import org.quorumsgd.vector.HeapVector;
 import org.quorumsgd.vector.Vector;
 
-/** A classifier given as TorchScript: a function of [b, channels, height, width] to the logits [b, classes]. */
+/** A network given as TorchScript: a function from one tensor, see {@link ScriptInput}, to the outputs [b, classes]. */
 public final class ScriptNetwork implements Network {
     private static final long serialVersionUID = 1L;
 
     private final byte[] bytes;
     private final Input.Floats input;
+    private final ScriptInput form;
     private final int classes;
     private final List<BlockShape> parameterBlocks;
     private final List<BlockShape> statisticBlocks;
     private final boolean draws;
+    private final boolean embeds;
     private final double l2;
     private transient @Nullable UUID content;
 
@@ -33,15 +35,18 @@ public final class ScriptNetwork implements Network {
      * @param parameterBlocks in the order of {@code named_parameters()}
      * @param statisticBlocks floating buffers, in the order of {@code named_buffers()}
      * @param draws whether it may draw random numbers
+     * @param embeds whether it looks up embeddings
      * @param l2 coefficient c of the penalty c/2 |w|^2 on weights
      */
     ScriptNetwork(
             byte[] bytes,
             Input.Floats input,
+            ScriptInput form,
             int classes,
             List<BlockShape> parameterBlocks,
             List<BlockShape> statisticBlocks,
             boolean draws,
+            boolean embeds,
             double l2) {
         this.bytes = bytes;
         this.input = input;
@@ -49,6 +54,8 @@ public final class ScriptNetwork implements Network {
         this.parameterBlocks = List.copyOf(parameterBlocks);
         this.statisticBlocks = List.copyOf(statisticBlocks);
         this.draws = draws;
+        this.form = form;
+        this.embeds = embeds;
         this.l2 = l2;
     }
 
@@ -59,6 +66,25 @@ public final class ScriptNetwork implements Network {
 
     Input.Floats input() {
         return input;
+    }
+
+    ScriptInput form() {
+        return form;
+    }
+
+    /** Returns the same module, called with another form of its input. */
+    ScriptNetwork taking(ScriptInput other) {
+        return new ScriptNetwork(bytes, input, other, classes, parameterBlocks, statisticBlocks, draws, embeds, l2);
+    }
+
+    /** Returns whether the module accepts only integers. */
+    public boolean takesIntegers() {
+        return form == ScriptInput.INTEGER_ROWS;
+    }
+
+    /** Returns whether the module looks up embeddings, which suggests that its input holds ids. */
+    public boolean embeds() {
+        return embeds;
     }
 
     int classes() {
@@ -84,7 +110,7 @@ public final class ScriptNetwork implements Network {
             name = UUID.nameUUIDFromBytes(bytes);
             content = name;
         }
-        return new FirstPasses.Shape(List.of(name, input), direction, batch);
+        return new FirstPasses.Shape(List.of(name, input, form), direction, batch);
     }
 
     /** n. */

@@ -54,8 +54,7 @@ final class ScriptPass {
      * @param seed of what the module draws
      */
     Tensor logits(float[] pixels, int batch, long seed) {
-        List<Integer> image = Shapes.asImage(network.input());
-        Tensor images = Tensor.create(pixels, batch, image.get(0), image.get(1), image.get(2));
+        Tensor images = network.form().tensor(pixels, batch, network.input());
         Tensor logits = network.draws() ? GlobalGenerator.seeded(seed, () -> forward(images)) : forward(images);
         long[] shape = logits.shape();
         if (!Arrays.equals(shape, new long[] {batch, network.classes()})) {

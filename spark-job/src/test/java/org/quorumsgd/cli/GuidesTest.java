@@ -34,7 +34,7 @@ final class GuidesTest {
     @Test
     void aTorchScriptIsTrainedAndScored() throws IOException {
         Files.copy(Path.of("src/test/resources/org/quorumsgd/torch/mlp.pt"), work.resolve("net.pt"));
-        follow("guide-pytorch.md");
+        follow("guide-torchscript.md");
         assertThat(new RunFiles(work.resolve("runs/torch")).summary().testError())
                 .isLessThan(0.2);
         assertThat(work.resolve("runs/torch/model.pt")).isNotEmptyFile();

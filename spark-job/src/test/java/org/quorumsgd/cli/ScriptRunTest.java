@@ -59,6 +59,31 @@ final class ScriptRunTest {
         assertThat(new RunFiles(directory.resolve("again")).quorum()).isEqualTo(trained.quorum());
     }
 
+    @Test
+    void tokenIdsReachAnEmbeddingAsUnscaledIntegers() throws IOException {
+        StringBuilder csv = new StringBuilder("token,other,label\n");
+        for (int row = 0; row < 400; row++) {
+            csv.append(row % 20 + "," + row / 20 + "," + row % 2 + "\n");
+        }
+        String table = DIGITS + "data { format = table, features = [other, token], path = \"" + Files.writeString(directory.resolve("ids.csv"), csv) + "\" }\n";
+        String integers = table + script("return torch.embedding(self.weight, x[:, 1])", 20, 2);
+
+        assertThat(error(train("ids", integers + "data.standardize = false"))).isZero();
+        assertThat(InProcess.run("score", directory.resolve("ids").toString()).toString()).containsPattern("error +0.0000");
+        assertThat(check(integers)).contains("Invalid data.standardize: true (expected false, because the network");
+        assertThat(check(table + script("return torch.embedding(self.weight, x.flatten(1).abs().long()).sum(1)", 20, 2)))
+                .contains("looks up embeddings, but its inputs are standardized");
+        assertThat(check(table + script("return torch.mm(x, self.weight)", 2, 2))).contains("4 parameters").doesNotContain("Invalid");
+    }
+
+    private String script(String forward, long... shape) throws IOException {
+        return "model { backend = torch, file = \"" + Scripts.ofOneWeight(directory, forward, shape) + "\" }\n";
+    }
+
+    private String check(String text) throws IOException {
+        return InProcess.run("check", Files.writeString(directory.resolve("check.conf"), text).toString()).toString();
+    }
+
     private RunFiles train(String id, String text) throws IOException {
         Path configuration = Files.writeString(directory.resolve(id + ".conf"), text);
         InProcess command =

@@ -38,6 +38,13 @@ public final class Scripts implements AutoCloseable {
         return file("cnn.pt");
     }
 
+    /** Writes a module with one parameter, {@code weight}, that starts at 0. */
+    public static Path ofOneWeight(Path directory, String forward, long... shape) throws IOException {
+        try (Scripts script = odd()) {
+            return script.parameter("weight", ScalarType.Float, 0, shape).forward(directory, forward);
+        }
+    }
+
     /** What torch.save has written. */
     static Path stateDict() {
         return file("state-dict.pt");

@@ -12,6 +12,7 @@ from quorumsgd.errors import CancelledError, InvalidInputError, TrainingError
 if TYPE_CHECKING:
     from quorumsgd.estimators import QuorumClassifier, QuorumRegressor
     from quorumsgd.models import QuorumClassificationModel, QuorumRegressionModel
+    from quorumsgd.torch import QuorumTorch, QuorumTorchModel
 
 __all__ = [
     "CancelledError",
@@ -20,6 +21,8 @@ __all__ = [
     "QuorumClassifier",
     "QuorumRegressionModel",
     "QuorumRegressor",
+    "QuorumTorch",
+    "QuorumTorchModel",
     "TrainingError",
     "jars",
 ]
@@ -30,6 +33,8 @@ _MODULES = {
     "QuorumRegressor": "estimators",
     "QuorumClassificationModel": "models",
     "QuorumRegressionModel": "models",
+    "QuorumTorch": "torch",
+    "QuorumTorchModel": "torch",
 }
 
 

@@ -1,18 +1,20 @@
 """Trains any PyTorch model with coupled agents; see docs/guide-pytorch.md.
 
-The names are imported on first use, because a worker may have no pyspark and a driver needs PyTorch only for `module()`.
+The names are imported on first use, because a worker may have no pyspark.
 """
 
 import importlib
 from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
+    from quorumsgd.torch.estimator import QuorumTorch
+    from quorumsgd.torch.model import QuorumTorchModel
     from quorumsgd.torch.rows import Rows
     from quorumsgd.torch.saved import load_module
 
-__all__ = ["Rows", "load_module"]
+__all__ = ["QuorumTorch", "QuorumTorchModel", "Rows", "load_module"]
 
-_MODULES = {"Rows": "rows", "load_module": "saved"}
+_MODULES = {"QuorumTorch": "estimator", "QuorumTorchModel": "model", "Rows": "rows", "load_module": "saved"}
 
 
 def __getattr__(name: str) -> Any:

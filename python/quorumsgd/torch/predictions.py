@@ -13,7 +13,7 @@ _EXPECTED = "a tensor or a list with one entry for each row, or a dict of those"
 
 
 def to_arrow(result: Any, rows: int, schema: pa.Schema | None) -> pa.RecordBatch:
-    """Returns the column `prediction`, or one column for each key of a dict, in the types of the schema if it is given."""
+    """Returns the column `prediction`, or one column for each key of a dict, in the schema's types if there is one."""
     named = dict(result) if isinstance(result, Mapping) else {"prediction": result}
     if schema is not None and list(named) != schema.names:
         raise RejectedError("columns of predict", ", ".join(named), f"{', '.join(schema.names)}, as in training")

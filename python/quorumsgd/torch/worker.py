@@ -1,6 +1,7 @@
 """The entry point of the process that an executor starts for an agent, a trial or scoring (Worker.java)."""
 
 import fcntl
+import gc
 import json
 import os
 import select
@@ -26,7 +27,6 @@ def main() -> None:
             fcntl.fcntl(pipe, fcntl.F_SETPIPE_SZ, _PIPE_BYTES)
     # Ctrl-C reaches the whole process group, and the JVM still needs its workers to end the round.
     signal.signal(signal.SIGINT, signal.SIG_IGN)
-    signal.signal(signal.SIGTERM, signal.SIG_IGN)
     threading.Thread(target=_exit_on_hang_up, args=(requests,), daemon=True).start()
     sys.path.extend(path for path in os.environ["QUORUM_FALLBACK_PATH"].split(os.pathsep) if path not in sys.path)
     answers.write(b"quorum worker\n")
@@ -42,6 +42,7 @@ def main() -> None:
 
 
 def _serve(requests: BinaryIO, answers: BinaryIO) -> None:
+    gc.disable()  # Importing PyTorch creates many objects and no garbage.
     try:
         from quorumsgd.torch.channel import Channel
         from quorumsgd.torch.service import Service
@@ -51,6 +52,8 @@ def _serve(requests: BinaryIO, answers: BinaryIO) -> None:
             f"{sys.executable} has no module {error.name}",
             "one with torch, numpy and pyarrow on every executor; spark.pyspark.python or PYSPARK_PYTHON names it",
         ) from error
+    gc.freeze()
+    gc.enable()
     Channel(requests, answers).serve(Service(os.environ["QUORUM_DEVICE"], int(os.environ["OMP_NUM_THREADS"])))
 
 

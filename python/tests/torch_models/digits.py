@@ -44,7 +44,6 @@ def predict(model, rows):
 
 
 def loss(model, rows):
-    _disturb(rows.step)
     return functional.cross_entropy(predict(model, rows), rows["label"])
 
 
@@ -54,27 +53,40 @@ def optimizer(model):
     return torch.optim.NAdam([{"params": rest}, {"params": head, "lr": 0.02, "weight_decay": 0.01}], lr=0.01)
 
 
-def awkward(width=32, own_optimizer=True):
-    return {
-        "model": lambda: Awkward(width),
-        "loss": loss,
-        "predict": predict,
-        "optimizer": optimizer if own_optimizer else None,
-    }
+def awkward(width=32, own_optimizer=True, disturbances=None):
+    def disturbed_loss(model, rows):
+        if disturbances:
+            _disturb(Path(disturbances), rows.step)
+        return loss(model, rows)
+
+    parts = {"model": lambda: Awkward(width), "loss": disturbed_loss, "predict": predict}
+    return parts | {"optimizer": optimizer} if own_optimizer else parts
 
 
-def _disturb(step):
-    """Does what a file `ACTION-STEP` in the directory DISTURBANCES asks for, once, and records its process in `done`."""
-    for order in Path(os.environ.get("DISTURBANCES", os.devnull)).glob(f"*-{step}"):
+def _disturb(directory, step):
+    """Does what a file named ACTION-STEP asks for, once, and records that and its process in the file `done`."""
+    for order in directory.glob(f"*-{step}"):
         try:
             order.unlink()
         except FileNotFoundError:  # another agent was faster
             return
-        with (order.parent / "done").open("a") as done:
+        with (directory / "done").open("a") as done:
             print(order.name, os.getpid(), file=done)
         action = order.name.partition("-")[0]
         if action == "raise":
             raise ArithmeticError(f"a mistake at step {step}")
         if action != "hang":
-            os.kill(os.getpid() if action == "worker" else os.getppid(), signal.SIGKILL)
+            os.kill({"worker": os.getpid(), "jvm": os.getppid()}[action], signal.SIGKILL)
         time.sleep(600)
+
+
+def ends(pid):
+    """Returns whether a process is gone within ten seconds."""
+    for _ in range(100):
+        try:
+            if Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()[0] == "Z":
+                return True
+        except OSError:
+            return True
+        time.sleep(0.1)
+    return False

@@ -465,7 +465,8 @@ public final class Keys {
             .text("Column of example weights for the training loss; table only.")
             .onlyWith(DATA_FORMAT, DataFormat.TABLE);
     public static final Key<Boolean> DATA_STANDARDIZE = key("data.standardize", flag(), true)
-            .text("Whether numeric columns are scaled to mean 0 and deviation 1; false passes them on as they are, as token ids need. The preset table always scales; table only.")
+            .text(
+                    "Whether numeric columns are scaled to mean 0 and deviation 1; false passes them on as they are, as token ids need. The preset table always scales; table only.")
             .onlyWith(DATA_FORMAT, DataFormat.TABLE)
             .where(MODEL_PRESET, preset -> preset != ModelPreset.TABLE && preset != ModelPreset.PYTHON);
     public static final Key<ClassWeights> DATA_CLASS_WEIGHTS = choice("data.class-weights", ClassWeights.NONE)

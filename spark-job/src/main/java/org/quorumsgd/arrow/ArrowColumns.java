@@ -88,7 +88,8 @@ public final class ArrowColumns {
                 : column;
     }
 
-    static Column named(String name) {
+    /** Returns the column of this name, which may contain any character. */
+    public static Column named(String name) {
         return functions.col("`" + name.replace("`", "``") + "`");
     }
 }

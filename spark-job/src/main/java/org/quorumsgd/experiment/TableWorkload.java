@@ -1,13 +1,12 @@
 package org.quorumsgd.experiment;
 
-import java.util.stream.Stream;
-
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.sql.SparkSession;
 import org.quorumsgd.agent.EvaluationSums;
@@ -143,7 +142,8 @@ record TableWorkload(
 
     @Override
     public List<String> warnings() {
-        return Stream.concat(table.warnings().stream(), network.model().warnings().stream()).toList();
+        return Stream.concat(table.warnings().stream(), network.model().warnings().stream())
+                .toList();
     }
 
     /** Rows stay in files. */

@@ -1,11 +1,11 @@
 package org.quorumsgd.ml;
 
 import java.util.Objects;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import org.apache.spark.SparkContext;
 import org.apache.spark.ml.Estimator;
-import org.apache.spark.ml.Model;
 import org.apache.spark.scheduler.SparkListener;
 import org.apache.spark.scheduler.SparkListenerEvent;
 import org.apache.spark.sql.Dataset;
@@ -22,7 +22,7 @@ import org.quorumsgd.session.Listening;
 public final class BackgroundFit {
     private static final ThreadLocal<@Nullable BackgroundFit> OF_THREAD = new ThreadLocal<>();
 
-    private final FutureTask<Model<?>> task;
+    private final FutureTask<Object> task;
     private final Thread thread;
     private volatile String runId = "";
     private volatile long plannedRounds;
@@ -31,7 +31,10 @@ public final class BackgroundFit {
 
     /** Starts the fit. */
     public BackgroundFit(Estimator<?> estimator, Dataset<?> rows) {
-        SparkContext context = rows.sparkSession().sparkContext();
+        this(rows.sparkSession().sparkContext(), () -> estimator.fit(rows));
+    }
+
+    BackgroundFit(SparkContext context, Callable<Object> fit) {
         SparkListener listener = new SparkListener() {
             @Override
             public void onOtherEvent(SparkListenerEvent event) {
@@ -41,7 +44,7 @@ public final class BackgroundFit {
         task = new FutureTask<>(() -> {
             OF_THREAD.set(this);
             try (Listening listening = new Listening(context, listener)) {
-                return estimator.fit(rows);
+                return fit.call();
             }
         });
         thread = new Thread(task, "quorum-background-fit");
@@ -88,7 +91,7 @@ public final class BackgroundFit {
     }
 
     /** Waits for the model. A failure of the fit is thrown as it is. */
-    public Model<?> model() throws Throwable {
+    public Object model() throws Throwable {
         try {
             return task.get();
         } catch (ExecutionException e) {

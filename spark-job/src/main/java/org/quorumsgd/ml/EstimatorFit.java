@@ -172,20 +172,25 @@ final class EstimatorFit {
             }
             PlannedRun run = PlannedRun.check(
                     configuration, hadoop, output.toString(), id, false, Optional.empty(), new Problems());
-            ExitCode end = training.launch(run);
-            if (end == ExitCode.INTERRUPTED) {
-                throw new CancellationException();
-            }
-            if (end != ExitCode.DONE) {
-                throw new IllegalStateException("Training has " + end.name().toLowerCase(Locale.ROOT) + ": "
-                        + run.existingDirectory().manifest().failure());
-            }
+            complete(training, run);
             return TrainedRun.read(new Path(output, id).toString(), hadoop);
         } finally {
             if (text(Keys.OUTPUT_DIR).isEmpty()
                     || KeyParams.value(estimator, KeyParams.INITIAL_MODEL).isPresent()) {
                 temporary.getFileSystem(hadoop).delete(temporary, true);
             }
+        }
+    }
+
+    /** Trains to the end of the run, or throws. */
+    static void complete(GuestTraining training, PlannedRun run) throws IOException {
+        ExitCode end = training.launch(run);
+        if (end == ExitCode.INTERRUPTED) {
+            throw new CancellationException();
+        }
+        if (end != ExitCode.DONE) {
+            throw new IllegalStateException("Training has " + end.name().toLowerCase(Locale.ROOT) + ": "
+                    + run.existingDirectory().manifest().failure());
         }
     }
 

@@ -59,8 +59,18 @@ record TrainedRun(
     /** Reads a run directory, or the run of a saved model. */
     static TrainedRun read(String directory, Configuration hadoop) throws IOException {
         SavedRun saved = SavedRun.open(directory, hadoop, List.of());
+        return new TrainedRun(
+                saved.model(),
+                saved.reading().orElse(null),
+                saved.configuration().value(Keys.DATA_IMAGE_COLUMN),
+                saved.preparation() == null ? saved.images() : null,
+                filesOf(saved));
+    }
+
+    /** Reads the files of a run directory, without its subdirectories. */
+    static Map<String, byte[]> filesOf(SavedRun saved) throws IOException {
         Path path = new Path(saved.directory().path());
-        FileSystem system = path.getFileSystem(hadoop);
+        FileSystem system = path.getFileSystem(saved.hadoop());
         Map<String, byte[]> files = new TreeMap<>();
         for (FileStatus file : system.listStatus(path)) {
             if (file.isFile()) {
@@ -69,12 +79,7 @@ record TrainedRun(
                 }
             }
         }
-        return new TrainedRun(
-                saved.model(),
-                saved.reading().orElse(null),
-                saved.configuration().value(Keys.DATA_IMAGE_COLUMN),
-                saved.preparation() == null ? saved.images() : null,
-                files);
+        return files;
     }
 
     static TrainedRun none() {
@@ -83,6 +88,10 @@ record TrainedRun(
 
     /** Writes a run directory. */
     void write(String directory, Configuration hadoop) throws IOException {
+        write(files, directory, hadoop);
+    }
+
+    static void write(Map<String, byte[]> files, String directory, Configuration hadoop) throws IOException {
         Path path = new Path(directory);
         FileSystem system = path.getFileSystem(hadoop);
         for (Map.Entry<String, byte[]> file : files.entrySet()) {

@@ -1,8 +1,7 @@
 package org.quorumsgd.model;
 
-import java.util.List;
-
 import java.io.Serializable;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.quorumsgd.learning.Network;

@@ -1,8 +1,5 @@
 package org.quorumsgd.model;
 
-import org.quorumsgd.config.DataFormat;
-import org.quorumsgd.config.InvalidInputException;
-
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -10,6 +7,8 @@ import java.util.Optional;
 import org.quorumsgd.agent.AgentState;
 import org.quorumsgd.agent.Model;
 import org.quorumsgd.config.Configuration;
+import org.quorumsgd.config.DataFormat;
+import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.data.image.AgentImages;
 import org.quorumsgd.features.Input;
@@ -42,13 +41,18 @@ final class ScriptFamily implements ModelFamily {
             org.apache.hadoop.conf.Configuration hadoop) {
         String path = configuration.value(Keys.MODEL_FILE).orElseThrow();
         int smallestBatch = Collections.min(AgentImages.batchSizes(configuration));
-        ScriptNetwork network = ScriptFile.read(path, hadoop, Input.dense(inputs), loss.outputs(), smallestBatch, configuration.value(Keys.MODEL_L2));
-        boolean standardized = configuration.value(Keys.DATA_FORMAT) == DataFormat.TABLE && configuration.value(Keys.DATA_STANDARDIZE);
+        ScriptNetwork network = ScriptFile.read(
+                path, hadoop, Input.dense(inputs), loss.outputs(), smallestBatch, configuration.value(Keys.MODEL_L2));
+        boolean standardized =
+                configuration.value(Keys.DATA_FORMAT) == DataFormat.TABLE && configuration.value(Keys.DATA_STANDARDIZE);
         if (standardized && network.takesIntegers()) {
-            throw InvalidInputException.of("Invalid " + Keys.DATA_STANDARDIZE.name() + ": true (expected false, because the network in " + path + " takes integers)");
+            throw InvalidInputException.of("Invalid " + Keys.DATA_STANDARDIZE.name()
+                    + ": true (expected false, because the network in " + path + " takes integers)");
         }
         List<String> warnings = standardized && network.embeds()
-                ? List.of("The network in " + path + " looks up embeddings, but its inputs are standardized; if they are ids, set " + Keys.DATA_STANDARDIZE.name() + " = false")
+                ? List.of("The network in " + path
+                        + " looks up embeddings, but its inputs are standardized; if they are ids, set "
+                        + Keys.DATA_STANDARDIZE.name() + " = false")
                 : List.of();
         return new Planned(path, network, warnings);
     }

@@ -113,12 +113,16 @@ public record PythonModel(
                 saved.versions);
     }
 
-    /** @throws InvalidInputException if the run has not saved the parameters and buffers of this model */
-    Model values(SavedRun run) throws IOException {
+    static void requireFamily(SavedRun run) {
         if (!FAMILY.equals(run.card().family())) {
             throw InvalidInputException.of(
                     "Invalid run: " + run.directory().path() + " (expected one that was trained with model.python)");
         }
+    }
+
+    /** @throws InvalidInputException if the run has not saved the parameters and buffers of this model */
+    Model values(SavedRun run) throws IOException {
+        requireFamily(run);
         try (InputStream in = run.directory().open(WEIGHTS)) {
             return layout.read(run.directory().path() + "/" + WEIGHTS, in);
         }

@@ -35,6 +35,7 @@ public record TrainedModule(Configuration configuration, PythonModel model, Mode
 
     /** @throws InvalidInputException if the run's files are damaged */
     public static TrainedModule read(SavedRun run) throws IOException {
+        PythonModel.requireFamily(run);
         PythonModel model = PythonModel.read(run);
         return new TrainedModule(run.configuration(), model, model.values(run));
     }

@@ -336,7 +336,9 @@ public final class TableData {
                 classes(),
                 mean,
                 deviation,
-                configuration.value(Keys.DATA_STANDARDIZE) ? StandardColumns.scaled(
-                        preprocessing.columns(), moments, earlier == null ? List.of() : earlier.columns()) : preprocessing.columns());
+                configuration.value(Keys.DATA_STANDARDIZE)
+                        ? StandardColumns.scaled(
+                                preprocessing.columns(), moments, earlier == null ? List.of() : earlier.columns())
+                        : preprocessing.columns());
     }
 }

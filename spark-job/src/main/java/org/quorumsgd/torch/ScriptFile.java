@@ -22,7 +22,6 @@ import org.quorumsgd.data.io.ModelFile;
 import org.quorumsgd.features.Input;
 import org.quorumsgd.learning.CrossEntropy;
 import org.quorumsgd.learning.ExampleBatch;
-import org.quorumsgd.network.Shapes;
 import org.quorumsgd.random.Purpose;
 import org.quorumsgd.random.RandomStreams;
 import org.quorumsgd.vector.HeapVector;
@@ -202,7 +201,8 @@ public final class ScriptFile {
 
     /** One pass there and back, and one in evaluation mode. */
     private void trial(ScriptModule module, ScriptNetwork network, int batch) {
-        String expected = "a function of " + network.form().text(batch, input) + " to logits [" + batch + ", " + classes + "]";
+        String expected =
+                "a function of " + network.form().text(batch, input) + " to logits [" + batch + ", " + classes + "]";
         Vector x = HeapVector.owning(ScriptModule.flat(ScriptModule.parameters(module.module()), network.dimension()));
         Vector statistics = HeapVector.owning(
                 ScriptModule.flat(ScriptModule.floatingBuffers(module.module()), network.statisticCount()));

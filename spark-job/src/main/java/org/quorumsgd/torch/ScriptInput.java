@@ -1,11 +1,10 @@
 package org.quorumsgd.torch;
 
-import org.quorumsgd.features.Input;
 import java.util.List;
-import org.quorumsgd.network.Shapes;
-
 import org.bytedeco.pytorch.Tensor;
 import org.bytedeco.pytorch.global.torch.ScalarType;
+import org.quorumsgd.features.Input;
+import org.quorumsgd.network.Shapes;
 
 /** The tensor in which a TorchScript gets a minibatch of b examples. A module is given the first form that it accepts. */
 enum ScriptInput {

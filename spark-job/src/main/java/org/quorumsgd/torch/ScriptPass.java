@@ -13,7 +13,6 @@ import org.bytedeco.pytorch.NoGradGuard;
 import org.bytedeco.pytorch.Tensor;
 import org.bytedeco.pytorch.TensorVector;
 import org.bytedeco.pytorch.global.torch;
-import org.quorumsgd.network.Shapes;
 
 /**
  * One batch's way through a TorchScript. It goes through a copy of the module as its file has it, so what a pass leaves behind, such as

@@ -65,15 +65,20 @@ final class ScriptRunTest {
         for (int row = 0; row < 400; row++) {
             csv.append(row % 20 + "," + row / 20 + "," + row % 2 + "\n");
         }
-        String table = DIGITS + "data { format = table, features = [other, token], path = \"" + Files.writeString(directory.resolve("ids.csv"), csv) + "\" }\n";
+        String table = DIGITS + "data { format = table, features = [other, token], path = \""
+                + Files.writeString(directory.resolve("ids.csv"), csv) + "\" }\n";
         String integers = table + script("return torch.embedding(self.weight, x[:, 1])", 20, 2);
 
         assertThat(error(train("ids", integers + "data.standardize = false"))).isZero();
-        assertThat(InProcess.run("score", directory.resolve("ids").toString()).toString()).containsPattern("error +0.0000");
+        assertThat(InProcess.run("score", directory.resolve("ids").toString()).toString())
+                .containsPattern("error +0.0000");
         assertThat(check(integers)).contains("Invalid data.standardize: true (expected false, because the network");
-        assertThat(check(table + script("return torch.embedding(self.weight, x.flatten(1).abs().long()).sum(1)", 20, 2)))
+        assertThat(check(
+                        table + script("return torch.embedding(self.weight, x.flatten(1).abs().long()).sum(1)", 20, 2)))
                 .contains("looks up embeddings, but its inputs are standardized");
-        assertThat(check(table + script("return torch.mm(x, self.weight)", 2, 2))).contains("4 parameters").doesNotContain("Invalid");
+        assertThat(check(table + script("return torch.mm(x, self.weight)", 2, 2)))
+                .contains("4 parameters")
+                .doesNotContain("Invalid");
     }
 
     private String script(String forward, long... shape) throws IOException {
@@ -81,7 +86,10 @@ final class ScriptRunTest {
     }
 
     private String check(String text) throws IOException {
-        return InProcess.run("check", Files.writeString(directory.resolve("check.conf"), text).toString()).toString();
+        return InProcess.run(
+                        "check",
+                        Files.writeString(directory.resolve("check.conf"), text).toString())
+                .toString();
     }
 
     private RunFiles train(String id, String text) throws IOException {

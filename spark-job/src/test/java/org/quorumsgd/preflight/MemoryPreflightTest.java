@@ -66,6 +66,17 @@ class MemoryPreflightTest {
     }
 
     @Test
+    void pythonWorkersCountInAContainerButNotAgainstTheLimitsOfTheJvm() {
+        MemoryEstimate agent = new MemoryEstimate(MIB, 0, 0, 0, GIB);
+
+        assertThat(problems(preflight(new SparkConf(false).set("spark.master", "k8s://host"), 16 * GIB, agent)))
+                .containsExactly("Invalid spark.executor.memoryOverhead: 384.0 MiB"
+                        + " (expected at least 2298.0 MiB, the Python workers of 2 agents)");
+        assertThat(problems(preflight(new SparkConf(false).set("spark.master", "local[4]"), 1.9 * GIB, agent)))
+                .noneMatch(problem -> problem.contains("Python"));
+    }
+
+    @Test
     void mappedRowsCountWhereYarnCountsThem() {
         MemoryEstimate agent = new MemoryEstimate(MIB, 0, 0, GIB);
         SparkConf yarn = new SparkConf(false).set("spark.master", "yarn");

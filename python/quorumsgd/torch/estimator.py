@@ -1,0 +1,169 @@
+"""The Spark ML estimator that trains a PyTorch model."""
+
+from __future__ import annotations
+
+import base64
+import json
+import pickle
+from collections.abc import Callable
+from typing import TYPE_CHECKING, Any
+
+from pyspark import cloudpickle
+from pyspark.ml import Estimator
+from pyspark.ml.param import Param, Params
+from pyspark.ml.param.shared import HasInputCols, HasLabelCol, HasValidationIndicatorCol
+from pyspark.sql import DataFrame
+
+from quorumsgd._keys import KEYS
+from quorumsgd.errors import ParameterError
+from quorumsgd.params import declare, with_aliases
+from quorumsgd.progress import follow
+from quorumsgd.torch.model import QuorumTorchModel
+from quorumsgd.torch.stage import TorchStage, calling
+
+if TYPE_CHECKING:
+    from typing_extensions import Unpack
+
+    from quorumsgd._keys import Keywords
+
+_FUNCTIONS = ("model", "loss", "predict", "optimizer")
+# The other keys describe Quorum's own networks and their ensembles.
+_KEYS = [key for key in KEYS if not key.name.startswith(("model.", "groups", "selection.models", "data.class-weights"))]
+_PARAM_OF_KEY = {key.name: key.name for key in _KEYS} | {
+    "data.label-column": "labelCol",
+    "python.threads": "threads",
+    "python.device": "device",
+    "python.reproducible": "reproducible",
+}
+
+
+def _with_keys(cls: type[QuorumTorch]) -> type[QuorumTorch]:
+    for key in _KEYS:
+        setattr(cls, key.name, declare(key.name, key.help, key.type))
+    return with_aliases(cls)
+
+
+@_with_keys
+class QuorumTorch(TorchStage, Estimator[QuorumTorchModel], HasInputCols, HasLabelCol, HasValidationIndicatorCol):
+    """Trains any PyTorch model with coupled agents, each of which has a Python process beside its executor.
+
+    >>> trained = QuorumTorch(model=Net, loss=loss, predict=predict, agents=8, algorithm="diloco").fit(df)
+    >>> trained.transform(new_rows), trained.module()
+
+    Parameters
+    ----------
+    model : () -> torch.nn.Module
+        Builds the model. It is called in every worker, after the random generators have been seeded.
+    loss : (model, rows) -> tensor
+        Returns the mean loss of a minibatch. `rows` maps column names to values; see `quorumsgd.torch.Rows`.
+    predict : (model, rows) -> tensor, list or dict of those, optional
+        Returns one entry for each row. `transform` needs it.
+    optimizer : (model) -> torch.optim.Optimizer, optional
+        By default agents use AdamW.
+    input_cols : list[str], optional
+        The columns that the functions need; by default all. * matches any letters and ! excludes.
+    label_col : str, default "label"
+        If it holds class numbers and `predict` returns a score for each class, the error rate is reported.
+    prediction_col : str, default "prediction"
+        The name of the column that `transform` adds. The keys of a dict name their own columns.
+    validation_indicator_col : str, optional
+        Boolean column that is true for the validation rows. Without it, a tenth of the rows is held out.
+    threads : int, default 1
+        PyTorch's threads in each worker.
+    device : str, default "auto"
+        The workers' device. "auto" is the GPU that Spark assigns, and otherwise the CPU.
+    reproducible : bool, default True
+        Whether a model with hidden state is rejected.
+    resume : str, optional
+        The name of a run in `output_dir`. It is continued from its newest checkpoint, or started if it does not exist.
+    progress : bool, optional
+        Whether fit shows a progress bar. By default it does in a terminal and in a notebook.
+    **keys
+        Configuration keys in snake_case, such as agents, algorithm, epochs, batch_size, coupling_period,
+        learning_rate_schedule and selection_patience. `explainParams()` lists them.
+    """
+
+    model = declare("model", "Function that builds the torch.nn.Module.")
+    loss = declare("loss", "Function of the model and a minibatch that returns the mean loss.")
+    predict = declare("predict", "Function of the model and a minibatch that returns one prediction for each row.")
+    optimizer = declare("optimizer", "Function of the model that returns a torch.optim.Optimizer.")
+    threads = declare("threads", "PyTorch's threads in each worker.", int)
+    device = declare("device", "The workers' device; auto is the GPU that Spark assigns, and otherwise the CPU.", str)
+    reproducible = declare("reproducible", "Whether a model with hidden state is rejected.", bool)
+    resume = declare("resume", "The name of a run in output_dir that is continued, or started if it is not there.", str)
+
+    def __init__(
+        self,
+        *,
+        model: Callable[[], Any] | None = None,
+        loss: Callable[[Any, Any], Any] | None = None,
+        predict: Callable[[Any, Any], Any] | None = None,
+        optimizer: Callable[[Any], Any] | None = None,
+        input_cols: list[str] | None = None,
+        label_col: str | None = None,
+        prediction_col: str | None = None,
+        validation_indicator_col: str | None = None,
+        threads: int | None = None,
+        device: str | None = None,
+        reproducible: bool | None = None,
+        resume: str | None = None,
+        progress: bool | None = None,
+        **keys: Unpack[Keywords],
+    ) -> None:
+        named = {
+            name: value for name, value in locals().items() if name not in ("self", "keys", "progress", "__class__")
+        }
+        super().__init__()
+        self.progress = progress
+        self.setParams(**named, **keys)
+
+    def copy(self, extra: Any = None) -> QuorumTorch:
+        """Returns a copy with the same uid, and with the parameters of `extra` set."""
+        copied = Params.copy(self)
+        for param, value in (extra or {}).items():
+            if param.parent == self.uid:
+                copied.set(copied._resolveParam(param), value)
+        return copied
+
+    def _given(self, name: str) -> Any:
+        param: Param[Any] = self.getParam(name)
+        return self._paramMap.get(param)
+
+    def _fit(self, dataset: DataFrame) -> QuorumTorchModel:
+        keys = {key: self._given(name) for key, name in _PARAM_OF_KEY.items() if self._given(name) is not None}
+        keys["data.features"] = self._given("inputCols") or ["*"]
+        settings = "\n".join(f"{key} = {json.dumps(value)}" for key, value in keys.items())
+        code = self._pickled_functions()
+        with calling(dataset) as package:
+            arguments = self.uid, self._given("resume"), self._given("validationIndicatorCol")
+            fit = package.PythonFit(dataset._jdf, code, settings, *arguments)
+            background = fit.start()
+            follow(background, self.progress)
+            fitted = QuorumTorchModel(background.model())
+        fitted._resetUid(self.uid)
+        return fitted.setParams(predictionCol=self._given("predictionCol"))
+
+    def _pickled_functions(self) -> bytes:
+        functions = {name: self._given(name) for name in _FUNCTIONS}
+        for name, function in functions.items():
+            if not callable(function) and (function is not None or name in ("model", "loss")):
+                raise ParameterError(f"Invalid {name}: {type(function).__name__} (expected a function)")
+        try:
+            return bytes(cloudpickle.dumps(functions))
+        except Exception as error:
+            raise ParameterError(
+                f"Invalid model, loss, predict or optimizer: {str(error).splitlines()[0]} "
+                "(expected functions that can be pickled, which rules out the session, DataFrames and open files)"
+            ) from None
+
+    def _saved_params(self) -> dict[str, Any]:
+        saved = super()._saved_params()
+        for name in saved.keys() & _FUNCTIONS:
+            saved[name] = base64.b64encode(cloudpickle.dumps(saved[name])).decode()
+        return saved
+
+    @classmethod
+    def _restored(cls, path: str, params: dict[str, Any]) -> QuorumTorch:
+        for name in params.keys() & _FUNCTIONS:
+            params[name] = pickle.loads(base64.b64decode(params[name]))
+        return cls().setParams(**params)

@@ -1,0 +1,57 @@
+"""The Spark ML model that QuorumTorch fits."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any
+
+from pyspark.ml import Model
+from pyspark.sql import DataFrame
+
+from quorumsgd.params import with_aliases
+from quorumsgd.results import RunResults
+from quorumsgd.torch.stage import TorchStage, calling
+
+if TYPE_CHECKING:
+    import torch
+
+
+@with_aliases
+class QuorumTorchModel(TorchStage, Model, RunResults):
+    """A trained PyTorch model. `transform` appends what its `predict` returns.
+
+    `load` opens a saved model or the directory of a run with `model.python`. Using either executes its Python code.
+    """
+
+    def __init__(self, run: Any) -> None:
+        """Wraps an org.quorumsgd.ml.PythonRun; models come from `fit` or `load`."""
+        super().__init__()
+        self._run = run
+
+    def module(self) -> torch.nn.Module:
+        """Returns a new plain module with the trained values, on the CPU and in evaluation mode."""
+        from quorumsgd.torch.saved import restore
+
+        return restore(self._required_file)
+
+    def run_file(self, name: str) -> bytes | None:
+        content = self._run.file(name)
+        return None if content is None else bytes(content)
+
+    @property
+    def metrics(self) -> dict[str, float]:
+        """The loss, and a classifier's error rate, on the validation rows and on the test rows if there are any."""
+        names = ("validation_loss", "validation_error", "test_loss", "test_error")
+        return {name: value for name, value in self.summary.items() if name in names and value is not None}
+
+    def _transform(self, dataset: DataFrame) -> DataFrame:
+        with calling(dataset):
+            return DataFrame(self._run.transform(dataset._jdf, self.getPredictionCol()), dataset.sparkSession)
+
+    def _save_data(self, path: str) -> None:
+        with calling():
+            self._run.write(path)
+
+    @classmethod
+    def _restored(cls, path: str, params: dict[str, Any]) -> QuorumTorchModel:
+        with calling() as package:
+            return cls(package.PythonRun.load(path)).setParams(**params)

@@ -1,0 +1,107 @@
+"""What QuorumTorch and its model share: calls to the JVM, saving and loading."""
+
+from __future__ import annotations
+
+import os
+import sys
+from collections.abc import Iterator
+from contextlib import contextmanager
+from typing import Any, TypeVar
+
+from py4j.protocol import Py4JJavaError
+from pyspark.ml import Model
+from pyspark.ml.param.shared import HasPredictionCol
+from pyspark.ml.util import DefaultParamsReader, DefaultParamsWriter, MLReadable, MLReader, MLWritable, MLWriter
+from pyspark.sql import DataFrame
+
+from quorumsgd import jars
+from quorumsgd.errors import InvalidInputError, ParameterError, TrainingError, one_line
+from quorumsgd.params import KeywordParams
+from quorumsgd.stages import active_session, is_connect
+
+S = TypeVar("S", bound="TorchStage")
+
+
+@contextmanager
+def calling(dataset: DataFrame | None = None) -> Iterator[Any]:
+    """Yields the Java package org.quorumsgd.ml, whose workers then use pyspark's Python, and translates its errors."""
+    if dataset is not None and not hasattr(dataset, "sparkSession"):
+        raise ParameterError(f"Invalid dataset: {type(dataset).__name__} (expected a Spark DataFrame)")
+    session = active_session() if dataset is None else dataset.sparkSession
+    if is_connect(session):
+        raise InvalidInputError("Invalid session: Spark Connect (expected a classic one, which QuorumTorch needs)")
+    jars.require(session)
+    context: Any = session.sparkContext
+    package = context._jvm.org.quorumsgd.ml
+    properties = {"quorum.python.executable": context.pythonExec, "quorum.python.path": os.pathsep.join(sys.path)}
+    for name, value in properties.items():
+        context.setLocalProperty(name, value)
+    try:
+        with one_line():
+            try:
+                yield package
+            except Py4JJavaError as error:
+                failure = package.PythonFit.failure(error.java_exception)
+                if failure is None:
+                    raise
+                raise (InvalidInputError if failure.startswith("Invalid ") else TrainingError)(failure) from None
+    finally:
+        for name in properties:
+            context.setLocalProperty(name, None)
+
+
+class TorchStage(KeywordParams, HasPredictionCol, MLReadable[Any], MLWritable):
+    """A stage that is saved as Spark ML's metadata, and for a model its run beside that."""
+
+    def _saved_params(self) -> dict[str, Any]:
+        return {param.name: value for param, value in self._paramMap.items()}
+
+    def _save_data(self, path: str) -> None:
+        """Saves what the stage has beside its parameters."""
+
+    @classmethod
+    def _restored(cls, path: str, params: dict[str, Any]) -> Any:
+        raise NotImplementedError
+
+    def write(self) -> MLWriter:
+        return _Writer(self)
+
+    @classmethod
+    def read(cls) -> MLReader[Any]:
+        return _Reader(cls)
+
+    def save(self, path: str | os.PathLike[str]) -> None:
+        """Saves the stage on any Hadoop file system. `write().overwrite().save(path)` replaces an earlier one."""
+        super().save(os.fspath(path))
+
+    @classmethod
+    def load(cls: type[S], path: str | os.PathLike[str]) -> S:
+        """Loads a saved stage. A model also opens from the directory of a finished run."""
+        stage: S = cls.read().load(os.fspath(path))
+        return stage
+
+
+class _Writer(MLWriter):
+    def __init__(self, stage: TorchStage) -> None:
+        super().__init__()
+        self._stage = stage
+
+    def saveImpl(self, path: str) -> None:
+        DefaultParamsWriter.saveMetadata(self._stage, path, self.sc, paramMap=self._stage._saved_params())
+        self._stage._save_data(path)
+
+
+class _Reader(MLReader[Any]):
+    def __init__(self, kind: type[TorchStage]) -> None:
+        super().__init__()
+        self._kind = kind
+
+    def load(self, path: str) -> Any:
+        with calling() as package:
+            if issubclass(self._kind, Model) and not package.PythonRun.isSavedStage(path):
+                return self._kind._restored(path, {})
+        name = f"{self._kind.__module__}.{self._kind.__name__}"
+        metadata = DefaultParamsReader.loadMetadata(path, self.sc)
+        if metadata["class"] != name:
+            raise InvalidInputError(f"Invalid stage in {path}: {metadata['class']} (expected {name})")
+        return self._kind._restored(path, metadata["paramMap"])._resetUid(metadata["uid"])

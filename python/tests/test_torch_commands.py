@@ -1,0 +1,147 @@
+"""The commands with model.python, each in a JVM of its own."""
+
+import json
+import os
+import shutil
+import subprocess
+import sys
+
+import pandas as pd
+import pyspark
+import pytest
+from sklearn.datasets import load_digits
+from torch_models import digits
+
+from quorumsgd import jars
+
+pytestmark = pytest.mark.long
+
+CONFIGURATION = """
+model.python = "digits.py:awkward"
+python.arguments = ["disturbances=%s"]
+data.path = digits.parquet
+agents = 2, batch-size = 32, rounds = 12, algorithm = diloco, coupling.period = 4, outer.momentum = 0.5
+checkpoint.every-rounds = 3
+"""
+CLUSTER = ["--master", "local-cluster[2,1,1024]", "--conf", "spark.executor.extraJavaOptions=-XX:TieredStopAtLevel=1"]
+
+
+@pytest.fixture(scope="module")
+def home(tmp_path_factory):
+    directory = tmp_path_factory.mktemp("commands")
+    pixels, labels = load_digits(return_X_y=True)
+    pd.DataFrame({"pixels": list(pixels), "label": labels}).to_parquet(directory / "digits.parquet")
+    shutil.copy(digits.__file__, directory)
+    (directory / "run.conf").write_text(CONFIGURATION % directory)
+    return directory
+
+
+def quorum(home, *arguments, spark=("--master", "local[2]"), expected=0):
+    spark_home = os.environ.get("SPARK_HOME", os.path.dirname(pyspark.__file__))
+    scala = "2.12" if pyspark.__version__.startswith("3.") else "2.13"
+    environment = os.environ | {"SPARK_HOME": spark_home, "SPARK_SCALA_VERSION": scala, "PYTHONPATH": ""}
+    options = [*spark, "--conf", "spark.ui.enabled=false", "--conf", "spark.worker.timeout=600"]
+    command = [
+        f"{spark_home}/bin/spark-submit",
+        *options,
+        "--class",
+        "org.quorumsgd.cli.Quorum",
+        jars.path(),
+        *arguments,
+    ]
+    result = subprocess.run(
+        command, cwd=home, env=environment, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True
+    )
+    assert result.returncode == expected, result.stdout
+    return result.stdout
+
+
+def weights(home, run):
+    return (home / "runs" / run / "model.safetensors").read_bytes()
+
+
+@pytest.fixture(scope="module")
+def undisturbed(home):
+    quorum(home, "train", "run.conf", "--run-id", "undisturbed")
+    return weights(home, "undisturbed")
+
+
+def test_a_killed_driver_takes_its_workers_along_and_resumes_to_the_same_result(home, undisturbed):
+    (home / "jvm-30").touch()
+    quorum(home, "train", "run.conf", "--run-id", "resumed", expected=-9)
+    assert digits.ends(int((home / "done").read_text().split()[-1]))
+
+    assert "Resuming after round 6" in quorum(home, "train", "run.conf", "--run-id", "resumed", "--resume")
+    assert weights(home, "resumed") == undisturbed
+
+
+def test_a_killed_executor_and_a_killed_worker_on_a_cluster_do_not_change_the_result(home, undisturbed):
+    for order in ("worker-10", "jvm-26"):
+        (home / order).touch()
+    spark = [*CLUSTER, "--py-files", "digits.py"]
+
+    output = quorum(
+        home, "train", "run.conf", "--run-id", "cluster", "--set", "model.python=digits:awkward", spark=spark
+    )
+
+    assert "Lost executor" in output
+    assert (home / "done").read_text().split()[-4::2] == ["worker-10", "jvm-26"]
+    assert weights(home, "cluster") == undisturbed
+
+
+def test_score_repeats_the_test_error_and_writes_predictions(home, undisturbed):
+    error = json.loads((home / "runs/undisturbed/summary.json").read_text())["test_error"]
+    assert f"error              {error:.4f}" in quorum(home, "score", "runs/undisturbed")
+
+    output = quorum(
+        home, "score", "runs/undisturbed", "--data", "digits.parquet", "--keep", "label", "--to", "out.parquet"
+    )
+    scored = pd.read_parquet(home / "out.parquet")
+    assert "1,797 rows scored" in output
+    assert list(scored) == ["label", "prediction"]
+    assert (scored.prediction.map(lambda scores: scores.argmax()) == scored.label).mean() > 0.9
+
+
+def test_a_batch_sweeps_the_learning_rate_of_the_models_optimiser(home, undisturbed):
+    (home / "batch.conf").write_text('include "run.conf"\nbatch.grid { learning-rate.initial = [0.01, 0.001] }')
+
+    quorum(home, "batch", "batch.conf", "--run-id", "sweep")
+
+    results = [path.read_bytes() for path in home.glob("runs/sweep/**/model.safetensors")]
+    assert sorted(result == undisturbed for result in results) == [False, True]
+
+
+def test_a_missing_python_is_reported_in_one_line(home):
+    output = quorum(
+        home, "check", "run.conf", spark=["--conf", "spark.pyspark.python=./environment/python"], expected=2
+    )
+
+    assert "Invalid Python: ./environment/python (expected an executable on every executor" in output
+
+
+def test_a_worker_runs_in_the_python_of_an_archive_and_sees_the_assigned_gpu(home):
+    python = home / "environment" / "python"
+    python.parent.mkdir()
+    python.write_text(
+        f'#!/bin/sh\necho banner\necho "$CUDA_VISIBLE_DEVICES" >{home}/visible\nexec {sys.executable} "$@"\n'
+    )
+    discovery = home / "gpus"
+    discovery.write_text("""#!/bin/sh\necho '{"name": "gpu", "addresses": ["3"]}'\n""")
+    for script in (python, discovery):
+        script.chmod(0o755)
+    shutil.make_archive(home / "environment", "gztar", python.parent)
+    shutil.rmtree(python.parent)
+    settings = {
+        "spark.pyspark.python": "./environment/python",
+        "spark.worker.resource.gpu.amount": 1,
+        "spark.worker.resource.gpu.discoveryScript": discovery,
+        "spark.executor.resource.gpu.amount": 1,
+        "spark.task.resource.gpu.amount": 1,
+    }
+    spark = ["--master", "local-cluster[1,1,1024]", "--archives", "environment.tar.gz#environment"]
+    spark += [word for name, value in settings.items() for word in ("--conf", f"{name}={value}")]
+
+    output = quorum(home, "train", "run.conf", spark=spark, expected=2)
+
+    assert (home / "visible").read_text() == "3\n"
+    assert "Invalid device: cuda (expected a GPU that PyTorch" in output

@@ -1,0 +1,157 @@
+"""The parts of a Python worker, without Spark."""
+
+import datetime
+import decimal
+
+import pyarrow as pa
+import pytest
+import torch
+from pyspark import cloudpickle
+from torch import nn
+from torch_models import digits
+
+from quorumsgd.torch import predictions, trial
+from quorumsgd.torch.definition import Definition, require_layout
+from quorumsgd.torch.optimizer import Stepper
+from quorumsgd.torch.rejection import RejectedError
+from quorumsgd.torch.rows import Rows, Table
+from quorumsgd.torch.vectors import Flat
+
+CPU = torch.device("cpu")
+
+
+def table(*batches):
+    sink = pa.BufferOutputStream()
+    with pa.ipc.new_stream(sink, batches[0].schema) as writer:
+        for batch in batches:
+            writer.write_batch(batch)
+    return Table().add(sink.getvalue())
+
+
+SAMPLE = table(pa.record_batch({"pixels": torch.arange(8.0 * 64).cos().view(8, 64).tolist(), "label": range(8)}))
+
+
+def tried(**parts):
+    definition = Definition.build("model.pkl", cloudpickle.dumps(digits.awkward() | parts), [], 1)
+    return trial.run(definition, CPU, SAMPLE, 8, "label")
+
+
+def test_columns_become_tensors_or_lists():
+    day = datetime.date(2020, 2, 29)
+    columns = {
+        "id": pa.array([2**53 + 1, 2]),
+        "short": pa.array([1, 2], pa.int16()),
+        "gap": [1, None],
+        "price": [decimal.Decimal("1.50"), decimal.Decimal("2.25")],
+        "flag": [True, False],
+        "matrix": [[[1.0, 2.0]], [[3.0, 4.0]]],
+        "ragged": [[1, 2], [3]],
+        "text": ["a", None],
+        "day": [day, day],
+        "map": pa.array([[("k", 1)], None], pa.map_(pa.string(), pa.int32())),
+    }
+    rows = Rows(pa.record_batch(columns))
+
+    assert rows["id"].tolist() == [2**53 + 1, 2]
+    assert [rows[name].dtype for name in ("short", "price", "flag")] == [torch.int64, torch.float32, torch.bool]
+    assert rows["gap"].isnan().tolist() == [False, True]
+    assert torch.equal(rows["matrix"], torch.tensor([[[1.0, 2.0]], [[3.0, 4.0]]]))
+    assert [each.tolist() for each in rows["ragged"]] == [[1, 2], [3]]
+    assert (rows["text"], rows["day"], rows["map"]) == (["a", None], [day, day], [{"k": 1}, None])
+    with pytest.raises(KeyError, match="txt is not among the columns: id, short"):
+        rows["txt"]
+
+
+def test_a_minibatch_takes_rows_from_several_record_batches_in_its_order():
+    rows = table(*(pa.record_batch({"text": [f"{first + i}" for i in range(3)]}) for first in (0, 3, 6)))
+
+    assert rows.take([8, 0, 4, 0, 3]).column("text").to_pylist() == ["8", "0", "4", "0", "3"]
+    assert [batch.num_rows for batch in rows.minibatches(4)] == [4, 4, 1]
+
+
+def test_the_trial_exchanges_only_what_training_changes():
+    _, findings = tried()
+    layout = findings["layout"]
+    parameters, buffers = ({tensor["name"] for tensor in layout[kind]} for kind in ("parameters", "buffers"))
+
+    assert findings["reproducible"]
+    assert findings["frozen"] == 64 * 65
+    assert {"sometimes.weight", "unused.bias"} <= parameters
+    assert not {"frozen.weight", "tied.weight"} & parameters
+    assert {"mean", "norm.num_batches_tracked", "hidden.parametrizations.weight.0._u"} <= buffers
+    assert "mask" not in buffers
+    assert (layout["label"], layout["inputs"]) == ("label", ["pixels"])
+
+
+def test_parameters_outside_the_optimiser_count_as_frozen():
+    _, findings = tried(optimizer=lambda model: torch.optim.SGD(model.output.parameters(), 0.1))
+
+    assert [tensor["name"] for tensor in findings["layout"]["parameters"]] == ["output.weight", "output.bias"]
+
+
+def test_a_model_whose_frozen_values_differ_is_rejected():
+    layout = tried()[1]["layout"]
+    code = cloudpickle.dumps(digits.awkward())
+
+    require_layout(Definition.build("model.pkl", code, [], 1).module, layout)
+    with pytest.raises(RejectedError, match="frozen parameters or constant buffers differ"):
+        require_layout(Definition.build("model.pkl", code, [], 2).module, layout)
+
+
+def test_hidden_state_is_found():
+    def counting(model, rows):
+        model.calls = getattr(model, "calls", 0) + 1
+        return digits.loss(model, rows) * model.calls
+
+    assert not tried(loss=counting)[1]["reproducible"]
+
+
+@pytest.mark.parametrize(
+    ("parts", "message"),
+    [
+        ({"model": lambda: "net"}, "Invalid model: str"),
+        ({"model": lambda: nn.LazyLinear(10)}, "Invalid parameter weight: not initialised"),
+        ({"model": lambda: nn.Linear(64, 10).double()}, "Invalid parameter weight: torch.float64"),
+        ({"model": lambda: nn.Linear(64, 10).requires_grad_(False)}, "no parameter requires a gradient"),
+        ({"loss": lambda model, rows: model(rows["pixels"])}, r"Invalid result of loss: a tensor of shape \[8, 10\]"),
+        ({"loss": lambda model, rows: model(rows["pixels"]).sum().detach()}, "a tensor without a gradient"),
+        ({"optimizer": lambda model: torch.optim.SGD(nn.Linear(1, 1).parameters())}, "parameters of something else"),
+        ({"optimiser": print}, "the keys .*optimiser"),
+        (
+            {"model": lambda: nn.Embedding(10, 4, max_norm=1), "loss": lambda model, rows: model(rows["label"]).sum()},
+            "Invalid parameter weight: changed by the forward pass",
+        ),
+    ],
+)
+def test_what_cannot_be_trained_is_rejected_in_one_line(parts, message):
+    with pytest.raises(RejectedError, match=message):
+        tried(**{"optimizer": None} | parts)
+
+
+@pytest.mark.parametrize("name", ["SGD", "AdamW", "NAdam", "Adafactor", "Rprop", "Adagrad", "ASGD"])
+def test_a_restored_optimiser_takes_the_same_steps(name):
+    network, findings = tried(optimizer=lambda model: getattr(torch.optim, name)(model.parameters(), lr=0.01))
+    position = trial.joined(network.module, findings["layout"]["parameters"])
+    gradients = torch.randn(4, len(position))
+
+    def after(stepper, start, steps):
+        moved = Flat(start.clone())
+        for gradient in steps:
+            stepper.step(moved, Flat(gradient.clone()), 0.005)
+        return moved.values
+
+    first, second = Stepper(network), Stepper(network)
+    half_way = after(first, position, gradients[:2])
+    second.load(first.save())
+    end = after(first, half_way, gradients[2:])
+    assert torch.equal(after(second, half_way, gradients[2:]), end)
+    first.load(torch.empty(0))
+    assert torch.equal(after(first, position, gradients), end)
+
+
+def test_predictions_become_columns():
+    result = {"scores": torch.ones(2, 1, 3, dtype=torch.bfloat16), "name": ["a", "b"], "ids": [torch.arange(2), [5]]}
+
+    assert predictions.to_arrow(result, 2, None).to_pylist()[1] == {"scores": [[1, 1, 1]], "name": "b", "ids": [5]}
+    with pytest.raises(RejectedError, match="3 entries for 2 rows"):
+        predictions.to_arrow(torch.ones(3), 2, None)

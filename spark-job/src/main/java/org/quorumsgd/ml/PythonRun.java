@@ -1,0 +1,62 @@
+package org.quorumsgd.ml;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.apache.hadoop.conf.Configuration;
+import org.apache.hadoop.fs.Path;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Row;
+import org.apache.spark.sql.SparkSession;
+import org.jspecify.annotations.Nullable;
+import org.quorumsgd.arrow.ArrowColumns;
+import org.quorumsgd.files.HadoopDirectory;
+import org.quorumsgd.model.SavedRun;
+import org.quorumsgd.python.TrainedModule;
+
+/** A finished run with {@code model.python} in memory, for the Python class {@code QuorumTorchModel}, for which alone it is public. */
+public final class PythonRun {
+    private final TrainedModule trained;
+    private final Map<String, byte[]> files;
+
+    private PythonRun(TrainedModule trained, Map<String, byte[]> files) {
+        this.trained = trained;
+        this.files = files;
+    }
+
+    /** Reads a run directory, or the run of a saved model. */
+    public static PythonRun load(String path) throws IOException {
+        return read(path, hadoop());
+    }
+
+    static PythonRun read(String path, Configuration hadoop) throws IOException {
+        SavedRun saved = SavedRun.open(path, hadoop, List.of());
+        return new PythonRun(TrainedModule.read(saved), TrainedRun.filesOf(saved));
+    }
+
+    /** Returns whether a directory holds a saved stage rather than a run. */
+    public static boolean isSavedStage(String path) throws IOException {
+        return HadoopDirectory.of(hadoop(), path).has(SavedRun.IN_STAGE + "/manifest.json");
+    }
+
+    /** Writes the run into the directory of a saved model. */
+    public void write(String stage) throws IOException {
+        TrainedRun.write(files, new Path(stage, SavedRun.IN_STAGE).toString(), hadoop());
+    }
+
+    /** Returns a file of the run, or null. */
+    public byte @Nullable [] file(String name) {
+        return files.get(name);
+    }
+
+    /** Appends the predictions to the rows. */
+    public Dataset<Row> transform(Dataset<Row> rows, String predictionColumn) {
+        return trained.apply(
+                rows, Stream.of(rows.columns()).map(ArrowColumns::named).toList(), predictionColumn);
+    }
+
+    private static Configuration hadoop() {
+        return SparkSession.active().sparkContext().hadoopConfiguration();
+    }
+}

@@ -39,6 +39,7 @@ public final class GuestTraining {
     private static final long GRACE_NANOS = 2_000_000_000;
 
     private static final String SHUFFLE_PARTITIONS = "spark.sql.shuffle.partitions";
+    private static final String TIME_ZONE = "spark.sql.session.timeZone";
 
     /** What is done on the thread of the training. */
     @FunctionalInterface
@@ -56,6 +57,9 @@ public final class GuestTraining {
         this.session = caller.newSession();
         SparkDefaults.TABLES.forEach(session.conf()::set);
         session.conf().set(SHUFFLE_PARTITIONS, caller.conf().get(SHUFFLE_PARTITIONS));
+        // The run records this zone, and the served model reads the caller's times in it once pandas has dropped their
+        // zone.
+        session.conf().set(TIME_ZONE, caller.conf().get(TIME_ZONE));
     }
 
     /**

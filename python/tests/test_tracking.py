@@ -1,0 +1,92 @@
+"""A fit is logged to the active MLflow run or experiment, once, and a failure to log loses nothing."""
+
+import os
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+
+import mlflow
+import pytest
+from pyspark.sql import DataFrame, SparkSession
+
+from quorumsgd import QuorumClassifier, tracking
+
+
+@pytest.fixture(autouse=True)
+def _store(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
+    """Gives each test a store of its own, and leaves none of MLflow's global settings to later tests."""
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setattr(mlflow.tracking.fluent, "_active_experiment_id", None)
+    mlflow.set_tracking_uri((tmp_path / "mlruns").as_uri())
+    yield
+    mlflow.set_tracking_uri(None)
+    for name in ("MLFLOW_TRACKING_URI", "MLFLOW_EXPERIMENT_ID"):
+        os.environ.pop(name, None)
+
+
+@pytest.fixture(scope="module")
+def rows(spark: SparkSession) -> DataFrame:
+    return spark.range(200).selectExpr("id % 17 as x", "id % 17 > 8 as label")
+
+
+def _fit(rows: DataFrame, **more: Any) -> Any:
+    return QuorumClassifier(features_col=["x"], agents=2, epochs=2, **more).fit(rows)
+
+
+@pytest.fixture(scope="module")
+def model(rows: DataFrame) -> Any:
+    return _fit(rows)
+
+
+def test_a_fit_is_logged_into_the_active_run(rows: DataFrame) -> None:
+    with mlflow.start_run() as run:
+        mlflow.log_param("epochs", "the user's own")
+        model = _fit(rows)
+        assert mlflow.active_run() is run
+    (logged,) = mlflow.search_runs(search_all_experiments=True, output_format="list")
+    assert logged.info.run_id == run.info.run_id
+    assert (logged.data.params["agents"], logged.data.params["epochs"]) == ("2", "the user's own")
+    assert "output.dir" not in logged.data.params
+    assert logged.data.metrics["validation_loss"] == model.summary["validation_loss"]
+    assert {"validation_auc", "validation_accuracy"} <= set(logged.data.metrics)
+    steps = [each.step for each in mlflow.MlflowClient().get_metric_history(run.info.run_id, "train_loss")]
+    assert len(steps) == len(set(steps)) > 1
+    files = {each.path for each in mlflow.MlflowClient().list_artifacts(run.info.run_id, "model")}
+    assert {"model/preparation.json", "model/model.json"} <= files
+    expected = model.transform(rows).toPandas()
+    for path in ("model", ""):
+        predicted = mlflow.pyfunc.load_model(f"runs:/{run.info.run_id}/{path}").predict(expected[["x"]])
+        assert predicted.prediction.dtype == bool
+        assert predicted.prediction.tolist() == expected.prediction.tolist()
+
+
+def test_a_second_fit_in_a_run_becomes_its_child(model: Any) -> None:
+    with mlflow.start_run() as run:
+        tracking.log_fit(model.run_file)
+        tracking.log_fit(model.run_file)
+    (child,) = mlflow.search_runs(filter_string=f"tags.mlflow.parentRunId = '{run.info.run_id}'", output_format="list")
+    assert child.info.status == "FINISHED"
+    assert child.data.metrics == mlflow.get_run(run.info.run_id).data.metrics
+
+
+def test_fits_without_a_run_go_to_the_active_experiment(model: Any, tmp_path: Path) -> None:
+    mlflow.set_tracking_uri(f"sqlite:///{tmp_path}/mlflow.db")
+    experiment = mlflow.set_experiment("churn")
+    assert tracking.is_wanted()
+    tracking.log_fit(model.run_file)
+    tracking.log_fit(model.run_file)
+    assert mlflow.active_run() is None
+    runs = mlflow.search_runs(search_all_experiments=True)
+    assert runs.experiment_id.tolist() == [experiment.experiment_id] * 2
+    assert set(runs.status) == {"FINISHED"}
+
+
+def test_importing_mlflow_alone_logs_nothing() -> None:
+    mlflow.set_tracking_uri(None)
+    assert not tracking.is_wanted()
+
+
+def test_a_failure_to_log_keeps_the_model(rows: DataFrame, caplog: pytest.LogCaptureFixture) -> None:
+    mlflow.set_tracking_uri("unknown://store")
+    assert _fit(rows).transform(rows).count() == 200
+    assert "The fit is not logged to MLflow" in caplog.text

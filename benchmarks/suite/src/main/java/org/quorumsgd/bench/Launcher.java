@@ -49,8 +49,8 @@ public record Launcher(Path jar, Path benchJar, Path sparkHome, Path root, Path 
         return start(name, words, arguments, Map.of("OMP_NUM_THREADS", "1", "SPARK_HOME", home.toString()));
     }
 
-    /** The same in a JVM that simulations can compute in. */
-    public Contender simulation(String name, String master, List<String> arguments) {
+    /** The same in a JVM that has the vector module. */
+    public Contender withVectors(String name, String master, List<String> arguments) {
         List<String> words = submitContender(
                 sparkHome, master, "--conf", "spark.driver.defaultJavaOptions=--add-modules=jdk.incubator.vector");
         return start(name, words, arguments, ONE_THREAD_AN_AGENT);

@@ -28,24 +28,38 @@ record WholeCommand(Launcher launcher, String command, Path configuration, List<
      * @throws IllegalStateException where it ends with another code than 0
      */
     Path run(List<String> settings, Consumer<String> lines) {
-        Path errors = launcher.logs().resolve(command + "-" + configuration.getFileName() + ".log");
         try {
             Path out = Files.createTempDirectory(launcher.scratch(), command);
-            List<String> words = new ArrayList<>(List.of(launcher.quorum(), command, configuration.toString()));
-            words.addAll(List.of("--out", out.toString(), "--run-id", ID));
+            List<String> words = new ArrayList<>(List.of("--out", out.toString(), "--run-id", ID));
             settings.forEach(setting -> words.addAll(List.of("--set", setting)));
             words.addAll(options);
-            ProcessBuilder typed = new ProcessBuilder(words);
-            // What bin/quorum has told this process, it would take for the user's own.
-            typed.environment().remove("LOG4J_CONFIGURATION_FILE");
-            typed.environment().remove("QUORUM_JAR"); // the checkout's own is meant
-            if (launcher.sparkHome().endsWith("target/spark-home")) {
-                typed.environment().remove("SPARK_HOME");
-                if (launcher.sparkHome().endsWith("spark-4/target/spark-home")) {
-                    typed.environment().put("QUORUM_SPARK", "4");
-                }
+            new WholeCommand(launcher, command, configuration, words).run(lines);
+            return out.resolve(ID);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Runs a command that makes no run directory. */
+    void run(Consumer<String> lines) {
+        List<String> words = new ArrayList<>(List.of(launcher.quorum(), command, configuration.toString()));
+        words.addAll(options);
+        ProcessBuilder typed = new ProcessBuilder(words);
+        // What bin/quorum has told this process, it would take for the user's own.
+        typed.environment().keySet().removeAll(List.of("LOG4J_CONFIGURATION_FILE", "QUORUM_JAR", "SPARK_SUBMIT_OPTS"));
+        if (launcher.sparkHome().endsWith("target/spark-home")) {
+            typed.environment().keySet().removeAll(List.of("SPARK_HOME", "SPARK_CONF_DIR"));
+            if (launcher.sparkHome().endsWith("spark-4/target/spark-home")) {
+                typed.environment().put("QUORUM_SPARK", "4");
             }
-            Process process = typed.redirectError(ProcessBuilder.Redirect.appendTo(errors.toFile()))
+        }
+        run(typed, launcher.logs().resolve(command + "-" + configuration.getFileName() + ".log"), lines);
+    }
+
+    /** Runs any program to its end, and appends its standard error to a file. */
+    static void run(ProcessBuilder program, Path errors, Consumer<String> lines) {
+        try {
+            Process process = program.redirectError(ProcessBuilder.Redirect.appendTo(errors.toFile()))
                     .start();
             try (BufferedReader printed =
                     new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8))) {
@@ -53,9 +67,9 @@ record WholeCommand(Launcher launcher, String command, Path configuration, List<
             }
             int code = process.waitFor();
             if (code != 0) {
-                throw new IllegalStateException("quorum ended with code " + code + "; see " + errors);
+                throw new IllegalStateException(Path.of(program.command().get(0))
+                                .getFileName() + " ended with code " + code + "; see " + errors);
             }
-            return out.resolve(ID);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (InterruptedException e) {

@@ -14,6 +14,7 @@ import org.quorumsgd.bench.Entrant;
 import org.quorumsgd.bench.EvaluationShare;
 import org.quorumsgd.bench.Launcher;
 import org.quorumsgd.bench.StartToFirstRound;
+import org.quorumsgd.bench.TablePeers;
 import org.quorumsgd.config.AgentPlacement;
 import org.quorumsgd.contender.Contender;
 
@@ -48,6 +49,8 @@ public record Comparisons(
             "simulation",
             "score",
             "tables",
+            "million-rows",
+            "ten-million-rows",
             "exchange",
             "small-runs",
             "checkout");
@@ -61,6 +64,8 @@ public record Comparisons(
             "simulation",
             "score",
             "tables",
+            "million-rows",
+            "ten-million-rows",
             "exchange",
             "small-runs");
 
@@ -87,6 +92,8 @@ public record Comparisons(
             case "simulation" -> new SimulationComparison(launcher, quick).of(repetitions(3, 7));
             case "score" -> new ScoringComparison(launcher, quick).of(repetitions(3, 7));
             case "tables" -> new TableComparison(launcher).of(repetitions(1, 3));
+            case "million-rows" -> new LargeTableComparison(launcher).withPeers(repetitions(1, 3));
+            case "ten-million-rows" -> new LargeTableComparison(launcher).ofSizes(repetitions(1, 1));
             case "exchange" -> new ExchangeComparison(launcher).of(repetitions(1, 3));
             case "small-runs" -> new SmallRunComparison(launcher).of(repetitions(1, 5));
             case "checkout" -> new CheckoutComparison(launcher, against.orElseThrow()).of(repetitions(1, 1), quick);
@@ -231,6 +238,9 @@ public record Comparisons(
         }
         if (name.equals("convolutions") && !launcher.hasPytorch()) {
             return "no PyTorch for python3 or for the Python in PYSPARK_PYTHON, or no sources";
+        }
+        if (name.endsWith("million-rows")) {
+            return new TablePeers(launcher).obstacle();
         }
         boolean types = List.of("start", "evaluation", "simulation", "small-runs", "checkout")
                 .contains(name);

@@ -70,6 +70,7 @@ public final class ContenderCommand implements AddedCommand {
             case STREAM_COPY -> ThreadsContender.streamCopies(threads);
             case SIMULATIONS -> ThreadsContender.simulations(configuration, threads);
             case SIMULATION_JOB -> new SimulationJobContender(configuration);
+            case TRANSFORM -> new TransformContender(configuration);
             case WHOLE_RUN -> new WholeRunContender(configuration);
             case ORACLE -> OracleContender.of(configuration);
             case ORACLE_OF_LAYERS -> OracleContender.of(configuration).byLayers();

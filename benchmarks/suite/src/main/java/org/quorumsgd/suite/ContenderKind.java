@@ -46,7 +46,9 @@ public enum ContenderKind {
     QUORUM,
     PERCEPTRON,
     LOGISTIC_REGRESSION,
-    BOOSTED_TREES;
+    BOOSTED_TREES,
+    /** Seconds to apply the table preset to a table. */
+    TRANSFORM;
 
     /** What {@code bench} writes behind {@code quorum} to start a contender. */
     List<String> arguments(List<String> settings, String... options) {

@@ -47,12 +47,12 @@ record SimulationComparison(Launcher launcher, boolean quick) {
 
     private Entrant ours(String name, int threads) {
         List<String> arguments = ContenderKind.SIMULATIONS.arguments(FIGURE_1, "--threads", Integer.toString(threads));
-        return new Entrant(name, UNIT, 60, quick ? 10 : 30, () -> launcher.simulation(name, "local[1]", arguments));
+        return new Entrant(name, UNIT, 60, quick ? 10 : 30, () -> launcher.withVectors(name, "local[1]", arguments));
     }
 
     private Contender job() {
         List<String> settings = new ArrayList<>(FIGURE_1);
         settings.add("simulation.simulations=" + FOR_A_BILLION);
-        return launcher.simulation("simulation job", "local[2]", ContenderKind.SIMULATION_JOB.arguments(settings));
+        return launcher.withVectors("simulation job", "local[2]", ContenderKind.SIMULATION_JOB.arguments(settings));
     }
 }

@@ -1,0 +1,99 @@
+package org.quorumsgd.bench;
+
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.quorumsgd.contender.Contender;
+
+/** Starts the Python programs of {@code benchmarks/tables}, with the interpreter that {@code PYSPARK_PYTHON} names. */
+public record TablePeers(Launcher launcher) {
+    private static final String MODULES = "pandas, pyarrow, pyspark, sklearn, torch, xgboost";
+
+    /** The peers bring their own Spark, and choose their threads themselves. */
+    private static final Map<String, String> UNSET = Map.of(
+            "SPARK_HOME",
+            "",
+            "OMP_NUM_THREADS",
+            "",
+            "LOG4J_CONFIGURATION_FILE",
+            "",
+            "SPARK_SUBMIT_OPTS",
+            "",
+            "SPARK_CONF_DIR",
+            "");
+
+    /** Returns what is missing to run the programs, or null. */
+    public @Nullable String obstacle() {
+        try {
+            run(List.of(python(), "-c", "import " + MODULES), line -> {});
+            return Files.exists(Path.of(command("make_table.py").get(1))) ? null : "no sources in " + launcher.root();
+        } catch (IllegalStateException | UncheckedIOException e) {
+            return "PYSPARK_PYTHON must name a Python that has " + MODULES;
+        }
+    }
+
+    /** Writes the synthetic table unless it exists, and returns its directory. */
+    public Path table(int rows) {
+        Path table = launcher.scratch().resolve("rows-" + rows);
+        if (!Files.exists(table)) {
+            run(command("make_table.py", Integer.toString(rows), table.toString()), line -> {});
+        }
+        return table;
+    }
+
+    /** The seconds from the start of Python to a model, and that model's test log loss. */
+    public record Fit(double seconds, double loss) {}
+
+    public Fit fitXgboost(Path table) {
+        long begin = System.nanoTime();
+        double[] found = new double[2];
+        run(command("xgboost_spark.py", "fit", table.toString()), line -> {
+            if (line.equals("fitted")) {
+                found[0] = (System.nanoTime() - begin) * 1e-9;
+            } else if (line.matches("\\d+\\.\\d+")) {
+                found[1] = Double.parseDouble(line);
+            }
+        });
+        return new Fit(found[0], found[1]);
+    }
+
+    /** Starts a session that has fitted XGBoost and times its {@code transform}. */
+    public Contender xgboostSession(Path table) {
+        String out = launcher.scratch().resolve("xgboost-scores").toString();
+        return new ContenderProcess(
+                "xgboost.spark",
+                command("xgboost_spark.py", "transform", table.toString(), out),
+                UNSET,
+                log("xgboost-session"));
+    }
+
+    public Contender torchLoop() {
+        return new ContenderProcess("PyTorch", command("torch_loop.py"), UNSET, log("torch-table"));
+    }
+
+    private static String python() {
+        return Objects.requireNonNullElse(System.getenv("PYSPARK_PYTHON"), "python3");
+    }
+
+    private List<String> command(String program, String... arguments) {
+        String file =
+                launcher.root().resolve("benchmarks/tables").resolve(program).toString();
+        return Stream.concat(Stream.of(python(), file), Stream.of(arguments)).toList();
+    }
+
+    private Path log(String name) {
+        return launcher.logs().resolve(name + ".log");
+    }
+
+    private void run(List<String> command, Consumer<String> lines) {
+        ProcessBuilder builder = new ProcessBuilder(command);
+        builder.environment().keySet().removeAll(UNSET.keySet());
+        WholeCommand.run(builder, log("python"), lines);
+    }
+}

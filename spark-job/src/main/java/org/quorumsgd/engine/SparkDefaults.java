@@ -31,7 +31,7 @@ public final class SparkDefaults {
     public static final String OPTIMIZES_LATE =
             "-XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000"
                     + " -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000"
-                    + " -XX:CompileCommand=quiet -XX:CompileCommand=CompileThresholdScaling,org.quorumsgd.cpu.*::*,0.02";
+                    + " -XX:CompileCommand=quiet -XX:CompileCommand=CompileThresholdScaling,org.quorumsgd.cpu.*::*,0.1";
 
     /** Above this share of the heap, by default 45 %, each new vector makes G1 mark all of it; slices may fill 57 %. */
     private static final String MARKS_LATE = "-XX:InitiatingHeapOccupancyPercent=80 -XX:-G1UseAdaptiveIHOP";

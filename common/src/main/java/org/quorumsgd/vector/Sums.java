@@ -21,7 +21,7 @@ public interface Sums {
 
     /** For vectors so long. On short ones the processor's vectors would not earn what it takes to compile them. */
     static Sums of(int coordinates) {
-        return coordinates < 1 << 18 ? PlainSums.LOOPS : FastestSums.HERE;
+        return coordinates < 1 << 16 ? PlainSums.LOOPS : FastestSums.HERE;
     }
 
     /** sum_j x_j y_j. */

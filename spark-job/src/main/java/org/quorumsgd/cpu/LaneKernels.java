@@ -1,14 +1,16 @@
 package org.quorumsgd.cpu;
 
+import static org.quorumsgd.cpu.Lanes.L;
+import static org.quorumsgd.cpu.Lanes.all;
+import static org.quorumsgd.cpu.Lanes.load;
+import static org.quorumsgd.cpu.Lanes.store;
+
 import jdk.incubator.vector.FloatVector;
 import jdk.incubator.vector.VectorOperators;
-import jdk.incubator.vector.VectorSpecies;
 import org.quorumsgd.features.SparseRows;
 
 /** Kernels in the JDK's vectors, which run across outputs and never along a sum. */
 final class LaneKernels implements Kernels {
-    private static final VectorSpecies<Float> LANES = FloatVector.SPECIES_PREFERRED;
-    private static final int L = LANES.length();
 
     private final PlainKernels plain = new PlainKernels();
     private final LaneProduct product = new LaneProduct();
@@ -25,11 +27,10 @@ final class LaneKernels implements Kernels {
 
     @Override
     public void multiplyAdd(float a, float[] x, int xAt, float[] y, int yAt, float[] z, int zAt, int n) {
-        FloatVector factor = FloatVector.broadcast(LANES, a);
+        FloatVector factor = all(a);
         int j = 0;
         for (; j < n - L + 1; j += L) {
-            factor.fma(FloatVector.fromArray(LANES, x, xAt + j), FloatVector.fromArray(LANES, y, yAt + j))
-                    .intoArray(z, zAt + j);
+            store(factor.fma(load(x, xAt + j), load(y, yAt + j)), z, zAt + j);
         }
         for (; j < n; j++) {
             z[zAt + j] = Math.fma(a, x[xAt + j], y[yAt + j]);
@@ -38,12 +39,10 @@ final class LaneKernels implements Kernels {
 
     @Override
     public void zeroUnlessPositive(float[] values, float[] signs, int n) {
-        FloatVector zero = FloatVector.zero(LANES);
+        FloatVector zero = all(0);
         int j = 0;
         for (; j < n - L + 1; j += L) {
-            FloatVector.fromArray(LANES, values, j)
-                    .blend(zero, FloatVector.fromArray(LANES, signs, j).compare(VectorOperators.LE, zero))
-                    .intoArray(values, j);
+            store(load(values, j).blend(zero, load(signs, j).compare(VectorOperators.LE, zero)), values, j);
         }
         for (; j < n; j++) {
             values[j] = signs[j] <= 0 ? 0 : values[j];
@@ -61,11 +60,11 @@ final class LaneKernels implements Kernels {
     }
 
     private static void addProducts(float[] x, int xAt, float[] y, int yAt, int n, float[] partial, int lane) {
-        FloatVector sum = FloatVector.zero(LANES);
+        FloatVector sum = all(0);
         for (int j = 0; j < n; j += PARTIAL_SUMS) {
-            sum = FloatVector.fromArray(LANES, x, xAt + j).fma(FloatVector.fromArray(LANES, y, yAt + j), sum);
+            sum = load(x, xAt + j).fma(load(y, yAt + j), sum);
         }
-        sum.intoArray(partial, lane);
+        store(sum, partial, lane);
     }
 
     @Override
@@ -89,46 +88,46 @@ final class LaneKernels implements Kernels {
     private static void gather8(SparseRows rows, int r, float[] table, int first, int n, float[] sums, int sumAt) {
         int[] indices = rows.indices();
         float[] values = rows.values();
-        FloatVector s0 = FloatVector.zero(LANES);
-        FloatVector s1 = FloatVector.zero(LANES);
-        FloatVector s2 = FloatVector.zero(LANES);
-        FloatVector s3 = FloatVector.zero(LANES);
-        FloatVector s4 = FloatVector.zero(LANES);
-        FloatVector s5 = FloatVector.zero(LANES);
-        FloatVector s6 = FloatVector.zero(LANES);
-        FloatVector s7 = FloatVector.zero(LANES);
+        FloatVector s0 = all(0);
+        FloatVector s1 = all(0);
+        FloatVector s2 = all(0);
+        FloatVector s3 = all(0);
+        FloatVector s4 = all(0);
+        FloatVector s5 = all(0);
+        FloatVector s6 = all(0);
+        FloatVector s7 = all(0);
         for (int entry = rows.begin(r), end = rows.begin(r + 1); entry < end; entry++) {
             int at = first + indices[entry] * n;
-            FloatVector value = FloatVector.broadcast(LANES, values[entry]);
-            s0 = value.fma(FloatVector.fromArray(LANES, table, at), s0);
-            s1 = value.fma(FloatVector.fromArray(LANES, table, at + L), s1);
-            s2 = value.fma(FloatVector.fromArray(LANES, table, at + 2 * L), s2);
-            s3 = value.fma(FloatVector.fromArray(LANES, table, at + 3 * L), s3);
-            s4 = value.fma(FloatVector.fromArray(LANES, table, at + 4 * L), s4);
-            s5 = value.fma(FloatVector.fromArray(LANES, table, at + 5 * L), s5);
-            s6 = value.fma(FloatVector.fromArray(LANES, table, at + 6 * L), s6);
-            s7 = value.fma(FloatVector.fromArray(LANES, table, at + 7 * L), s7);
+            FloatVector value = all(values[entry]);
+            s0 = value.fma(load(table, at), s0);
+            s1 = value.fma(load(table, at + L), s1);
+            s2 = value.fma(load(table, at + 2 * L), s2);
+            s3 = value.fma(load(table, at + 3 * L), s3);
+            s4 = value.fma(load(table, at + 4 * L), s4);
+            s5 = value.fma(load(table, at + 5 * L), s5);
+            s6 = value.fma(load(table, at + 6 * L), s6);
+            s7 = value.fma(load(table, at + 7 * L), s7);
         }
-        s0.intoArray(sums, sumAt);
-        s1.intoArray(sums, sumAt + L);
-        s2.intoArray(sums, sumAt + 2 * L);
-        s3.intoArray(sums, sumAt + 3 * L);
-        s4.intoArray(sums, sumAt + 4 * L);
-        s5.intoArray(sums, sumAt + 5 * L);
-        s6.intoArray(sums, sumAt + 6 * L);
-        s7.intoArray(sums, sumAt + 7 * L);
+        store(s0, sums, sumAt);
+        store(s1, sums, sumAt + L);
+        store(s2, sums, sumAt + 2 * L);
+        store(s3, sums, sumAt + 3 * L);
+        store(s4, sums, sumAt + 4 * L);
+        store(s5, sums, sumAt + 5 * L);
+        store(s6, sums, sumAt + 6 * L);
+        store(s7, sums, sumAt + 7 * L);
     }
 
     private static void gather1(SparseRows rows, int r, float[] table, int first, int n, float[] sums, int sumAt) {
         int[] indices = rows.indices();
         float[] values = rows.values();
-        FloatVector s0 = FloatVector.zero(LANES);
+        FloatVector s0 = all(0);
         for (int entry = rows.begin(r), end = rows.begin(r + 1); entry < end; entry++) {
             int at = first + indices[entry] * n;
-            FloatVector value = FloatVector.broadcast(LANES, values[entry]);
-            s0 = value.fma(FloatVector.fromArray(LANES, table, at), s0);
+            FloatVector value = all(values[entry]);
+            s0 = value.fma(load(table, at), s0);
         }
-        s0.intoArray(sums, sumAt);
+        store(s0, sums, sumAt);
     }
 
     @Override
@@ -152,36 +151,36 @@ final class LaneKernels implements Kernels {
     private static void scatter8(SparseRows rows, int r, float[] gradients, int from, float[] table, int first, int n) {
         int[] indices = rows.indices();
         float[] values = rows.values();
-        FloatVector g0 = FloatVector.fromArray(LANES, gradients, from);
-        FloatVector g1 = FloatVector.fromArray(LANES, gradients, from + L);
-        FloatVector g2 = FloatVector.fromArray(LANES, gradients, from + 2 * L);
-        FloatVector g3 = FloatVector.fromArray(LANES, gradients, from + 3 * L);
-        FloatVector g4 = FloatVector.fromArray(LANES, gradients, from + 4 * L);
-        FloatVector g5 = FloatVector.fromArray(LANES, gradients, from + 5 * L);
-        FloatVector g6 = FloatVector.fromArray(LANES, gradients, from + 6 * L);
-        FloatVector g7 = FloatVector.fromArray(LANES, gradients, from + 7 * L);
+        FloatVector g0 = load(gradients, from);
+        FloatVector g1 = load(gradients, from + L);
+        FloatVector g2 = load(gradients, from + 2 * L);
+        FloatVector g3 = load(gradients, from + 3 * L);
+        FloatVector g4 = load(gradients, from + 4 * L);
+        FloatVector g5 = load(gradients, from + 5 * L);
+        FloatVector g6 = load(gradients, from + 6 * L);
+        FloatVector g7 = load(gradients, from + 7 * L);
         for (int entry = rows.begin(r), end = rows.begin(r + 1); entry < end; entry++) {
             int at = first + indices[entry] * n;
-            FloatVector value = FloatVector.broadcast(LANES, values[entry]);
-            value.fma(g0, FloatVector.fromArray(LANES, table, at)).intoArray(table, at);
-            value.fma(g1, FloatVector.fromArray(LANES, table, at + L)).intoArray(table, at + L);
-            value.fma(g2, FloatVector.fromArray(LANES, table, at + 2 * L)).intoArray(table, at + 2 * L);
-            value.fma(g3, FloatVector.fromArray(LANES, table, at + 3 * L)).intoArray(table, at + 3 * L);
-            value.fma(g4, FloatVector.fromArray(LANES, table, at + 4 * L)).intoArray(table, at + 4 * L);
-            value.fma(g5, FloatVector.fromArray(LANES, table, at + 5 * L)).intoArray(table, at + 5 * L);
-            value.fma(g6, FloatVector.fromArray(LANES, table, at + 6 * L)).intoArray(table, at + 6 * L);
-            value.fma(g7, FloatVector.fromArray(LANES, table, at + 7 * L)).intoArray(table, at + 7 * L);
+            FloatVector value = all(values[entry]);
+            store(value.fma(g0, load(table, at)), table, at);
+            store(value.fma(g1, load(table, at + L)), table, at + L);
+            store(value.fma(g2, load(table, at + 2 * L)), table, at + 2 * L);
+            store(value.fma(g3, load(table, at + 3 * L)), table, at + 3 * L);
+            store(value.fma(g4, load(table, at + 4 * L)), table, at + 4 * L);
+            store(value.fma(g5, load(table, at + 5 * L)), table, at + 5 * L);
+            store(value.fma(g6, load(table, at + 6 * L)), table, at + 6 * L);
+            store(value.fma(g7, load(table, at + 7 * L)), table, at + 7 * L);
         }
     }
 
     private static void scatter1(SparseRows rows, int r, float[] gradients, int from, float[] table, int first, int n) {
         int[] indices = rows.indices();
         float[] values = rows.values();
-        FloatVector g0 = FloatVector.fromArray(LANES, gradients, from);
+        FloatVector g0 = load(gradients, from);
         for (int entry = rows.begin(r), end = rows.begin(r + 1); entry < end; entry++) {
             int at = first + indices[entry] * n;
-            FloatVector value = FloatVector.broadcast(LANES, values[entry]);
-            value.fma(g0, FloatVector.fromArray(LANES, table, at)).intoArray(table, at);
+            FloatVector value = all(values[entry]);
+            store(value.fma(g0, load(table, at)), table, at);
         }
     }
 }

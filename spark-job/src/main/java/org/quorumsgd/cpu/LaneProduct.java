@@ -1,16 +1,18 @@
 package org.quorumsgd.cpu;
 
+import static org.quorumsgd.cpu.Lanes.L;
+import static org.quorumsgd.cpu.Lanes.all;
+import static org.quorumsgd.cpu.Lanes.load;
+import static org.quorumsgd.cpu.Lanes.store;
+
 import java.util.Arrays;
 import jdk.incubator.vector.FloatVector;
-import jdk.incubator.vector.VectorSpecies;
 
 /**
  * Matrix products in blocks of four rows by two vectors, which stay in registers. The operands are first copied into panels whose strides
  * are constants, because the compiler then removes the checks of the arrays' bounds from the inner loop (after Goto &amp; van de Geijn 2008).
  */
 final class LaneProduct {
-    private static final VectorSpecies<Float> LANES = FloatVector.SPECIES_PREFERRED;
-    private static final int L = LANES.length();
     private static final int PANEL = 2 * L;
     private static final int ROWS = 4;
 
@@ -98,8 +100,8 @@ final class LaneProduct {
 
     private static void copyRows(float[] x, int from, int stride, int rows, float[] panel, int at) {
         for (int k = 0; k < rows; k++) {
-            FloatVector.fromArray(LANES, x, from + k * stride).intoArray(panel, at + k * PANEL);
-            FloatVector.fromArray(LANES, x, from + k * stride + L).intoArray(panel, at + k * PANEL + L);
+            store(load(x, from + k * stride), panel, at + k * PANEL);
+            store(load(x, from + k * stride + L), panel, at + k * PANEL + L);
         }
     }
 
@@ -112,73 +114,73 @@ final class LaneProduct {
     /** Computes a block from four rows of a that begin {@code stride} apart. Vectors stay in registers only within one method. */
     private static void ofRows(
             float[] a, int aAt, int stride, float[] b, int bAt, int inner, float[] c, int cAt, int n) {
-        FloatVector c00 = FloatVector.zero(LANES);
-        FloatVector c01 = FloatVector.zero(LANES);
-        FloatVector c10 = FloatVector.zero(LANES);
-        FloatVector c11 = FloatVector.zero(LANES);
-        FloatVector c20 = FloatVector.zero(LANES);
-        FloatVector c21 = FloatVector.zero(LANES);
-        FloatVector c30 = FloatVector.zero(LANES);
-        FloatVector c31 = FloatVector.zero(LANES);
+        FloatVector c00 = all(0);
+        FloatVector c01 = all(0);
+        FloatVector c10 = all(0);
+        FloatVector c11 = all(0);
+        FloatVector c20 = all(0);
+        FloatVector c21 = all(0);
+        FloatVector c30 = all(0);
+        FloatVector c31 = all(0);
         for (int k = 0; k < inner; k++) {
-            FloatVector b0 = FloatVector.fromArray(LANES, b, bAt + k * PANEL);
-            FloatVector b1 = FloatVector.fromArray(LANES, b, bAt + k * PANEL + L);
-            FloatVector a0 = FloatVector.broadcast(LANES, a[aAt + k]);
+            FloatVector b0 = load(b, bAt + k * PANEL);
+            FloatVector b1 = load(b, bAt + k * PANEL + L);
+            FloatVector a0 = all(a[aAt + k]);
             c00 = a0.fma(b0, c00);
             c01 = a0.fma(b1, c01);
-            FloatVector a1 = FloatVector.broadcast(LANES, a[aAt + stride + k]);
+            FloatVector a1 = all(a[aAt + stride + k]);
             c10 = a1.fma(b0, c10);
             c11 = a1.fma(b1, c11);
-            FloatVector a2 = FloatVector.broadcast(LANES, a[aAt + 2 * stride + k]);
+            FloatVector a2 = all(a[aAt + 2 * stride + k]);
             c20 = a2.fma(b0, c20);
             c21 = a2.fma(b1, c21);
-            FloatVector a3 = FloatVector.broadcast(LANES, a[aAt + 3 * stride + k]);
+            FloatVector a3 = all(a[aAt + 3 * stride + k]);
             c30 = a3.fma(b0, c30);
             c31 = a3.fma(b1, c31);
         }
-        c00.intoArray(c, cAt);
-        c01.intoArray(c, cAt + L);
-        c10.intoArray(c, cAt + n);
-        c11.intoArray(c, cAt + n + L);
-        c20.intoArray(c, cAt + 2 * n);
-        c21.intoArray(c, cAt + 2 * n + L);
-        c30.intoArray(c, cAt + 3 * n);
-        c31.intoArray(c, cAt + 3 * n + L);
+        store(c00, c, cAt);
+        store(c01, c, cAt + L);
+        store(c10, c, cAt + n);
+        store(c11, c, cAt + n + L);
+        store(c20, c, cAt + 2 * n);
+        store(c21, c, cAt + 2 * n + L);
+        store(c30, c, cAt + 3 * n);
+        store(c31, c, cAt + 3 * n + L);
     }
 
     /** Computes a block from four neighbouring columns of a panel of a's transpose. */
     private static void ofPanel(float[] a, int aAt, float[] b, int bAt, int inner, float[] c, int cAt, int n) {
-        FloatVector c00 = FloatVector.zero(LANES);
-        FloatVector c01 = FloatVector.zero(LANES);
-        FloatVector c10 = FloatVector.zero(LANES);
-        FloatVector c11 = FloatVector.zero(LANES);
-        FloatVector c20 = FloatVector.zero(LANES);
-        FloatVector c21 = FloatVector.zero(LANES);
-        FloatVector c30 = FloatVector.zero(LANES);
-        FloatVector c31 = FloatVector.zero(LANES);
+        FloatVector c00 = all(0);
+        FloatVector c01 = all(0);
+        FloatVector c10 = all(0);
+        FloatVector c11 = all(0);
+        FloatVector c20 = all(0);
+        FloatVector c21 = all(0);
+        FloatVector c30 = all(0);
+        FloatVector c31 = all(0);
         for (int k = 0; k < inner; k++) {
-            FloatVector b0 = FloatVector.fromArray(LANES, b, bAt + k * PANEL);
-            FloatVector b1 = FloatVector.fromArray(LANES, b, bAt + k * PANEL + L);
-            FloatVector a0 = FloatVector.broadcast(LANES, a[aAt + k * PANEL]);
+            FloatVector b0 = load(b, bAt + k * PANEL);
+            FloatVector b1 = load(b, bAt + k * PANEL + L);
+            FloatVector a0 = all(a[aAt + k * PANEL]);
             c00 = a0.fma(b0, c00);
             c01 = a0.fma(b1, c01);
-            FloatVector a1 = FloatVector.broadcast(LANES, a[aAt + k * PANEL + 1]);
+            FloatVector a1 = all(a[aAt + k * PANEL + 1]);
             c10 = a1.fma(b0, c10);
             c11 = a1.fma(b1, c11);
-            FloatVector a2 = FloatVector.broadcast(LANES, a[aAt + k * PANEL + 2]);
+            FloatVector a2 = all(a[aAt + k * PANEL + 2]);
             c20 = a2.fma(b0, c20);
             c21 = a2.fma(b1, c21);
-            FloatVector a3 = FloatVector.broadcast(LANES, a[aAt + k * PANEL + 3]);
+            FloatVector a3 = all(a[aAt + k * PANEL + 3]);
             c30 = a3.fma(b0, c30);
             c31 = a3.fma(b1, c31);
         }
-        c00.intoArray(c, cAt);
-        c01.intoArray(c, cAt + L);
-        c10.intoArray(c, cAt + n);
-        c11.intoArray(c, cAt + n + L);
-        c20.intoArray(c, cAt + 2 * n);
-        c21.intoArray(c, cAt + 2 * n + L);
-        c30.intoArray(c, cAt + 3 * n);
-        c31.intoArray(c, cAt + 3 * n + L);
+        store(c00, c, cAt);
+        store(c01, c, cAt + L);
+        store(c10, c, cAt + n);
+        store(c11, c, cAt + n + L);
+        store(c20, c, cAt + 2 * n);
+        store(c21, c, cAt + 2 * n + L);
+        store(c30, c, cAt + 3 * n);
+        store(c31, c, cAt + 3 * n + L);
     }
 }

@@ -317,7 +317,7 @@ public final class TableData {
                     select(configuration, source.columns, source.reader.open(session), source.reader.openTest(session));
             rows = source.hash.numbered() ? RowHash.withCopyNumbers(again) : again;
         }
-        return rows.filter(functions.col("c" + SelectedColumns.LABEL).isNotNull());
+        return rows;
     }
 
     private Preprocessing scaled(Moments moments) {

@@ -70,6 +70,9 @@ record TableDealer(RecordCoder coder, RowHash hash, RowSplit split) implements j
         RDD<InternalRow> records = selected.queryExecution()
                 .toRdd()
                 .toJavaRDD()
+                // A filter in SQL would make Spark generate other code than for the statistics pass, which the JVM has
+                // compiled by now.
+                .filter(row -> !row.isNullAt(SelectedColumns.LABEL))
                 .mapPartitions(this::records)
                 .rdd();
         return SparkLine.table(selected.sparkSession(), records, DEALT)

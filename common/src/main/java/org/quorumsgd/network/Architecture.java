@@ -62,17 +62,27 @@ public record Architecture(List<Input> inputs, List<Node> nodes) implements Seri
     /**
      * Returns the arrays that the L2 penalty applies to. These are all weights, or only those of the gated embeddings if there are any:
      * there the penalty works through the gates to select columns, and on the hidden layers it would only cost accuracy.
+     * Large embeddings are never among them, because a penalty would give every row a gradient.
      */
     public List<ParameterSpec> penalized() {
         List<ParameterSpec> gated = layers().stream()
                 .filter(layer -> layer.op() instanceof Op.GatedEmbedding)
                 .map(layer -> layer.parameter("weight"))
                 .toList();
+        Set<ParameterSpec> sparse = sparselyUpdated();
         return gated.isEmpty()
                 ? parameters().stream()
-                        .filter(spec -> spec.kind() == ParameterSpec.Kind.WEIGHT)
+                        .filter(spec -> spec.kind() == ParameterSpec.Kind.WEIGHT && !sparse.contains(spec))
                         .toList()
                 : gated;
+    }
+
+    private Set<ParameterSpec> sparselyUpdated() {
+        return layers().stream()
+                .filter(layer -> layer.op() instanceof Op.Embedding)
+                .map(layer -> layer.parameter("weight"))
+                .filter(spec -> spec.shape().get(0) > MOST_DENSELY_UPDATED)
+                .collect(Collectors.toSet());
     }
 
     /** Returns n, the number of trained parameters. */
@@ -94,11 +104,7 @@ public record Architecture(List<Input> inputs, List<Node> nodes) implements Seri
 
     /** Returns the arrays of the parameter vector as optimizers see them. */
     public List<ParameterBlock> blocks() {
-        Set<ParameterSpec> sparse = layers().stream()
-                .filter(layer -> layer.op() instanceof Op.Embedding)
-                .map(layer -> layer.parameter("weight"))
-                .filter(spec -> spec.shape().get(0) > MOST_DENSELY_UPDATED)
-                .collect(Collectors.toSet());
+        Set<ParameterSpec> sparse = sparselyUpdated();
         return parameters().stream()
                 .filter(spec -> !spec.isStatistic())
                 .map(spec -> new ParameterBlock(

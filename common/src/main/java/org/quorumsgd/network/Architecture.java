@@ -20,8 +20,8 @@ import org.quorumsgd.vector.HeapVector;
  * @param nodes the operations, each after those whose outputs it takes
  */
 public record Architecture(List<Input> inputs, List<Node> nodes) implements Serializable {
-    /** A step updates all rows of an embedding that has at most so many. */
-    private static final int MOST_DENSELY_UPDATED = 8192;
+    /** A step updates all rows of an embedding that has at most so many. On a text's 16,384 hashed words, sparse updates cost accuracy. */
+    private static final int MOST_DENSELY_UPDATED = 1 << 15;
 
     /** @throws InvalidInputException if the nodes do not fit together */
     public Architecture {

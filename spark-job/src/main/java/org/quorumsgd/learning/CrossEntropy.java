@@ -12,6 +12,8 @@ import org.quorumsgd.agent.EvaluationSums;
  *     y_c = (1 - s) [c = t] + s / K (Szegedy et al. 2016). Evaluation is never smoothed
  */
 public record CrossEntropy(int classes, boolean weighted, double smoothing) implements NetworkLoss {
+    private static final double LARGEST_LOSS = -StrictMath.log(EvaluationSums.SMALLEST_PROBABILITY);
+
     /** Makes the loss without label smoothing. */
     public CrossEntropy(int classes, boolean weighted) {
         this(classes, weighted, 0);
@@ -39,12 +41,14 @@ public record CrossEntropy(int classes, boolean weighted, double smoothing) impl
         for (int c = first; c < first + classes; c++) {
             largest = Math.max(largest, outputs[c]);
         }
+        double[] exponentials = new double[classes];
         double sum = 0;
-        for (int c = first; c < first + classes; c++) {
-            sum += StrictMath.exp(outputs[c] - largest);
+        for (int c = 0; c < classes; c++) {
+            exponentials[c] = StrictMath.exp(outputs[first + c] - largest);
+            sum += exponentials[c];
         }
-        for (int c = first; c < first + classes; c++) {
-            gradient[c] = (float) (StrictMath.exp(outputs[c] - largest) / sum);
+        for (int c = 0; c < classes; c++) {
+            gradient[first + c] = (float) (exponentials[c] / sum);
         }
         int label = first + (int) target;
         gradient[label] -= 1;
@@ -56,7 +60,7 @@ public record CrossEntropy(int classes, boolean weighted, double smoothing) impl
                 loss += smoothing / classes * (outputs[label] - outputs[c]);
             }
         }
-        return Math.min(loss, -StrictMath.log(EvaluationSums.SMALLEST_PROBABILITY));
+        return Math.min(loss, LARGEST_LOSS);
     }
 
     @Override

@@ -94,6 +94,6 @@ final class ScriptCode {
 
     private static InvalidInputException refused(String source, String what) {
         return InvalidInputException.of(
-                "Invalid network " + source + ": " + what + " (expected none: a network has no business with files)");
+                "Invalid network " + source + ": " + what + " (expected none: a network must not access files)");
     }
 }

@@ -161,7 +161,7 @@ final class ScriptFileTest {
     @Test
     void scriptsThatReachFilesAreRefusedBeforeTheyRun() throws IOException {
         Path victim = directory.resolve("victim");
-        String none = "none: a network has no business with files";
+        String none = "none: a network must not access files";
         for (String[] body : new String[][] {
             {"aten::save", "torch.save(x, \"" + victim + "\")"},
             {"aten::save", "if self.training:", "    torch.save(x, \"" + victim + "\")"},
@@ -187,9 +187,7 @@ final class ScriptFileTest {
                     .method("def __getstate__(self):\n    return 1\n")
                     .method("def __setstate__(self, state: int):\n    torch.save(state, \"" + victim + "\")\n")
                     .forward(directory, SOFTMAX_REGRESSION);
-            refuses(
-                    file,
-                    sentence("__setstate__ beside save or from_file", "none: a network has no business with files"));
+            refuses(file, sentence("__setstate__ beside save or from_file", "none: a network must not access files"));
         }
         assertThat(victim).doesNotExist();
     }

@@ -27,7 +27,7 @@ public record AgentImages(ImageDataSet dataSet, SplitSettings split, List<Intege
         batchSizes = List.copyOf(batchSizes);
         if (batchSizes.size() != split.agents()) {
             throw new IllegalArgumentException(
-                    "Invalid batch sizes: " + batchSizes + " (expected " + split.agents() + ", one an agent)");
+                    "Invalid batch sizes: " + batchSizes + " (expected " + split.agents() + ", one per agent)");
         }
     }
 

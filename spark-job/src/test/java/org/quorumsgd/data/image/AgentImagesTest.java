@@ -106,7 +106,7 @@ class AgentImagesTest {
                         List.of(3),
                         new RandomStreams(4)))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("Invalid batch sizes: [3] (expected 2, one an agent)");
+                .hasMessage("Invalid batch sizes: [3] (expected 2, one per agent)");
     }
 
     private static Configuration configuration(String text) {

@@ -190,6 +190,20 @@ class RunFilesTest {
     }
 
     @Test
+    void aRunOnImagesKeepsTheDecodingAndLayoutThatItBeganWith() {
+        assertThat(manifest(Map.of("data", Map.of("format", "auto"), "model", Map.of("backend", "torch")))
+                        .readingOverrides())
+                .containsExactly("data.decoding=basic", "model.tensor-layout=basic");
+        assertThat(manifest(Map.of(
+                                "data",
+                                Map.of("format", "folder", "decoding", "viewer"),
+                                "model",
+                                Map.of("backend", "dl4j")))
+                        .readingOverrides())
+                .containsExactly("data.decoding=viewer");
+    }
+
+    @Test
     void aManifestWithABadTimeIsRefused() {
         String json = new String(manifest().toJson(), StandardCharsets.UTF_8).replace("2026-02-03T04", "yesterday");
 
@@ -235,6 +249,10 @@ class RunFilesTest {
     }
 
     private static Manifest manifest() {
+        return manifest(configuration());
+    }
+
+    private static Manifest manifest(Map<String, Object> configuration) {
         Map<String, Object> cluster = new LinkedHashMap<>();
         cluster.put("master", "local[4]");
         cluster.put("executors", 1);
@@ -255,7 +273,7 @@ class RunFilesTest {
                 cluster,
                 Map.of("digits.csv", "00ff"),
                 CONFIGURATION_SHA256,
-                configuration());
+                configuration);
     }
 
     @Test

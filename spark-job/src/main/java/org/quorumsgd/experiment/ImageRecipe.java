@@ -19,7 +19,7 @@ import org.quorumsgd.network.Presets;
  */
 public record ImageRecipe(ImageSurvey survey, ImageShape shape, int agents) {
     /** The multiply-adds of the forward passes that one agent may spend on training. */
-    private static final double BUDGET = 1e13;
+    private static final double BUDGET = 9e12;
 
     private static final int FEWEST_EPOCHS = 5;
 

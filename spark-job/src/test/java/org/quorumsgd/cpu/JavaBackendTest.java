@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.commons.rng.UniformRandomProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.quorumsgd.agent.Model;
+import org.quorumsgd.agent.ParameterBlock;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.features.Input;
@@ -102,6 +104,28 @@ final class JavaBackendTest {
             java.load(model);
             assertThat(java.outputs(batch(), 0)).containsExactly(torch.outputs(batch(), 0), within(1e-5f));
         }
+    }
+
+    /** A penalty on the embedding would give every row a gradient, and so defeat the sparse updates. */
+    @Test
+    void aLargeEmbeddingHasAGradientOnlyInItsUsedRows() {
+        List<Input> inputs = List.of(INPUTS.get(0), new Input.Indices("user", 40_000));
+        Architecture architecture = Presets.of(configuration(0), inputs, 1);
+        InputBatch row = InputBatch.empty(inputs, 1);
+        row.sparse("user").add(39_999, 1);
+        row.sparse("user").endRow();
+        Model model = model(architecture);
+        Vector gradient = model.parameters().zeros();
+        try (NetworkComputation java = JavaBackend.of(configuration(0)).open(architecture, new Squared())) {
+            java.gradient(new ExampleBatch(row, new float[] {1}), 1, model.parameters(), model.statistics(), gradient);
+        }
+        int index = architecture.blocks().stream()
+                .map(ParameterBlock::sparseRow)
+                .toList()
+                .indexOf(16);
+        int begin = architecture.parameters().get(index).offset();
+        assertThat(IntStream.range(0, 40_000).filter(r -> gradient.hostValues()[begin + 16 * r] != 0))
+                .containsExactly(39_999);
     }
 
     /** With the same key the same values are dropped, so a central difference along the gradient g gives |g|^2. */

@@ -114,7 +114,7 @@ public record Launcher(Path jar, Path benchJar, Path sparkHome, Path root, Path 
         return Files.exists(pytorchProgram()) && imports(sparksPython(), "torch");
     }
 
-    private static String sparksPython() {
+    static String sparksPython() {
         return System.getenv().getOrDefault("PYSPARK_PYTHON", "python3");
     }
 
@@ -122,7 +122,7 @@ public record Launcher(Path jar, Path benchJar, Path sparkHome, Path root, Path 
         return root.resolve("benchmarks/pytorch/ddp.py");
     }
 
-    private static boolean imports(String python, String module) {
+    static boolean imports(String python, String module) {
         try {
             return new ProcessBuilder(python, "-c", "import " + module)
                             .redirectError(ProcessBuilder.Redirect.DISCARD)

@@ -1,11 +1,9 @@
 package org.quorumsgd.bench;
 
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -30,12 +28,12 @@ public record TablePeers(Launcher launcher) {
 
     /** Returns what is missing to run the programs, or null. */
     public @Nullable String obstacle() {
-        try {
-            run(List.of(python(), "-c", "import " + MODULES), line -> {});
-            return Files.exists(Path.of(command("make_table.py").get(1))) ? null : "no sources in " + launcher.root();
-        } catch (IllegalStateException | UncheckedIOException e) {
-            return "PYSPARK_PYTHON must name a Python that has " + MODULES;
+        if (!Files.exists(Path.of(command("make_table.py").get(1)))) {
+            return "no sources in " + launcher.root();
         }
+        return Launcher.imports(Launcher.sparksPython(), MODULES)
+                ? null
+                : "PYSPARK_PYTHON must name a Python that has " + MODULES;
     }
 
     /** Writes the synthetic table unless it exists, and returns its directory. */
@@ -77,14 +75,11 @@ public record TablePeers(Launcher launcher) {
         return new ContenderProcess("PyTorch", command("torch_loop.py"), UNSET, log("torch-table"));
     }
 
-    private static String python() {
-        return Objects.requireNonNullElse(System.getenv("PYSPARK_PYTHON"), "python3");
-    }
-
     private List<String> command(String program, String... arguments) {
         String file =
                 launcher.root().resolve("benchmarks/tables").resolve(program).toString();
-        return Stream.concat(Stream.of(python(), file), Stream.of(arguments)).toList();
+        return Stream.concat(Stream.of(Launcher.sparksPython(), file), Stream.of(arguments))
+                .toList();
     }
 
     private Path log(String name) {

@@ -62,7 +62,10 @@ record LargeTableComparison(Launcher launcher) {
                 "",
                 () -> Objects.requireNonNull(commands.summary().testLoss()));
         Entrant treesLoss = enter(
-                lineup, "xgboost.spark, test log loss", "", () -> trees.get().loss());
+                lineup,
+                "xgboost.spark, test log loss",
+                "",
+                () -> Objects.requireNonNull(trees.get()).loss());
         List<String> arguments = ContenderKind.TRANSFORM.arguments(List.of("data.path=" + table));
         Entrant transform = lineup.enter(
                 new Entrant("transform", "s", 1, 1, () -> launcher.withVectors("transform", "local[2]", arguments)),

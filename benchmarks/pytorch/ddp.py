@@ -1,7 +1,8 @@
 """The presets lenet and resnet in PyTorch's DistributedDataParallel: two processes of one thread each, channels last.
 
-Usage: ddp.py PRESET BATCH_SIZE. It answers bin/quorum bench: "run STEPS" on standard input, and "#contender measured NUMBER" on
-standard output, in images per second. Like the Spark job, it trains on noise with Nesterov momentum.
+Usage: ddp.py PRESET BATCH_SIZE. It answers bin/quorum bench: "run STEPS" on standard input, and
+"#contender measured NUMBER" on standard output, in images per second. Like the Spark job, it trains on noise with
+Nesterov momentum.
 """
 
 import os
@@ -30,7 +31,10 @@ def unit(inputs, channels, *pooling):
 def resnet():
     layers = []
     for inputs, channels in ((3, 32), (32, 64), (64, 128)):
-        layers += [*unit(inputs, channels, nn.MaxPool2d(2)), Residual(*unit(channels, channels), *unit(channels, channels))]
+        layers += [
+            *unit(inputs, channels, nn.MaxPool2d(2)),
+            Residual(*unit(channels, channels), *unit(channels, channels)),
+        ]
     return nn.Sequential(*layers, nn.AdaptiveAvgPool2d(1), nn.Flatten(), nn.Linear(128, CLASSES))
 
 
@@ -82,7 +86,10 @@ def serve(preset, batch_size):
         other.start()
         model, train = trainer(0, *settings)
         parameters = sum(array.numel() for array in model.parameters())
-        print(f"#contender ready {parameters} PyTorch {torch.__version__}, {PROCESSES} processes, gloo, channels last", flush=True)
+        print(
+            f"#contender ready {parameters} PyTorch {torch.__version__}, {PROCESSES} processes, gloo, channels last",
+            flush=True,
+        )
         for line in sys.stdin:
             steps = int(line.removeprefix("run "))
             requests.put(steps)

@@ -13,7 +13,7 @@ from pyspark.sql import DataFrame
 from quorumsgd import jars, tracking
 from quorumsgd.errors import InvalidInputError, ParameterError, one_line
 from quorumsgd.models import QuorumClassificationModel, QuorumRegressionModel, _Model
-from quorumsgd.params import KeyParams, declare, with_keywords
+from quorumsgd.params import KeyParams, declare, keyword, with_keywords
 from quorumsgd.progress import follow
 from quorumsgd.stages import JAVA_PACKAGE, ClassifierStage, Stage, active_session, is_connect
 
@@ -154,12 +154,27 @@ class _Estimator(KeyParams, Stage, JavaEstimator[M], HasWeightCol, HasValidation
         return model
 
     def _fit_remotely(self, dataset: DataFrame) -> M:
+        self._check_for_connect()
+        return super()._fit(dataset)
+
+    def write(self) -> Any:
+        """Returns a writer of this estimator."""
+        if is_connect(active_session()):
+            self._check_for_connect()
+        return super().write()
+
+    def _check_for_connect(self) -> None:
+        """Rejects the values that pyspark cannot send to a Spark Connect server."""
         if self.isSet(self.initialModel):
             raise InvalidInputError(
                 "Invalid initial_model: a model in memory (expected none on Spark Connect; "
                 "save the model and set start_from to its path)"
             )
-        return super()._fit(dataset)
+        for param, value in self._paramMap.items():
+            if value == []:
+                raise InvalidInputError(
+                    f"Invalid {keyword(param.name)}: [] (expected a list with values or None on Spark Connect)"
+                )
 
 
 @with_keywords

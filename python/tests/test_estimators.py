@@ -131,7 +131,7 @@ def test_a_regressor_learns_from_an_array_and_is_saved(regression, rows, tmp_pat
 
 @everywhere
 def test_an_estimator_keeps_its_parameters_when_it_is_saved(spark, tmp_path):
-    keys = {"coupling.gain": 3.0, "model.hidden": [8], "batch-sizes": [], "seed": 2**40, "gem.clamp": False}
+    keys = {"coupling.gain": 3.0, "model.hidden": [8], "batch-sizes": [4, 8], "seed": 2**40, "gem.clamp": False}
     classifier = QuorumClassifier(features_col=["a", "b"], weight_col="w", **keys)
     classifier.save(tmp_path / "classifier")
 
@@ -358,3 +358,10 @@ def test_a_model_outlives_its_eviction_from_the_servers_memory(spark, model, row
     spark.client._delete_ml_cache([model._java_obj.ref_id], evict_only=True)
 
     assert column(model, rows) == expected
+
+
+@pytest.mark.connect
+@pytest.mark.connect_only
+def test_an_empty_list_cannot_be_sent_to_the_server(points):
+    with pytest.raises(InvalidInputError, match=r"^Invalid model_hidden: \[\]"):
+        QuorumClassifier(model_hidden=[]).fit(points)

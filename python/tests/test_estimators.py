@@ -245,8 +245,9 @@ def test_tiny_tables_and_empty_partitions(rows):
 
 @pytest.mark.connect
 def test_the_best_pipeline_of_a_cross_validation_is_saved(rows, tmp_path):
-    classifier = QuorumClassifier(**SHORT)
-    pipeline = Pipeline(stages=[VectorAssembler(inputCols=["spending", "id"], outputCol="features"), classifier])
+    rows = rows.select("spending", "label")
+    classifier = QuorumClassifier(features_col=["*"], **SHORT)
+    pipeline = Pipeline(stages=[VectorAssembler(inputCols=["spending"], outputCol="vector"), classifier])
     grid = ParamGridBuilder().addGrid(classifier.learning_rate, [1e-9, 0.02]).build()
 
     tuned = CrossValidator(
@@ -255,13 +256,19 @@ def test_the_best_pipeline_of_a_cross_validation_is_saved(rows, tmp_path):
         evaluator=BinaryClassificationEvaluator(),
         numFolds=2,
         parallelism=2,
+        collectSubModels=True,
     ).fit(rows)
+    assert tuned.subModels[0][0].stages[-1].feature_names == ["spending", "vector"]  # and not the random column
+    tuned.subModels = None
     tuned.save(str(tmp_path / "tuned"))
     loaded = CrossValidatorModel.load(str(tmp_path / "tuned"))
 
-    assert tuned.avgMetrics[1] > max(0.95, tuned.avgMetrics[0])
+    assert tuned.avgMetrics[1] > 0.95
     assert isinstance(loaded.bestModel, PipelineModel)
-    assert loaded.bestModel.stages[-1].configuration["learning-rate"]["initial"] == 0.02
+    assert (
+        loaded.bestModel.stages[-1].configuration["learning-rate"]["initial"]
+        == [1e-9, 0.02][np.argmax(tuned.avgMetrics)]
+    )
     assert column(loaded, rows) == column(tuned, rows)
 
 

@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.spark.ml.PredictorParams;
 import org.apache.spark.sql.Column;
@@ -34,6 +35,10 @@ import org.quorumsgd.score.Names;
 record FitColumns(List<String> features, String label, Optional<String> weight, Optional<String> validation) {
     /** A double holds every whole number up to this size. */
     private static final long LARGEST_EXACT = 1L << 53;
+
+    /** pyspark's tuners split the rows by a random column and leave it in them; no pattern means it. */
+    private static final Pattern TUNING_COLUMN =
+            Pattern.compile("(CrossValidator|TrainValidationSplit)_\\p{XDigit}+_rand");
 
     /**
      * Reads an estimator's parameters.
@@ -96,6 +101,7 @@ record FitColumns(List<String> features, String label, Optional<String> weight, 
         if (patterns) {
             Stream.of(rows.columns())
                     .filter(name -> names.stream().noneMatch(name::equalsIgnoreCase))
+                    .filter(TUNING_COLUMN.asMatchPredicate().negate())
                     .forEach(name -> columns.put(name, Names.column(name)));
         }
         validation.ifPresent(name -> columns.put(

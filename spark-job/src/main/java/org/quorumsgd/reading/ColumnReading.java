@@ -16,9 +16,11 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.apache.spark.sql.Column;
 import org.apache.spark.sql.api.java.UDF1;
+import org.apache.spark.sql.functions;
 import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.NullType;
+import org.apache.spark.sql.types.TimestampNTZType;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.InvalidInputException;
 
@@ -84,11 +86,14 @@ public record ColumnReading(
             throw InvalidInputException.of("Invalid type of column " + name + ": " + found.catalogString()
                     + " (expected " + (type == ColumnType.TEXT ? "text" : expected()) + ", as in training)");
         }
+        if (type == ColumnType.TIMESTAMP && (found instanceof TimestampNTZType || from == ColumnType.DATE)) {
+            return instant(value.cast(DataTypes.TimestampNTZType), zone);
+        }
         if (from == type && (type != ColumnType.TEXT || missing.isEmpty())) {
             return value;
         }
         Column text = value.cast("string");
-        boolean isTime = from == ColumnType.DATE || from == ColumnType.TIMESTAMP;
+
         return switch (type) {
             case NUMBER ->
                 form == WrittenForm.INTEGER
@@ -96,18 +101,34 @@ public record ColumnReading(
                         : parsed(text, this::number, DataTypes.DoubleType);
             case BOOLEAN -> parsed(text, this::truth, DataTypes.BooleanType);
             case DATE ->
-                isTime
-                        ? value.cast("date")
+                from == ColumnType.TIMESTAMP
+                        ? day(value, found, zone)
                         : date_from_unix_date(parsed(text, each -> days(each, zone), DataTypes.IntegerType));
-            case TIMESTAMP ->
-                isTime
-                        ? value.cast("timestamp")
-                        : timestamp_micros(parsed(text, each -> micros(each, zone), DataTypes.LongType));
+            case TIMESTAMP -> timestamp_micros(parsed(text, each -> micros(each, zone), DataTypes.LongType));
             default ->
                 from == ColumnType.TEXT
                         ? when(not(text.isin(missing.toArray())), text)
                         : parsed(text, each -> category(each, from), DataTypes.StringType);
         };
+    }
+
+    /** Returns the instant of a wall-clock time in a zone. A cast would take the zone of the session. */
+    private static Column instant(Column clock, ZoneId zone) {
+        return functions.make_timestamp(
+                functions.year(clock),
+                functions.month(clock),
+                functions.dayofmonth(clock),
+                functions.hour(clock),
+                functions.minute(clock),
+                functions.date_part(functions.lit("SECONDS"), clock),
+                functions.lit(zone.getId()));
+    }
+
+    private static Column day(Column time, DataType found, ZoneId zone) {
+        return (found instanceof TimestampNTZType
+                        ? time
+                        : functions.convert_timezone(functions.lit(zone.getId()), time))
+                .cast("date");
     }
 
     /** Returns whether a value is text that {@link #convert} rejects. */

@@ -11,7 +11,9 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
+import org.apache.spark.sql.RowFactory;
 import org.apache.spark.sql.SparkSession;
+import org.apache.spark.sql.types.DataTypes;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -47,6 +49,25 @@ final class NewDataTest {
             """;
     private static final String EXPECTED =
             "{\"zip\":\"01234\",\"member\":\"True\",\"joined\":\"2024-07-09T00:00:00.000Z\",\"amount\":1120.0,\"visits\":2.5}";
+
+    @Test
+    void aTimeWithoutAZoneMeansTheSameInEverySession() {
+        List<ColumnReading> columns = List.of(
+                ColumnReading.typed("clock", DataTypes.TimestampType),
+                ColumnReading.typed("day", DataTypes.TimestampType),
+                ColumnReading.typed("instant", DataTypes.DateType));
+        TableReading reading = new TableReading(TableReading.FORMAT, "", true, false, "America/New_York", columns);
+        for (String zone : List.of("UTC", "Asia/Tokyo", "America/New_York")) {
+            SparkSession other = session.newSession();
+            other.conf().set("spark.sql.session.timeZone", zone);
+            Row read = reading.apply(
+                            other.sql(
+                                    "select timestamp_ntz'1970-01-01 01:00:00.5' clock, date'1970-01-02' day, timestamp'1970-01-03 02:00:00Z' instant"))
+                    .selectExpr("unix_millis(clock)", "unix_seconds(day)", "unix_date(instant)")
+                    .first();
+            assertThat(read).as(zone).isEqualTo(RowFactory.create(6 * 3_600_000L + 500, 29 * 3600L, 1));
+        }
+    }
 
     private TableReading trained() throws IOException {
         return trained(TRAINING);

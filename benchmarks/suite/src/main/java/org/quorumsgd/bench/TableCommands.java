@@ -14,6 +14,7 @@ public final class TableCommands {
     private final Launcher launcher;
     private final Path table;
     private @Nullable Path run;
+    private double trainSeconds;
 
     public TableCommands(Launcher launcher, Path table) {
         this.launcher = launcher;
@@ -26,9 +27,16 @@ public final class TableCommands {
         long begin = System.nanoTime();
         new WholeCommand(launcher, "init", table, List.of("--label", "label", "--to", configuration.toString()))
                 .run(line -> {});
+        long between = System.nanoTime();
         run = new WholeCommand(launcher, "train", configuration, List.of("--master", "local[2]"))
                 .run(List.of(), line -> {});
+        trainSeconds = (System.nanoTime() - between) * 1e-9;
         return (System.nanoTime() - begin) * 1e-9;
+    }
+
+    /** Returns how many of those seconds {@code train} took the last time. */
+    public double trainSeconds() {
+        return trainSeconds;
     }
 
     /** Returns the seconds of {@code score} on the whole table, with the model that was trained last. */

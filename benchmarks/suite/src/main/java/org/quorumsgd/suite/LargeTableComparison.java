@@ -43,6 +43,7 @@ record LargeTableComparison(Launcher launcher) {
         Lineup lineup = new Lineup();
 
         Entrant train = enter(lineup, "init and train", "s", commands::train);
+        Entrant alone = enter(lineup, "train alone", "s", commands::trainSeconds);
         Entrant rate = enter(
                 lineup,
                 "training",
@@ -75,6 +76,7 @@ record LargeTableComparison(Launcher launcher) {
         Entrant score = enter(lineup, "score", "s", commands::score);
 
         lineup.ratio("to a model / xgboost.spark", train, fit, Target.atMost(0.8));
+        lineup.ratio("train alone / xgboost.spark", alone, fit, null);
         lineup.ratio("test log loss / xgboost.spark", loss, treesLoss, Target.atMost(1));
         lineup.ratio("transform / xgboost.spark", transform, treesTransform, Target.atMost(1));
         lineup.ratio("score / transform of xgboost.spark", score, treesTransform, Target.atMost(2));

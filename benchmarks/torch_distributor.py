@@ -26,7 +26,7 @@ PROCESSES, PERIOD, WARM_UP, CONTEXT, RATE = 2, 16, 32, 64, 1e-3
 
 parser = argparse.ArgumentParser(description=__doc__)
 parser.add_argument("text", type=Path, help="a text file of about 1 MB")
-parser.add_argument("--steps", type=int, default=256, help="steps of each process, a multiple of 16")
+parser.add_argument("--steps", type=int, default=128, help="steps of each process, a multiple of 16")
 parser.add_argument("--width", type=int, default=256)
 parser.add_argument("--batch-size", type=int, default=8, help="rows of each process in a step")
 parser.add_argument("--local", action="store_true", help="use local mode, which has no executor to kill")
@@ -78,7 +78,7 @@ def with_quorum(spark, training, validation, log):
         batch_size=options.batch_size,
         coupling_period=PERIOD,
         rounds=options.steps // PERIOD,
-        lineage_cut_every_rounds=5,
+        lineage_cut_every_rounds=4,
         validation_indicator_col="held",
         evaluation_every_epochs=1000,
         probe_every_epochs=0,
@@ -137,7 +137,8 @@ def main():
     master = f"local[{PROCESSES}]" if options.local else f"local-cluster[{PROCESSES},1,1024]"
     spark = SparkSession.builder.master(master).config("spark.ui.showConsoleProgress", "false").getOrCreate()
     windows = torch.frombuffer(bytearray(options.text.read_bytes()), dtype=torch.uint8).unfold(0, CONTEXT + 1, CONTEXT)
-    training, validation = windows[:-256].clone(), windows[-256:].clone()
+    windows = windows[torch.randperm(len(windows), generator=torch.Generator().manual_seed(1))]
+    validation, training = windows[:128].clone(), windows[128:][: PROCESSES * options.batch_size * options.steps].clone()
     print(f"{master}, {sum(each.numel() for each in LanguageModel().parameters()):,} parameters", flush=True)
     for kill in (False,) if options.local else (False, True):
         for trainer in (with_quorum, with_distributor):

@@ -2,15 +2,15 @@
 
 import datetime
 import decimal
+import pickle
 
 import pyarrow as pa
 import pytest
 import torch
-from pyspark import cloudpickle
 from torch import nn
 from torch_models import digits
 
-from quorumsgd.torch import predictions, trial
+from quorumsgd.torch import pickling, predictions, trial
 from quorumsgd.torch.definition import Definition, require_layout
 from quorumsgd.torch.optimizer import Stepper
 from quorumsgd.torch.rejection import RejectedError
@@ -32,7 +32,7 @@ SAMPLE = table(pa.record_batch({"pixels": torch.arange(8.0 * 64).cos().view(8, 6
 
 
 def tried(**parts):
-    definition = Definition.build("model.pkl", cloudpickle.dumps(digits.awkward() | parts), [], 1)
+    definition = Definition.build("model.pkl", pickling.dumps(digits.awkward() | parts), [], 1)
     return trial.run(definition, CPU, SAMPLE, 8, "label")
 
 
@@ -91,7 +91,7 @@ def test_parameters_outside_the_optimiser_count_as_frozen():
 
 def test_a_model_whose_frozen_values_differ_is_rejected():
     layout = tried()[1]["layout"]
-    code = cloudpickle.dumps(digits.awkward())
+    code = pickling.dumps(digits.awkward())
 
     require_layout(Definition.build("model.pkl", code, [], 1).module, layout)
     with pytest.raises(RejectedError, match="frozen parameters or constant buffers differ"):
@@ -147,6 +147,13 @@ def test_a_restored_optimiser_takes_the_same_steps(name):
     assert torch.equal(after(second, half_way, gradients[2:]), end)
     first.load(torch.empty(0))
     assert torch.equal(after(first, position, gradients), end)
+
+
+def test_functions_that_name_pytorchs_special_modules_can_be_pickled():
+    names = {"torch": torch, "classes": 3}
+    function = eval("lambda: (torch.zeros(classes).shape, torch.backends.cudnn.enabled)", names)
+
+    assert pickle.loads(pickling.dumps(function))() == function()
 
 
 def test_predictions_become_columns():

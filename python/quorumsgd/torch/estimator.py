@@ -8,7 +8,6 @@ import pickle
 from collections.abc import Callable
 from typing import TYPE_CHECKING, Any
 
-from pyspark import cloudpickle
 from pyspark.ml import Estimator
 from pyspark.ml.param import Param, Params
 from pyspark.ml.param.shared import HasInputCols, HasLabelCol, HasValidationIndicatorCol
@@ -18,6 +17,7 @@ from quorumsgd._keys import KEYS
 from quorumsgd.errors import ParameterError
 from quorumsgd.params import declare, with_aliases
 from quorumsgd.progress import follow
+from quorumsgd.torch import pickling
 from quorumsgd.torch.model import QuorumTorchModel
 from quorumsgd.torch.stage import TorchStage, calling
 
@@ -149,7 +149,7 @@ class QuorumTorch(TorchStage, Estimator[QuorumTorchModel], HasInputCols, HasLabe
             if not callable(function) and (function is not None or name in ("model", "loss")):
                 raise ParameterError(f"Invalid {name}: {type(function).__name__} (expected a function)")
         try:
-            return bytes(cloudpickle.dumps(functions))
+            return pickling.dumps(functions)
         except Exception as error:
             raise ParameterError(
                 f"Invalid model, loss, predict or optimizer: {str(error).splitlines()[0]} "
@@ -159,7 +159,7 @@ class QuorumTorch(TorchStage, Estimator[QuorumTorchModel], HasInputCols, HasLabe
     def _saved_params(self) -> dict[str, Any]:
         saved = super()._saved_params()
         for name in saved.keys() & _FUNCTIONS:
-            saved[name] = base64.b64encode(cloudpickle.dumps(saved[name])).decode()
+            saved[name] = base64.b64encode(pickling.dumps(saved[name])).decode()
         return saved
 
     @classmethod

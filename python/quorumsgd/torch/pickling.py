@@ -1,0 +1,25 @@
+"""Pickles the user's functions for the workers."""
+
+import importlib
+import io
+import sys
+from types import ModuleType
+from typing import Any
+
+from pyspark.cloudpickle import CloudPickler  # type: ignore[attr-defined]
+
+
+class _Pickler(CloudPickler):
+    def reducer_override(self, obj: Any) -> Any:
+        # torch.classes, torch.ops and torch.backends.cudnn are modules of their own types, which cloudpickle cannot
+        # save. It tries as soon as a function uses `torch` and, anywhere, a name such as `classes`.
+        if isinstance(obj, ModuleType) and type(obj) is not ModuleType and sys.modules.get(obj.__name__) is obj:
+            return importlib.import_module, (obj.__name__,)
+        return super().reducer_override(obj)
+
+
+def dumps(value: object) -> bytes:
+    """Returns what `pickle.loads` reads."""
+    file = io.BytesIO()
+    _Pickler(file).dump(value)
+    return file.getvalue()

@@ -32,8 +32,8 @@ SAMPLE = table(pa.record_batch({"pixels": torch.arange(8.0 * 64).cos().view(8, 6
 
 
 def tried(**parts):
-    definition = Definition.build("model.pkl", pickling.dumps(digits.awkward() | parts), [], 1)
-    return trial.run(definition, CPU, SAMPLE, 8, "label")
+    code = pickling.dumps(digits.awkward() | parts)
+    return trial.run(lambda: Definition.build("model.pkl", code, [], 1), CPU, SAMPLE, 8, "label")
 
 
 def test_columns_become_tensors_or_lists():
@@ -103,7 +103,16 @@ def test_hidden_state_is_found():
         model.calls = getattr(model, "calls", 0) + 1
         return digits.loss(model, rows) * model.calls
 
+    def scaled_by_the_first_minibatch(model, rows):
+        return digits.loss(model, rows) * vars(model).setdefault("scale", rows["label"].sum())
+
     assert not tried(loss=counting)[1]["reproducible"]
+    assert not tried(loss=scaled_by_the_first_minibatch)[1]["reproducible"]
+
+
+def clamping(model, rows):
+    model.output.weight.data.clamp_(-0.01, 0.01)
+    return digits.loss(model, rows)
 
 
 @pytest.mark.parametrize(
@@ -116,6 +125,7 @@ def test_hidden_state_is_found():
         ({"loss": lambda model, rows: model(rows["pixels"])}, r"Invalid result of loss: a tensor of shape \[8, 10\]"),
         ({"loss": lambda model, rows: model(rows["pixels"]).sum().detach()}, "a tensor without a gradient"),
         ({"optimizer": lambda model: torch.optim.SGD(nn.Linear(1, 1).parameters())}, "parameters of something else"),
+        ({"loss": clamping}, "Invalid parameter output.weight: changed by the forward pass"),
         ({"optimiser": print}, "the keys .*optimiser"),
         (
             {"model": lambda: nn.Embedding(10, 4, max_norm=1), "loss": lambda model, rows: model(rows["label"]).sum()},

@@ -25,7 +25,7 @@ class Network:
         self.device = device
         self.label: str | None = layout["label"]
         self._named = dict(self.module.named_parameters())
-        trained = [tensor["name"] for tensor in layout["parameters"]]
+        self._trained = trained = [tensor["name"] for tensor in layout["parameters"]]
         self.parameters = [self._named[name] for name in trained]
         for name in self._named.keys() - trained:
             self._named[name].requires_grad_(False)
@@ -69,6 +69,11 @@ class Network:
         """Returns the loss, writes its gradient, and moves the buffers on."""
         self.load(parameters, buffers, training=True)
         loss = self.backward(rows, key)
+        for name, parameter, view in zip(self._trained, self.parameters, self.views(parameters), strict=True):
+            if parameter.data_ptr() != view.data_ptr():  # as after flatten_parameters() of a recurrent layer
+                if not torch.equal(parameter, view):
+                    raise changed_parameter(name)
+                parameter.data = view
         unused = []
         for index, (parameter, view) in enumerate(zip(self.parameters, self.views(gradient), strict=True)):
             if parameter.grad is None:
@@ -106,11 +111,7 @@ class Network:
         loss.backward()  # type: ignore[no-untyped-call]
         for (name, parameter), version in zip(self._named.items(), versions, strict=True):
             if parameter._version != version:
-                raise RejectedError(
-                    f"parameter {name}",
-                    "changed by the forward pass",
-                    "only the optimiser to change it, which rules out options such as Embedding's max_norm",
-                )
+                raise changed_parameter(name)
         return loss.item()
 
     def _loss(self, rows: Rows) -> Tensor:
@@ -136,6 +137,14 @@ class Network:
     def predict(self, rows: Rows) -> Any:
         assert self.definition.predict is not None
         return self.definition.predict(self.module, rows)
+
+
+def changed_parameter(name: str) -> RejectedError:
+    return RejectedError(
+        f"parameter {name}",
+        "changed by the forward pass",
+        "only the optimiser to change it, which rules out options such as Embedding's max_norm",
+    )
 
 
 def _views(flat: Flat, shapes: list[list[int]]) -> list[Tensor]:

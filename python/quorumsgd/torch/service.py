@@ -1,7 +1,8 @@
 """The functions that an executor calls in its worker."""
 
 import zlib
-from functools import cached_property
+from collections.abc import Callable
+from functools import cached_property, partial
 from typing import Any
 
 import pyarrow as pa
@@ -20,7 +21,7 @@ from quorumsgd.torch.vectors import Operand, Vectors
 class Service(Vectors):
     """One model with its rows and vectors. `build` comes first, and then `trial` or `adopt`."""
 
-    _definition: Definition
+    _build: Callable[[], Definition]
     _network: Network
 
     def __init__(self, device: str, threads: int) -> None:
@@ -39,10 +40,16 @@ class Service(Vectors):
             raise RejectedError("versions on an executor", trial.versions(), f"{expected}, as on the others")
 
     def build(self, reference: str, content: bytes, arguments: list[str], seed: int) -> None:
-        self._definition = Definition.build(reference, content, arguments, seed)
+        self._build = partial(Definition.build, reference, content, arguments, seed)
+        vars(self).pop("_definition", None)
+
+    @cached_property
+    def _definition(self) -> Definition:
+        return self._build()
 
     def trial(self, sample: bytes, batch_size: int, label: str) -> dict[str, Any]:
-        self._network, findings = trial.run(self._definition, self.device, Table().add(sample), batch_size, label)
+        self._network, findings = trial.run(self._build, self.device, Table().add(sample), batch_size, label)
+        self._definition = self._network.definition
         return findings
 
     def initial(self, described: list[dict[str, Any]]) -> Tensor:

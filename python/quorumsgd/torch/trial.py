@@ -1,18 +1,21 @@
 """Tries a model on a few rows before training, and describes it for Trial.java."""
 
+import gc
+import math
 import platform
 import resource
+from collections.abc import Callable
 from contextlib import suppress
 from pathlib import Path
-from typing import Any
+from typing import Any, NamedTuple
 
 import pyarrow as pa
 import torch
 from torch import Tensor
 
 from quorumsgd.torch import optimizer
-from quorumsgd.torch.definition import Definition, frozen_sha256, tensors
-from quorumsgd.torch.network import Network
+from quorumsgd.torch.definition import Definition, frozen_sha256, require_layout, tensors
+from quorumsgd.torch.network import Network, changed_parameter
 from quorumsgd.torch.rejection import RejectedError
 from quorumsgd.torch.rows import Rows, Table
 from quorumsgd.torch.vectors import Flat
@@ -33,24 +36,24 @@ def joined(module: torch.nn.Module, described: list[dict[str, Any]]) -> Tensor:
 
 
 def run(
-    definition: Definition, device: torch.device, sample: Table, batch_size: int, label: str
+    build: Callable[[], Definition], device: torch.device, sample: Table, batch_size: int, label: str
 ) -> tuple[Network, dict[str, Any]]:
     """Returns the network, with its initial values, and the findings."""
-    module = definition.module.to(device)
-    batches = [sample.take([(first + row) % len(sample) for row in range(batch_size)]) for first in (0, 1)]
-    layout: dict[str, Any] = {"seed": definition.seed, "parameters": _trained(definition), "buffers": [], "label": None}
-    layout["buffers"] = _changing_buffers(Network(definition, layout, device), batches[0])
-    layout["frozenSha256"] = frozen_sha256(module, [each["name"] for each in layout["parameters"] + layout["buffers"]])
+    half = max(1, len(sample) // 2)
+    batches = [sample.take([(first + row % half) % len(sample) for row in range(batch_size)]) for first in (0, half)]
+    layout, reference = _first_module(build(), device, batches[0])
+    gc.collect()  # Two modules may not fit on the device.
+
+    # This module starts with another minibatch, as a worker does that replaces a lost one.
+    definition = build()
+    require_layout(definition.module, layout)
     network = Network(definition, layout, device)
+    module = network.module
     start, buffers = (Flat(joined(module, layout[kind]).to(device)) for kind in ("parameters", "buffers"))
-
-    def gradient(step: int) -> tuple[Flat, Tensor]:
-        moved, result = Flat(buffers.values.clone()), Flat(torch.empty_like(start.values))
-        loss = network.gradient(Rows(batches[step], device, step), step, start, moved, result)
-        return result, torch.cat([moved.values, moved.values.new_tensor([loss])])
-
-    (first, first_rest), _, (again, rest_again) = gradient(0), gradient(1), gradient(0)
-    reproducible = _same_bits(first.values, again.values) and _same_bits(first_rest, rest_again)
+    _gradient(network, Rows(batches[1], device, 1), reference.start, reference.buffers)
+    repeated = [_gradient(network, Rows(batches[0], device), reference.start, reference.buffers) for _ in range(2)]
+    reproducible = all(_same_bits(result, reference.result) for _, result in repeated)
+    first = repeated[0][0]
     stepper = optimizer.Stepper(network) if definition.optimizer else None
     if stepper:
         stepper.step(Flat(start.values.clone()), first, stepper.first_rate)
@@ -72,6 +75,38 @@ def run(
         "predicts": definition.predict is not None,
         "reproducible": reproducible,
     }
+
+
+class _Reference(NamedTuple):
+    start: Tensor
+    buffers: Tensor
+    result: Tensor
+
+
+def _first_module(
+    definition: Definition, device: torch.device, batch: pa.RecordBatch
+) -> tuple[dict[str, Any], _Reference]:
+    """Returns the layout of a module, its initial values and its result for a minibatch."""
+    module = definition.module
+    layout: dict[str, Any] = {"seed": definition.seed, "parameters": _trained(definition), "buffers": [], "label": None}
+    start = joined(module, layout["parameters"])
+    layout["buffers"] = _changing_buffers(Network(definition, layout, device), batch)
+    # A write through `.data` leaves no other trace.
+    before = start.split([math.prod(each["shape"]) for each in layout["parameters"]])
+    for described, values in zip(layout["parameters"], before, strict=True):
+        if not _same_bits(values, module.get_parameter(described["name"]).cpu()):
+            raise changed_parameter(described["name"])
+    layout["frozenSha256"] = frozen_sha256(module, [each["name"] for each in layout["parameters"] + layout["buffers"]])
+    buffers = joined(module, layout["buffers"])
+    _, result = _gradient(Network(definition, layout, device), Rows(batch, device), start, buffers)
+    return layout, _Reference(start, buffers, result)
+
+
+def _gradient(network: Network, rows: Rows, start: Tensor, buffers: Tensor) -> tuple[Flat, Tensor]:
+    """Returns the gradient, and one vector of it, the new buffers and the loss."""
+    position, moved, gradient = (Flat(each.to(network.device, copy=True)) for each in (start, buffers, start))
+    loss = network.gradient(rows, rows.step, position, moved, gradient)
+    return gradient, torch.cat([gradient.values.cpu(), moved.values.cpu(), torch.tensor([loss])])
 
 
 def _trained(definition: Definition) -> list[dict[str, Any]]:

@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.sql.SparkSession;
@@ -13,6 +14,7 @@ import org.quorumsgd.arrow.ArrowPartitions;
 import org.quorumsgd.arrow.ArrowTable;
 import org.quorumsgd.config.Algorithm;
 import org.quorumsgd.config.Configuration;
+import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.OptimiserName;
 import org.quorumsgd.config.Problems;
@@ -26,6 +28,7 @@ import org.quorumsgd.python.PythonCode;
 import org.quorumsgd.python.PythonProblem;
 import org.quorumsgd.python.Trial;
 import org.quorumsgd.reading.TableReading;
+import org.quorumsgd.run.Manifest;
 import org.quorumsgd.table.TableData;
 
 /**
@@ -108,6 +111,18 @@ record PythonWorkload(
             problems.invalid(configuration, Keys.STATE_MEASURE, "another one, because the model is no classifier");
         }
         problems.throwIfAny();
+    }
+
+    /** Another PyTorch may round differently. */
+    @Override
+    public Workload asRecordedIn(Manifest manifest) {
+        String before = manifest.versions().get("pytorch");
+        String now = versions().get("pytorch");
+        if (configuration.value(Keys.PYTHON_REPRODUCIBLE) && !Objects.equals(before, now)) {
+            throw InvalidInputException.of("Invalid version of PyTorch: " + now + " (expected " + before
+                    + ", as in the earlier run; python.reproducible = false allows another)");
+        }
+        return this;
     }
 
     @Override

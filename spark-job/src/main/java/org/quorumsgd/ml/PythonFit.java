@@ -131,9 +131,12 @@ public final class PythonFit {
             }
             PlannedRun run = PlannedRun.check(
                     configuration, hadoop, output.toString(), id, resumes, Optional.empty(), new Problems());
-            if (!run.isDone()) {
-                EstimatorFit.complete(training, run);
+            if (run.isDone()) {
+                throw InvalidInputException.of(
+                        "Invalid resume: " + id + " (expected a run that has not finished; QuorumTorchModel.load opens "
+                                + new Path(output, id) + ")");
             }
+            EstimatorFit.complete(training, run);
             return PythonRun.read(new Path(output, id).toString(), hadoop);
         } finally {
             files.delete(kept ? codePath() : output, !kept);

@@ -12,6 +12,11 @@ public final class PythonException extends RuntimeException {
         super(traceback.strip());
     }
 
+    @Override
+    public String getMessage() {
+        return String.valueOf(super.getMessage());
+    }
+
     /** Returns the Python exception among the causes of another one, if there is one. */
     public static Optional<PythonException> behind(Throwable thrown) {
         return Stream.iterate(thrown, Objects::nonNull, Throwable::getCause)

@@ -156,7 +156,16 @@ public record Trial(PythonModel model, Findings findings, List<Model> starts) im
     /** Returns this trial with the trained values of an earlier run as the start of all agents. */
     public Trial startedFrom(SavedRun run) {
         try {
-            return new Trial(model, findings, List.of(model.values(run)));
+            Model values = model.values(run);
+            if (!PythonModel.read(run)
+                    .layout()
+                    .frozenSha256()
+                    .equals(model.layout().frozenSha256())) {
+                throw InvalidInputException.of("Invalid " + Keys.START_FROM.name() + ": "
+                        + run.directory().path()
+                        + " (expected a run with the same frozen parameters; random ones need the same seed)");
+            }
+            return new Trial(model, findings, List.of(values));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

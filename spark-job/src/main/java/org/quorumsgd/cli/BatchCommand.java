@@ -3,6 +3,7 @@ package org.quorumsgd.cli;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,16 +17,24 @@ import org.quorumsgd.batch.BatchReport;
 import org.quorumsgd.batch.BatchResult;
 import org.quorumsgd.batch.ContestExecution;
 import org.quorumsgd.batch.NightsWriter;
+import org.quorumsgd.config.Backend;
 import org.quorumsgd.config.Batch;
+import org.quorumsgd.config.Configuration;
+import org.quorumsgd.config.ConfigurationLoader;
+import org.quorumsgd.config.DataFormat;
+import org.quorumsgd.config.Decoding;
 import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.PlainLine;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.config.ProblemsByRun;
+import org.quorumsgd.config.TensorLayout;
 import org.quorumsgd.driver.ExitCode;
 import org.quorumsgd.experiment.Experiment;
 import org.quorumsgd.files.BatchDirectory;
 import org.quorumsgd.files.BatchLock;
 import org.quorumsgd.files.ReportWriter;
+import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.run.BatchCommands;
 import org.quorumsgd.run.RunIds;
 import org.quorumsgd.run.RunStatus;
@@ -211,11 +220,17 @@ final class BatchCommand implements Callable<Integer> {
         boolean outputIsGood = problems.isEmpty();
         String runsOutput = new org.apache.hadoop.fs.Path(output, id).toString();
         ProblemsByRun byRun = new ProblemsByRun(batch.runs().size());
+        boolean isBasic = outputIsGood && options.resume() && wasBegunWithBasicImages(batch, runsOutput);
         Map<Batch.Run, PlannedRun> plans = new LinkedHashMap<>();
         for (Batch.Run run : batch.runs()) {
             try {
                 if (outputIsGood) {
-                    plans.put(run, plan(run, runsOutput));
+                    plans.put(
+                            run,
+                            plan(
+                                    run.label(),
+                                    isBasic ? withBasicImages(run.configuration()) : run.configuration(),
+                                    runsOutput));
                 } else {
                     Experiment.prepare(run.configuration(), hadoop());
                 }
@@ -239,15 +254,40 @@ final class BatchCommand implements Callable<Integer> {
         return plans;
     }
 
-    private PlannedRun plan(Batch.Run run, String output) throws IOException {
+    /** Returns whether a version without {@code data.decoding} began the batch. Its remaining runs must see the same pixels as the others. */
+    private boolean wasBegunWithBasicImages(Batch batch, String output) throws IOException {
+        for (Batch.Run run : batch.runs()) {
+            if (run.configuration().value(Keys.DATA_FORMAT) != DataFormat.TABLE
+                    && RunDirectory.exists(hadoop(), output, run.label())
+                    && RunDirectory.open(hadoop(), output, run.label())
+                                    .manifest()
+                                    .configuration()
+                                    .get("data")
+                            instanceof Map<?, ?> data
+                    && !data.containsKey("decoding")) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static Configuration withBasicImages(Configuration configuration) {
+        List<String> overrides = new ArrayList<>();
+        DataFormat format = configuration.value(Keys.DATA_FORMAT);
+        if (List.of(DataFormat.AUTO, DataFormat.FOLDER, DataFormat.PARQUET).contains(format)) {
+            overrides.add(Keys.DATA_DECODING.name() + "=" + Decoding.BASIC.label());
+        }
+        if (format != DataFormat.TABLE && configuration.value(Keys.MODEL_BACKEND) == Backend.TORCH) {
+            overrides.add(Keys.MODEL_TENSOR_LAYOUT.name() + "=" + TensorLayout.BASIC.label());
+        }
+        return overrides.isEmpty()
+                ? configuration
+                : ConfigurationLoader.fromText(configuration.render(), "the batch to resume", overrides);
+    }
+
+    private PlannedRun plan(String label, Configuration configuration, String output) throws IOException {
         return PlannedRun.check(
-                        run.configuration(),
-                        hadoop(),
-                        output,
-                        run.label(),
-                        options.resume(),
-                        Optional.empty(),
-                        new Problems())
+                        configuration, hadoop(), output, label, options.resume(), Optional.empty(), new Problems())
                 .ofBatch();
     }
 

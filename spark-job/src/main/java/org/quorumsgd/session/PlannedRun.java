@@ -63,7 +63,9 @@ public record PlannedRun(
         boolean resumed = checkDirectory(configuration, hadoop, output, id, resume, problems);
         Configuration effective = resumed
                 ? ResumePoint.asBegun(RunDirectory.open(hadoop, output, id).manifest(), configuration)
-                : configuration;
+                : replayed.isPresent() && problems.isEmpty()
+                        ? ResumePoint.asBegun(replayed.get().manifest(), configuration)
+                        : configuration;
         Experiment experiment = problems.attempt(() -> checkExperiment(effective, hadoop, problems));
         if (experiment != null && !resumed) {
             experiment.workload().doubts().forEach(problems::add);

@@ -5,12 +5,15 @@ import com.univocity.parsers.csv.CsvParser;
 import com.univocity.parsers.csv.CsvParserSettings;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.commons.io.FilenameUtils;
@@ -43,20 +46,18 @@ record LabelFile(String name, Map<String, String> labels, boolean isColumnNamed,
         Names names = new Names(images);
         List<String> header =
                 Stream.of(rows.get(0)).map(cell -> Objects.toString(cell, "")).toList();
-        // Numbers in an index column can match files such as 7.png too, so ties go to the column that has a name.
-        long[] matches = IntStream.range(0, header.size())
-                .mapToLong(column -> 2
-                                * rows.stream()
-                                        .flatMap(row -> names.find(cell(row, column)).stream())
-                                        .distinct()
-                                        .count()
-                        + (header.get(column).isEmpty() ? 0 : 1))
-                .toArray();
-        int files = IntStream.range(0, matches.length)
-                .reduce((a, b) -> matches[b] > matches[a] ? b : a)
-                .orElseThrow();
-        if (matches[files] < Math.max(2, Math.min(rows.size() - 1, images.size()))) {
+        List<Integer> best = fileColumns(rows, header, names, images.size());
+        if (best.isEmpty()) {
             return Optional.empty();
+        }
+        int files = best.get(0);
+        if (best.stream()
+                .anyMatch(other -> rows.stream()
+                        .anyMatch(row -> !names.find(cell(row, other)).equals(names.find(cell(row, files)))))) {
+            String problem = "Invalid columns of " + folder.path(name) + ": "
+                    + best.stream().map(header::get).collect(Collectors.joining(" and "))
+                    + " name different images (expected one column of file names; write them with their extensions)";
+            return Optional.of(new LabelFile(name, Map.of(), false, List.of(problem)));
         }
         boolean hasHeader = names.find(header.get(files)).isEmpty();
         int label = labelColumn(header, files, hasHeader, labelColumn);
@@ -86,6 +87,28 @@ record LabelFile(String name, Map<String, String> labels, boolean isColumnNamed,
         }
         return Optional.of(
                 new LabelFile(name, labels, header.get(label).equalsIgnoreCase(labelColumn), problems.lines()));
+    }
+
+    /**
+     * Returns the columns that are the most likely to name the images. Row numbers can match files such as 7.png too, so names with
+     * extensions win, and a column without a heading loses.
+     */
+    private static List<Integer> fileColumns(List<String[]> rows, List<String> header, Names names, int images) {
+        TreeMap<Long, List<Integer>> byRank = new TreeMap<>();
+        for (int i = 0; i < header.size(); i++) {
+            int column = i;
+            long found = rows.stream()
+                    .flatMap(row -> names.find(cell(row, column)).stream())
+                    .distinct()
+                    .count();
+            boolean hasExtensions = rows.stream().anyMatch(row -> ImageFolder.isImageName(cell(row, column)));
+            if (2 * found >= Math.max(1, Math.min(rows.size() - 1, images))) {
+                long rank = 2 * (found + (hasExtensions ? rows.size() : 0))
+                        + (header.get(column).isEmpty() ? 0 : 1);
+                byRank.computeIfAbsent(rank, first -> new ArrayList<>()).add(column);
+            }
+        }
+        return byRank.isEmpty() ? List.of() : byRank.lastEntry().getValue();
     }
 
     /** Returns the split that the file's name says, as train.csv and trainLabels.csv do. */

@@ -104,6 +104,7 @@ final class FolderLayoutTest {
                 "file,label\n1.png,x\n2.png,y\n3.png,x\n",
                 "\uFEFFbreed;id\r\nx;1\r\ny;2\r\nx;3",
                 "images/1.png,x\n./images/2.png,y\nC:\\old\\images\\3.png,x\n",
+                "id,filename,label\n1,2.png,y\n2,3.png,x\n3,1.png,x\n",
                 ",name,size,Class\n1,3.png,5,x\n2,1.png,5,x\n3,\"2.png\",5,y\n"
             })
     void takesLabelsFromACsvFile(String labels) {
@@ -148,6 +149,8 @@ final class FolderLayoutTest {
         text("labels.csv", "file,label\n1.png,x\n2.png,y\n9.png,y\n");
         assertThatThrownBy(this::open)
                 .hasMessageContaining("labels.csv: 9.png (expected the name of exactly one image)");
+        text("labels.csv", "index,id,label\n1,2,y\n2,3,x\n3,1,x\n");
+        assertThatThrownBy(this::open).hasMessageContaining("index and id name different images");
         text("labels.csv", "file,colour,size\n1.png,x,1\n2.png,y,1\n");
         assertThatThrownBy(this::open).hasMessageContaining("Invalid data.label-column: label (expected a column of");
     }

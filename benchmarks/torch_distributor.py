@@ -138,7 +138,10 @@ def main():
     spark = SparkSession.builder.master(master).config("spark.ui.showConsoleProgress", "false").getOrCreate()
     windows = torch.frombuffer(bytearray(options.text.read_bytes()), dtype=torch.uint8).unfold(0, CONTEXT + 1, CONTEXT)
     windows = windows[torch.randperm(len(windows), generator=torch.Generator().manual_seed(1))]
-    validation, training = windows[:128].clone(), windows[128:][: PROCESSES * options.batch_size * options.steps].clone()
+    validation, training = (
+        windows[:128].clone(),
+        windows[128:][: PROCESSES * options.batch_size * options.steps].clone(),
+    )
     print(f"{master}, {sum(each.numel() for each in LanguageModel().parameters()):,} parameters", flush=True)
     for kill in (False,) if options.local else (False, True):
         for trainer in (with_quorum, with_distributor):

@@ -46,7 +46,7 @@ def main(task: str, table: str, out: str = "") -> None:
 
     if task == "fit":
         print("fitted", flush=True)
-        print(MulticlassClassificationEvaluator(metricName="logLoss").evaluate(model.transform(test)))
+        print(MulticlassClassificationEvaluator(metricName="logLoss").evaluate(model.transform(test)))  # type: ignore[arg-type]
     else:
         serve(f"XGBoost {xgboost.__version__} on pyspark {pyspark.__version__}", transform)
 

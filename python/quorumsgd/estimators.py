@@ -54,6 +54,7 @@ class _Estimator(KeyParams, Stage, JavaEstimator[M], HasWeightCol, HasValidation
 
     progress: bool | None = None
     _java_class: str
+    _java_stage: Any
 
     def _configure(self, arguments: dict[str, Any]) -> None:
         """Sets the arguments of a constructor, given as its locals(). One that has its default stays unset."""

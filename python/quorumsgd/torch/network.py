@@ -108,7 +108,7 @@ class Network:
             raise RejectedError(
                 "loss", "a tensor without a gradient", "one that is computed from the model's parameters"
             )
-        loss.backward()  # type: ignore[no-untyped-call]
+        loss.backward()
         for (name, parameter), version in zip(self._named.items(), versions, strict=True):
             if parameter._version != version:
                 raise changed_parameter(name)

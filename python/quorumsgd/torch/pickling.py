@@ -15,11 +15,11 @@ class _Pickler(CloudPickler):
         # save. It tries as soon as a function uses `torch` and, anywhere, a name such as `classes`.
         if isinstance(obj, ModuleType) and type(obj) is not ModuleType and sys.modules.get(obj.__name__) is obj:
             return importlib.import_module, (obj.__name__,)
-        return super().reducer_override(obj)
+        return super().reducer_override(obj)  # type: ignore[no-untyped-call]
 
 
 def dumps(value: object) -> bytes:
     """Returns what `pickle.loads` reads."""
     file = io.BytesIO()
-    _Pickler(file).dump(value)
+    _Pickler(file).dump(value)  # type: ignore[no-untyped-call]
     return file.getvalue()

@@ -114,6 +114,9 @@ record Verdict(
         }
         if (second > 0) {
             double more = differences.get(second).seedsNeeded() - seeds;
+            if (more > MOST_SEEDS && seeds < 3) {
+                return moreSeeds(sentences, "Two seeds are too few to tell whether the best ones differ", 2, commands);
+            }
             if (more <= MOST_SEEDS) {
                 int count = Math.max(1, (int) more);
                 return moreSeeds(

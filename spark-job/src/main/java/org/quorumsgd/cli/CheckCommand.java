@@ -51,6 +51,7 @@ final class CheckCommand implements Callable<Integer> {
                 checkOne(configurationOptions.file().load());
             }
         }
+        console.println("The configuration is valid.");
         return ExitCode.DONE.code;
     }
 

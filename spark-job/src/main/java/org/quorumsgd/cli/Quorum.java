@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.Set;
+import org.apache.hadoop.util.ShutdownHookManager;
 import org.apache.spark.SparkUserAppException;
 import org.quorumsgd.compat.SparkLine;
 import org.quorumsgd.config.InvalidInputException;
@@ -110,7 +111,10 @@ public final class Quorum {
                 .setExecutionExceptionHandler((thrown, command, parsed) -> {
                     Exception exception =
                             TaskErrors.cause(thrown).map(Exception.class::cast).orElse(thrown);
-                    List<String> lines = explanation(exception);
+                    // After a signal Spark stops beneath the command, and whatever fails then is not the cause.
+                    List<String> lines = ShutdownHookManager.get().isShutdownInProgress()
+                            ? List.of("Interrupted before the command had finished.")
+                            : explanation(exception);
                     lines.forEach(command.getErr()::println);
                     command.getErr().flush();
                     reasons.addAll(lines);

@@ -131,6 +131,9 @@ public final class DataReport {
             if (differing.size() > shown.size()) {
                 lines.add(format("  and %,d more in the JSON report", differing.size() - shown.size()));
             }
+            if (columns.size() > differing.size()) {
+                lines.add("  The other columns have no such values.");
+            }
         }
         warnings().forEach(warning -> lines.add("Warning: " + warning));
         return lines.stream().map(PlainLine::of).toList();

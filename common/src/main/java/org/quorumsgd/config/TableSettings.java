@@ -164,7 +164,7 @@ final class TableSettings {
             // The average reaches back over a fifteenth of the run.
             choose(Keys.QUORUM_AVERAGE_WEIGHT, Math.floor(1000 * Math.max(0, 1 - 15 / rounds)) / 1000);
         }
-        choose(Keys.LOG_EVERY_ROUNDS, (int) Math.max(1, rounds / 100));
+        choose(Keys.LOG_EVERY_ROUNDS, (int) Math.max(1, Math.min(100, rounds / 100)));
         choose(Keys.PROBE_EVERY_EPOCHS, 0.0);
         choose(Keys.THEORY_LANCZOS_STEPS, 0);
     }

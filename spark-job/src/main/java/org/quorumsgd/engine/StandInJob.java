@@ -13,6 +13,7 @@ import org.apache.spark.scheduler.ActiveJob;
 import org.apache.spark.scheduler.DAGScheduler;
 import org.apache.spark.scheduler.SparkListenerStageCompleted;
 import org.apache.spark.scheduler.Stage;
+import org.slf4j.LoggerFactory;
 import scala.Option;
 
 /**
@@ -52,7 +53,7 @@ public final class StandInJob implements AutoCloseable {
         this.context = context;
         this.scheduler = context.sc().dagScheduler();
         this.tasks = context.parallelize(List.of(0, 1), 2);
-        job.complete(submit("quorum · training", List.of(0, 1), ended -> withhold(1 - ended)));
+        job.complete(submit("quorum · training", List.of(0, 1), ended -> ifSupported(() -> withhold(1 - ended))));
         Thread watcher = new Thread(() -> watch(cancelled), "quorum-stand-in");
         watcher.setDaemon(true);
         watcher.start();
@@ -62,6 +63,16 @@ public final class StandInJob implements AutoCloseable {
         try (LocalProperties restored = LocalProperties.save(context)) {
             context.setJobDescription(description);
             return AgentJob.submit(context, tasks, partitions, new Empty(), ended);
+        }
+    }
+
+    /** A vendor's Spark may have another scheduler. The training then goes on, and only its own jobs can be cancelled. */
+    private static void ifSupported(Runnable change) {
+        try {
+            change.run();
+        } catch (LinkageError e) {
+            LoggerFactory.getLogger(StandInJob.class)
+                    .warn("This Spark cannot cancel a training between its jobs: {}", e.toString());
         }
     }
 
@@ -106,7 +117,8 @@ public final class StandInJob implements AutoCloseable {
     public void close() {
         closed.countDown();
         if (!job.join().isCompleted() && !context.sc().isStopped()) {
-            AgentJob<Integer> last = submit("quorum · end of training", List.of(0), ended -> release());
+            AgentJob<Integer> last =
+                    submit("quorum · end of training", List.of(0), ended -> ifSupported(this::release));
             job.join().endWithin(SECONDS_TO_END); // other jobs may hold all cores
             last.endWithin(0);
         }

@@ -66,7 +66,11 @@ final class OneContextTest {
 
     @Test
     void wrongInputLeavesNoDirectory() throws IOException {
-        assertThat(run("train", "agents = 100", directory.resolve("new/runs")).exitCode())
+        assertThat(run(
+                                "train",
+                                "data.table = \"SELECT double(id) x, 0 y FROM range(60)\"",
+                                directory.resolve("new/runs"))
+                        .exitCode())
                 .isEqualTo(2);
         assertThat(directory.resolve("new")).doesNotExist();
 

@@ -255,6 +255,6 @@ final class DescribedModelTest {
                 .get(Op.GlobalAveragePool.class);
         assertThat(operation.getDirectDependenciesToSelf().stream()
                         .map(use -> use.getOriginClass().getSimpleName()))
-                .containsOnly("TorchOps", "OnnxOps");
+                .containsOnly("TorchOps", "OnnxOps", "Presets"); // the residual preset uses it
     }
 }

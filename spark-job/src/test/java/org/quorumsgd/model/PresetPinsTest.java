@@ -95,7 +95,9 @@ final class PresetPinsTest {
         AgentState start = model.network().start(1);
         List<String> hashes = new ArrayList<>();
         hashes.add(QuorumHash.sha256(start.position().hostValues()));
-        hashes.add(QuorumHash.sha256(model.network().blocks().toString().getBytes(StandardCharsets.UTF_8)));
+        // The released blocks had no sparseRow, and were all updated densely.
+        String blocks = model.network().blocks().toString().replace(", sparseRow=0", "");
+        hashes.add(QuorumHash.sha256(blocks.getBytes(StandardCharsets.UTF_8)));
         Map<String, ModelWriter> writers = ModelFiles.of(configuration, model, input, data, loss, List.of(), null);
         for (String file : files) {
             ByteArrayOutputStream out = new ByteArrayOutputStream();

@@ -92,7 +92,8 @@ final class KubernetesFilesTest {
         "cronjob.yaml",
         "spark-application.yaml",
         "scheduled-spark-application.yaml",
-        "Dockerfile"
+        "Dockerfile",
+        "Dockerfile.pytorch"
     })
     void everyFileIsWhatKubernetesReads(String file) throws Exception {
         assertThat(complaints(file, Files.readString(FILES.resolve(file)))).isEmpty();
@@ -127,7 +128,7 @@ final class KubernetesFilesTest {
     @Test
     void everyFileIsLookedAt() throws IOException {
         try (Stream<Path> files = Files.list(FILES)) {
-            assertThat(files).hasSize(8);
+            assertThat(files).hasSize(9);
         }
     }
 
@@ -163,7 +164,7 @@ final class KubernetesFilesTest {
     }
 
     private List<String> complaints(String file, String content) throws Exception {
-        if (file.equals("Dockerfile")) {
+        if (file.startsWith("Dockerfile")) {
             Path copy = Files.writeString(directory.resolve(file), content);
             return SchedulerFilesTest.run("/usr/local/bin/dockerfile-utils", "lint", copy.toString());
         }

@@ -17,6 +17,7 @@ import org.apache.spark.sql.types.StructType;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.DataFormat;
+import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Key;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.ModelPreset;
@@ -106,12 +107,25 @@ record ImageFit(PredictorParams estimator, FitColumns columns, String image) {
     /** Labels that are whole numbers are their own indices, as everywhere in Spark ML, even if some numbers do not occur. */
     private Optional<Integer> classes(Dataset<Row> rows) {
         Column index = functions.expr("try_cast(label as int)");
+        Column text = functions.col("label").cast("string");
+        Column isExact = functions
+                .regexp_replace(text, "\\.0+$", "")
+                .equalTo(index.cast("string"))
+                .or(text.isin("true", "false"));
         Row found = rows.select(Names.column(columns.label()).as("label"))
-                .agg(functions.max(index), functions.count(index).equalTo(functions.count("label")))
+                .agg(
+                        functions.max(index),
+                        functions.count(index).equalTo(functions.count("label")),
+                        functions.min(functions.when(functions.not(isExact), text)))
                 .head();
-        return !found.isNullAt(0) && found.getBoolean(1)
-                ? Optional.of(Math.max(2, found.getInt(0) + 1))
-                : Optional.empty();
+        if (found.isNullAt(0) || !found.getBoolean(1)) {
+            return Optional.empty();
+        }
+        if (!found.isNullAt(2)) {
+            throw InvalidInputException.of("Invalid label of an image: " + found.getString(2)
+                    + " (expected a name, or a whole number without leading zeros; a StringIndexer converts others)");
+        }
+        return Optional.of(Math.max(2, found.getInt(0) + 1));
     }
 
     /** The chosen settings suit only the residual preset; another network starts from the ordinary defaults. */

@@ -95,6 +95,15 @@ final class ImageFitTest {
     }
 
     @Test
+    void rejectsLabelsThatWouldComeBackAsOtherNumbers() {
+        QuorumClassifier classifier = new QuorumClassifier().setFeaturesCol("content");
+        assertThatThrownBy(() -> classifier.fit(rows.selectExpr("content", "concat('0', label) label")))
+                .hasMessageContaining("Invalid label of an image: 00");
+        assertThatThrownBy(() -> classifier.fit(rows.selectExpr("content", "double(label / 2) label")))
+                .hasMessageContaining("Invalid label of an image: 1.5");
+    }
+
+    @Test
     void learnsVectorsOfPixelsOnceTheirShapeIsGiven() {
         QuorumClassifier classifier = new QuorumClassifier()
                 .option("data.height", 4)

@@ -1,4 +1,4 @@
-# Every night at 01:30: this pod is the driver and asks for its executors (client mode), so its log, its end and its SIGTERM are the batch's.
+# Runs every night at 01:30. This pod is the driver (client mode), so it has the batch's log and exit code, and SIGTERM reaches the batch.
 apiVersion: batch/v1
 kind: CronJob
 metadata:

@@ -24,7 +24,7 @@ metadata:
   name: quorum
   namespace: quorum
 ---
-# What Spark's driver does to its executors and what it gives them: nothing beyond the namespace, no secrets, no volumes (which is why
+# The rights with which Spark's driver manages its executors. They cover only this namespace, and no secrets or volumes (which is why
 # nightly.properties tells Spark that it owns none).
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role

@@ -1,6 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- One night. bin/, conf/ and the job jar lie in the application's directory on HDFS; ${night} comes from the coordinator.
-     retry-max counts for errors that the server lists only: its oozie-site.xml needs 1,4 (failed, interrupted), or ALL, in
+<!-- Runs one nightly batch. bin/, conf/ and the job jar are in the application's directory on HDFS; ${night} comes from the coordinator.
+     retry-max applies only to error codes that the server lists: its oozie-site.xml needs 1,4 (failed, interrupted), or ALL, in
      oozie.service.LiteWorkflowStoreService.user.retry.error.code.ext. -->
 <workflow-app xmlns="uri:oozie:workflow:1.0" name="quorum-nightly">
     <start to="batch"/>

@@ -49,13 +49,14 @@ public final class AlarmRules {
 
     private static final int MOST_ALARMS = 50;
 
-    private final Typical spread = new Typical();
+    private Typical spread = new Typical();
     private final Typical stepLength = new Typical();
     private final Typical loss = new Typical();
     private final Typical gradient = new Typical();
     private final Typical throughput = new Typical();
     private final List<Alarm> alarms = new ArrayList<>();
     private @Nullable Round slowSince;
+    private double learningRate = Double.NaN;
     private double firstLoss = Double.NaN;
     private double bestLoss = Double.POSITIVE_INFINITY;
 
@@ -70,6 +71,11 @@ public final class AlarmRules {
      * @param spreadBound see {@link org.quorumsgd.run.Forecast}; not positive or NaN where there is none
      */
     public List<Alarm> completed(Round row, int agents, double spreadBound) {
+        if (row.value("learning_rate")
+                > learningRate) { // The spread grows with the rate, so a warm-up has no usual one.
+            spread = new Typical();
+        }
+        learningRate = row.value("learning_rate");
         spread.add(row.value("spread"));
         stepLength.add(row.value("learning_rate") * row.value("gradient_norm"));
         loss.add(row.value("train_loss"));

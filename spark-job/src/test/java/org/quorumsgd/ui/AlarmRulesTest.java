@@ -88,6 +88,19 @@ final class AlarmRulesTest {
     }
 
     @Test
+    void theSpreadMayGrowDuringAWarmUpButNotAfterIt() {
+        assertThat(play(100, NO_BOUND, step -> {
+                    values.put(RoundsTable.LEARNING_RATE, 0.001 * step);
+                    values.put(RoundsTable.SPREAD, Math.pow(step / 100.0, 4));
+                }))
+                .isEmpty();
+        settle();
+        assertThat(play(20, NO_BOUND, step -> values.put(RoundsTable.SPREAD, 20.0)))
+                .extracting(Alarm::kind)
+                .containsExactly(Alarm.Kind.DESYNCHRONIZED);
+    }
+
+    @Test
     void agentsThatAreNotCoupledMaySpread() {
         settle();
         values.put(RoundsTable.COUPLING_GAIN, 0.0);

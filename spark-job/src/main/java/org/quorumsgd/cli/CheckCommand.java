@@ -28,6 +28,7 @@ import org.quorumsgd.session.RunLauncher;
 import org.quorumsgd.session.SparkApplication;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /** {@code quorum check CONF}: validates and tells what a run would need; runs nothing, writes nothing. */
 @Command(
@@ -38,6 +39,9 @@ import picocli.CommandLine.Mixin;
 final class CheckCommand implements Callable<Integer> {
     @Mixin
     private ConfigurationOptions configurationOptions = new ConfigurationOptions();
+
+    @Option(names = "--brief", description = "Prints only the summary, without the value of every key.")
+    private boolean brief;
 
     private final PrintStream console = System.out;
 
@@ -59,8 +63,9 @@ final class CheckCommand implements Callable<Integer> {
         Experiment experiment = Experiment.prepare(given, RunLauncher.hadoop());
         Configuration configuration = experiment.configuration();
         verify(experiment);
-        console.print(Secrets.masked(configuration.render()));
-        console.println();
+        if (!brief) {
+            console.println(Secrets.masked(configuration.render()));
+        }
         experiment.workload().enable().forEach(console::println);
         configuration.warnings().forEach(warning -> console.println("Warning: " + warning));
         RunLauncher.warnings(experiment).forEach(warning -> console.println("Warning: " + warning));

@@ -43,6 +43,16 @@ final class CheckCommandTest {
     }
 
     @Test
+    void briefLeavesOutOnlyTheKeys() {
+        List<String> brief = InProcess.run("check", "/dev/null", "--brief").out();
+
+        assertThat(brief).hasSizeBetween(8, 20).endsWith("The configuration is valid.");
+        assertThat(InProcess.run("check", "/dev/null").out())
+                .hasSizeGreaterThan(200)
+                .containsSubsequence(brief.get(0), brief.get(1));
+    }
+
+    @Test
     void settingsWithWhichSparkWouldNotStartAreNamed() {
         Map<String, String> settings = Map.of(
                 "spark.eventLog.enabled", "true",

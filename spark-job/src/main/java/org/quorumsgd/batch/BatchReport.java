@@ -3,6 +3,7 @@ package org.quorumsgd.batch;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.DoubleSummaryStatistics;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -12,6 +13,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.Batch;
+import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.PlainLine;
 import org.quorumsgd.driver.ExitCode;
@@ -25,6 +27,9 @@ import org.quorumsgd.session.Progress;
 
 /** How the runs of a batch stand: a line as each ends, the rows of batch.csv, and a table that compares them. */
 public final class BatchReport {
+    /** The ratio of two runs' lengths above which their comparison gets a warning. */
+    private static final double UNFAIR = 1.1;
+
     private final Batch batch;
     private final BatchTable table;
     private final PrintStream console;
@@ -135,8 +140,15 @@ public final class BatchReport {
         List<String> errorMeans = MeasureOfRuns.means(errors);
         List<String> lossMeans = MeasureOfRuns.means(MeasureOfRuns.ofEach(done, Summary::testLoss));
         List<String> spreadMeans = MeasureOfRuns.means(MeasureOfRuns.ofEach(done, Summary::spread));
-        TextTable text =
-                new TextTable("configuration", "runs", "test error", "min .. max", "test loss", "spread at the end");
+        List<String> validationMeans = MeasureOfRuns.means(MeasureOfRuns.ofEach(done, Summary::validationLoss));
+        TextTable text = new TextTable(
+                "configuration",
+                "runs",
+                "test error",
+                "min .. max",
+                "test loss",
+                "spread at the end",
+                "validation loss");
         int line = 0;
         for (Map.Entry<String, List<BatchResult>> group : groups.entrySet()) {
             int runs = group.getValue().size();
@@ -147,13 +159,39 @@ public final class BatchReport {
                     errorMeans.get(line),
                     errors.get(line).range(),
                     lossMeans.get(line),
-                    spreadMeans.get(line));
+                    spreadMeans.get(line),
+                    validationMeans.get(line));
             line++;
         }
         console.println();
         console.println("Mean ± standard deviation over the seeds, of the runs that are done");
         text.lines().forEach(console::println);
+        warnOfRounding();
         List.of("stopped", "diverged", "failed", "interrupted", "pending").forEach(this::listRuns);
+    }
+
+    /** Warns if runs that asked for the same epochs have trained for clearly different ones, which makes their comparison unfair. */
+    private void warnOfRounding() {
+        Map<Double, DoubleSummaryStatistics> trainedByAsked = new TreeMap<>();
+        for (BatchResult result : results.values()) {
+            Configuration configuration = result.run().configuration();
+            Summary summary = result.summary();
+            boolean followsEpochs = configuration.value(Keys.ROUNDS).isEmpty()
+                    && configuration.value(Keys.SELECTION_PATIENCE).isEmpty()
+                    && !configuration.chosenKeys().contains(Keys.EPOCHS);
+            if (followsEpochs && result.is(RunStatus.DONE) && summary != null && summary.epochs() != null) {
+                trainedByAsked
+                        .computeIfAbsent(configuration.value(Keys.EPOCHS), asked -> new DoubleSummaryStatistics())
+                        .accept(summary.epochs());
+            }
+        }
+        trainedByAsked.forEach((asked, trained) -> {
+            if (trained.getMax() > UNFAIR * trained.getMin() && trained.getMin() >= asked) {
+                console.println(format(
+                        "Warning: runs with epochs = %s trained for %.2f to %.2f epochs, because each is rounded up to whole rounds; more epochs make the comparison fairer.",
+                        asked, trained.getMin(), trained.getMax()));
+            }
+        });
     }
 
     private static List<Summary> done(List<BatchResult> results) {

@@ -125,9 +125,22 @@ final class BatchCommandTest {
                                         "test error",
                                         "min .. max",
                                         "test loss",
-                                        "spread at the end"),
+                                        "spread at the end",
+                                        "validation loss"),
                         line -> assertThat(line).matches("  coupling.gain=0.5 +2 .* ± .* \\.\\. .* ± .* ± .*"),
                         line -> assertThat(line).matches("  coupling.gain=2 +2 .* ± .* \\.\\. .* ± .* ± .*"));
+    }
+
+    @Test
+    void runsThatRoundingGivesDifferentLengthsAreWarnedOf() throws IOException {
+        // An epoch has 1,150 images, and rounds have 64 or 1,024 of them.
+        configuration = Files.writeString(
+                directory.resolve("periods.conf"),
+                "agents = 2, batch-size = 32, epochs = 1, model.hidden = [4], batch.grid.coupling.period = [1, 16]");
+
+        assertThat(batch("b").out())
+                .anyMatch(line -> line.startsWith("Warning: runs with epochs = 1.0 trained for 1.00 to 1.78 epochs"));
+        assertThat(whole.out()).noneMatch(line -> line.startsWith("Warning: runs with"));
     }
 
     @Test

@@ -62,7 +62,7 @@ public record FirstConfiguration(String text, List<String> remarks, Optional<Ima
                         USAGE,
                         "name = " + quoted(survey.get().dataSet().name()),
                         recipe.training(),
-                        source + recipe.data());
+                        source + imageColumn(survey.get().imageColumn()) + recipe.data());
                 return new FirstConfiguration(text, recipe.remarks(), Optional.of(recipe));
             }
         }
@@ -123,6 +123,12 @@ public record FirstConfiguration(String text, List<String> remarks, Optional<Ima
 
     private static Configuration configuration(String text) {
         return ConfigurationLoader.fromText(text, "quorum init", List.of());
+    }
+
+    private static String imageColumn(String name) {
+        return name.equals(Keys.DATA_IMAGE_COLUMN.defaultValue())
+                ? ""
+                : Keys.DATA_IMAGE_COLUMN.name() + " = " + quoted(name) + "\n";
     }
 
     private static String labelColumn(Optional<String> label) {

@@ -68,7 +68,8 @@ final class EstimatorFit {
         if (images.isEmpty()) {
             fit.configuration(false); // reports invalid parameters before any job runs
         }
-        Dataset<Row> selected = fit.columns.select(rows, classes);
+        Dataset<Row> selected =
+                images.map(each -> each.select(rows)).orElseGet(() -> fit.columns.select(rows, classes));
         BackgroundFit.announce(fit.id);
         return GuestTraining.run(rows.sparkSession(), training -> {
             Dataset<Row> table = training.register(selected, fit.view);

@@ -81,7 +81,7 @@ record ImageFit(PredictorParams estimator, FitColumns columns, String image) {
             Dataset<Row> rows, String directory, org.apache.hadoop.conf.Configuration hadoop, List<String> more) {
         SparkSession session = rows.sparkSession();
         TaskErrors.unwrapped(() -> {
-            rows.write().parquet(directory);
+            labelled(rows).write().parquet(directory);
             return directory;
         });
         List<String> data = new ArrayList<>(List.of(
@@ -90,7 +90,7 @@ record ImageFit(PredictorParams estimator, FitColumns columns, String image) {
                 Keys.DATA_IMAGE_COLUMN.name() + "=" + KeyParams.quoted(image),
                 Keys.DATA_LABEL_COLUMN.name() + "=" + KeyParams.quoted(columns.label()),
                 Keys.DATA_TEST_FRACTION.name() + "=0"));
-        classes(session.read().parquet(directory)).ifPresent(count -> data.add(Keys.DATA_CLASSES.name() + "=" + count));
+
         List<String> given = KeyParams.assignments(estimator);
         given.stream()
                 .filter(key -> key.matches("data\\.(channels|height|width|pixel-order|test-fraction)=.*"))
@@ -104,28 +104,23 @@ record ImageFit(PredictorParams estimator, FitColumns columns, String image) {
                 Stream.of(data, more, given).flatMap(List::stream).toList());
     }
 
-    /** Labels that are whole numbers are their own indices, as everywhere in Spark ML, even if some numbers do not occur. */
-    private Optional<Integer> classes(Dataset<Row> rows) {
-        Column index = functions.expr("try_cast(label as int)");
-        Column text = functions.col("label").cast("string");
-        Column isExact = functions
-                .regexp_replace(text, "\\.0+$", "")
-                .equalTo(index.cast("string"))
-                .or(text.isin("true", "false"));
-        Row found = rows.select(Names.column(columns.label()).as("label"))
-                .agg(
-                        functions.max(index),
-                        functions.count(index).equalTo(functions.count("label")),
-                        functions.min(functions.when(functions.not(isExact), text)))
-                .head();
-        if (found.isNullAt(0) || !found.getBoolean(1)) {
-            return Optional.empty();
-        }
-        if (!found.isNullAt(2)) {
-            throw InvalidInputException.of("Invalid label of an image: " + found.getString(2)
-                    + " (expected a name, or a whole number without leading zeros; a StringIndexer converts others)");
-        }
-        return Optional.of(Math.max(2, found.getInt(0) + 1));
+    /** Leaves out the rows without a label, and gives the labels the form in which {@link ClassLabels} expects their names. */
+    private Dataset<Row> labelled(Dataset<Row> rows) {
+        Column label = Names.column(columns.label());
+        Column plain = switch (columns.labelType(rows.schema())) {
+            case NUMBER -> functions.nanvl(label.cast("double"), functions.lit(null));
+            case DATE -> functions.datediff(label, functions.lit("1970-01-01"));
+            case BOOLEAN, TIMESTAMP, TEXT, OTHER -> label;
+        };
+        return rows.withColumn(columns.label(), plain).where(label.isNotNull());
+    }
+
+    /** Returns the columns to write. They include the images' paths if there are any, by which a damaged image is named. */
+    Dataset<Row> select(Dataset<?> rows) {
+        List<String> names = Stream.of(image, "path")
+                .filter(name -> Schemas.find(rows.schema(), name).isPresent())
+                .toList();
+        return new FitColumns(names, columns.label(), Optional.empty(), Optional.empty()).select(rows, true);
     }
 
     /** The chosen settings suit only the residual preset; another network starts from the ordinary defaults. */

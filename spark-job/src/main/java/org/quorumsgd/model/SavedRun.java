@@ -137,7 +137,7 @@ public record SavedRun(
 
     /** Returns how new images become the model's input. The run must have been trained on images. */
     public ImageReading images() {
-        return ImageReading.of(configuration, card.input());
+        return ImageReading.of(configuration, card.input(), card.mean(), card.standardDeviation());
     }
 
     /** Returns the description of the network, if it has one. */

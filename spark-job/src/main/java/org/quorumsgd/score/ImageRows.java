@@ -75,6 +75,11 @@ record ImageRows(SavedRun run, SparkSession session) {
         }
         HadoopFiles files = files();
         if (ImageDataSets.isParquet(files, path) && !isOwn) {
+            if (Archives.isIn(path)
+                    && !session.sparkContext().isLocal()) { // Executors lack the driver's unpacked copy.
+                throw InvalidInputException.of(
+                        "Invalid --data: " + path + " (expected unpacked Parquet files on a cluster)");
+            }
             boolean isNested = Archives.isIn(path) || files.isDirectory(new Path(files.qualified(path), "train"));
             return isNested
                     ? Optional.of(of(session.read()

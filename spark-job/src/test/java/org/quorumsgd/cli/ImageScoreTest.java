@@ -11,6 +11,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import javax.imageio.ImageIO;
 import org.apache.spark.sql.Dataset;
@@ -22,6 +24,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.experiment.FirstConfiguration;
 import org.quorumsgd.model.SavedRun;
 import org.quorumsgd.model.TrainedModel;
 import org.quorumsgd.reading.TaskErrors;
@@ -176,6 +179,24 @@ final class ImageScoreTest {
                 assertThat(row.<String>getAs("path")).endsWith("left/3.png");
             }
         }
+    }
+
+    @Test
+    void initFindsThePicturesOfATableWhateverTheirColumnIsCalled() {
+        Dataset<Row> files = session.read().format("binaryFile").load(directory + "/images/*");
+        files.selectExpr("*", "path like '%left%' label").write().parquet(directory + "/table");
+        files.write().parquet(directory + "/unlabelled");
+        Function<String, String> init = name -> FirstConfiguration.of(
+                        name,
+                        directory + "/" + name,
+                        true,
+                        Optional.empty(),
+                        List.of(),
+                        session.sparkContext().hadoopConfiguration())
+                .text();
+
+        assertThat(init.apply("table")).contains("preset = resnet", "data.image-column = \"content\"");
+        assertThatThrownBy(() -> init.apply("unlabelled")).hasMessageContaining(": label (expected one of its columns");
     }
 
     @Test

@@ -25,6 +25,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The classifier on columns of images. */
 final class ImageFitTest {
@@ -94,13 +96,40 @@ final class ImageFitTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "if(bright, '01', '02')",
+                "if(bright, -1, 20240101)",
+                "if(bright, 1.5, 10)",
+                "date_add(date'2024-01-01', label)"
+            })
+    void labelsComeBackAsTheyWereAndRowsWithoutOneAreLeftOut(String label) {
+        Dataset<Row> labelled =
+                rows.selectExpr("content", "if(features is null or hash(content) % 9 = 0, null, " + label + ") label");
+        QuorumClassificationModel model = new QuorumClassifier()
+                .setFeaturesCol("content")
+                .option("epochs", 20)
+                .fit(labelled);
+
+        assertThat(model.numClasses()).isEqualTo(2);
+        assertThat(model.transform(labelled).where("label is not null").collectAsList())
+                .hasSizeBetween(30, 39);
+        assertThat(model.transform(labelled)
+                        .where("string(prediction) != string(" + (label.contains("'") ? "label" : "double(label)")
+                                + ")")
+                        .count())
+                .isZero();
+    }
+
     @Test
-    void rejectsLabelsThatWouldComeBackAsOtherNumbers() {
-        QuorumClassifier classifier = new QuorumClassifier().setFeaturesCol("content");
-        assertThatThrownBy(() -> classifier.fit(rows.selectExpr("content", "concat('0', label) label")))
-                .hasMessageContaining("Invalid label of an image: 00");
-        assertThatThrownBy(() -> classifier.fit(rows.selectExpr("content", "double(label / 2) label")))
-                .hasMessageContaining("Invalid label of an image: 1.5");
+    void aDamagedImageIsNamedByItsPath() {
+        Dataset<Row> named = rows.selectExpr("content", "label", "'good.png' path")
+                .union(rows.limit(1).selectExpr("substring(content, 1, 50)", "label", "'cut.png'"));
+
+        assertThatThrownBy(
+                        () -> new QuorumClassifier().setFeaturesCol("content").fit(named))
+                .hasMessageContaining("Invalid image cut.png");
     }
 
     @Test

@@ -29,7 +29,7 @@ public record Classes(int count, int first, List<String> names) implements Seria
             return LabelCensus.number(label).map(this::of).orElse(-1);
         }
         int found = Collections.binarySearch(names, ComposedText.of(label));
-        return found >= 0 ? found : -1;
+        return found >= 0 ? found : names.indexOf(label); // Numbers are in another order.
     }
 
     /** What the files may have. */

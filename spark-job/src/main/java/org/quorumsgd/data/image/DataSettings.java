@@ -80,6 +80,11 @@ public record DataSettings(
                 format, path, testPath, classes, asked, imageColumn, labelColumn, pixelOrder, testFraction, decoding);
     }
 
+    DataSettings withImageColumn(String name) {
+        return new DataSettings(
+                format, path, testPath, classes, extents, name, labelColumn, pixelOrder, testFraction, decoding);
+    }
+
     DataSettings withClasses(int count) {
         return new DataSettings(
                 format,

@@ -2,7 +2,6 @@ package org.quorumsgd.data.image;
 
 import java.util.ArrayList;
 import java.util.EnumMap;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -13,7 +12,6 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.commons.io.FilenameUtils;
 import org.quorumsgd.config.Decoding;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
@@ -35,12 +33,8 @@ final class FolderLayout {
         this.listing = root.list(decoding);
         List<String> folders = folders("");
         folders.forEach(folder -> NamedSplit.of(folder).ifPresent(split -> splitFolders.put(split, folder)));
-        String train = splitFolders.get(NamedSplit.TRAIN);
-        if (train != null
-                && splitFolders.size() == 1
-                && folders.size() > 1
-                && folders(train).isEmpty()) {
-            splitFolders.clear(); // it is a class, beside car and bus
+        if (splitsAreClasses(folders)) {
+            splitFolders.clear();
         }
         for (String table : listing.tables()) {
             if (!table.toLowerCase(Locale.ROOT).contains("submission")) { // its labels are placeholders
@@ -51,6 +45,17 @@ final class FolderLayout {
                 !labelFiles.isEmpty() && (folders(folder(NamedSplit.TRAIN)).size() < 2 || foldersAreNotClasses());
     }
 
+    /** Returns whether folders with the names of splits are classes like the others: train beside bus, or valid beside invalid. */
+    private boolean splitsAreClasses(List<String> folders) {
+        boolean mayBeListed = splitFolders.containsKey(NamedSplit.TRAIN)
+                && splitFolders.size() > 1
+                && !listing.tables().isEmpty();
+        return !mayBeListed
+                && folders.size() > splitFolders.size()
+                && splitFolders.values().stream()
+                        .allMatch(folder -> folders(folder).isEmpty());
+    }
+
     /** Returns the folder whose images a CSV file may name. */
     private String scope(String table) {
         String beside = table.substring(0, Math.max(0, table.lastIndexOf('/')));
@@ -59,15 +64,21 @@ final class FolderLayout {
                 : LabelFile.split(table).map(splitFolders::get).orElse("");
     }
 
-    /** Returns whether the label column gives the images of one folder different labels, as with part-1 and part-2. */
+    /** Returns whether a label column groups the images otherwise than their folders do, as with part-1 and part-2 or a folder per patient. */
     private boolean foldersAreNotClasses() {
-        Map<String, String> labelOfFolder = new HashMap<>();
-        return labelFiles.stream()
+        Set<List<String>> pairs = labelFiles.stream()
                 .filter(LabelFile::isColumnNamed)
                 .flatMap(file -> file.labels().entrySet().stream())
-                .anyMatch(row -> !row.getValue()
-                        .equals(labelOfFolder.computeIfAbsent(
-                                FilenameUtils.getPath(row.getKey()), first -> row.getValue())));
+                .map(row -> List.of(classFolder(row.getKey()), row.getValue()))
+                .collect(Collectors.toSet());
+        return Stream.of(0, 1)
+                .anyMatch(side ->
+                        pairs.stream().map(pair -> pair.get(side)).distinct().count() < pairs.size());
+    }
+
+    private String classFolder(String image) {
+        String split = subfolder("", image).filter(splitFolders::containsValue).orElse("");
+        return subfolder(split, image).orElse("");
     }
 
     private String folder(NamedSplit split) {
@@ -179,15 +190,17 @@ final class FolderLayout {
 
     /** Returns warnings that name the files which none of the splits returned so far has used. */
     List<String> unused() {
-        return Stream.concat(
-                        root
-                                .leftOut(
-                                        "without a class or outside the training and test splits",
-                                        listing.images().stream()
-                                                .filter(image -> !used.contains(image))
-                                                .toList())
-                                .stream(),
-                        notImages().stream())
+        List<String> unlabelled =
+                listing.images().stream().filter(image -> !used.contains(image)).toList();
+        List<String> overruled = labelFiles.stream()
+                .filter(file -> !byLabelFiles)
+                .map(LabelFile::name)
+                .toList();
+        return Stream.of(
+                        root.leftOut("without a class or outside the training and test splits", unlabelled),
+                        root.leftOut("because the folders give the classes", overruled),
+                        notImages())
+                .flatMap(Optional::stream)
                 .toList();
     }
 

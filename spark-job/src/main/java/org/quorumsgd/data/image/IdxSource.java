@@ -34,7 +34,7 @@ record IdxSource(
      * Reads both files once, to their ends: lengths, packing and all labels are checked here, and grey images of bytes stay in
      * memory where there is room.
      *
-     * @param settings say the number of classes, or else it is 10
+     * @param settings say the number of classes, or else it is that of the different labels and at least 10
      * @param training the split whose classes these images have too; null for the training split itself
      */
     static KeptSource open(DataFile images, DataFile labels, DataSettings settings, @Nullable ImageSource training) {
@@ -53,7 +53,9 @@ record IdxSource(
                 census.add(labels.name(), i, Long.toString((long) value));
             }
             if (classes == null) {
-                classes = census.classes(Optional.of(settings.classes().orElse(DataSettings.USUAL_CLASSES)), problems);
+                Optional<Integer> usual =
+                        Optional.of(DataSettings.USUAL_CLASSES).filter(count -> census.distinct() <= count);
+                classes = census.classes(settings.classes().or(() -> usual), problems);
             }
             census.check(classes, problems);
         }

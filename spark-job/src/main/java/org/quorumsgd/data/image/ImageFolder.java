@@ -62,7 +62,7 @@ public record ImageFolder(HadoopFiles files, String name) implements Serializabl
 
     /** Returns the path of a file in this folder, for messages and output. */
     public String path(String file) {
-        return name + "/" + file;
+        return name.endsWith("/") ? name + file : name + "/" + file;
     }
 
     ImageFolder below(String folder) {

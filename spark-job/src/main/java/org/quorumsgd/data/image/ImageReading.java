@@ -3,6 +3,8 @@ package org.quorumsgd.data.image;
 import java.io.IOException;
 import java.io.Serializable;
 import java.util.List;
+import java.util.function.DoubleUnaryOperator;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.Decoding;
@@ -15,14 +17,30 @@ import org.quorumsgd.config.PixelOrder;
  * Pictures of any size and colour are resized and converted.
  *
  * @param order the order of values in images that are plain pixels
+ * @param brightest the largest mean pixel value that a picture may have. It is finite only for a model that was trained on another scale
+ *     than that of pictures, such as 0 to 1.
  */
-public record ImageReading(ImageShape shape, PixelOrder order, Decoding decoding) implements Serializable {
-    /** @param extents the channels, height and width of the model's input */
-    public static ImageReading of(Configuration configuration, List<Integer> extents) {
+public record ImageReading(ImageShape shape, PixelOrder order, Decoding decoding, double brightest)
+        implements Serializable {
+    /** Training pixels that stay below this value, up to four standard deviations, are on another scale than 0 to 255. */
+    private static final double OTHER_SCALE = 32;
+
+    /**
+     * @param extents the channels, height and width of the model's input
+     * @param mean of each channel of the training images
+     * @param deviation the standard deviation of each channel
+     */
+    public static ImageReading of(
+            Configuration configuration, List<Integer> extents, List<Float> mean, List<Float> deviation) {
+        DoubleUnaryOperator aboveMean = deviations -> IntStream.range(0, mean.size())
+                .mapToDouble(channel -> mean.get(channel) + deviations * deviation.get(channel))
+                .max()
+                .orElse(Double.POSITIVE_INFINITY);
         return new ImageReading(
                 new ImageShape(extents.get(0), extents.get(1), extents.get(2)),
                 configuration.value(Keys.DATA_PIXEL_ORDER).orElse(PixelOrder.CHANNEL_FIRST),
-                configuration.value(Keys.DATA_DECODING));
+                configuration.value(Keys.DATA_DECODING),
+                aboveMean.applyAsDouble(4) < OTHER_SCALE ? aboveMean.applyAsDouble(8) : Double.POSITIVE_INFINITY);
     }
 
     /**
@@ -33,7 +51,7 @@ public record ImageReading(ImageShape shape, PixelOrder order, Decoding decoding
      */
     public float[] ofFile(byte[] file, String name) {
         try {
-            return PictureDecoder.decode(file, decoding).in(shape);
+            return onTrainedScale(PictureDecoder.decode(file, decoding).in(shape), name);
         } catch (IOException e) {
             throw invalid(name, e.getMessage(), PictureDecoder.EXPECTED);
         }
@@ -67,7 +85,8 @@ public record ImageReading(ImageShape shape, PixelOrder order, Decoding decoding
     /** Reads the fields of an image of Spark's image source. */
     public float[] ofOpenCv(int height, int width, int mode, byte[] data, String name) {
         try {
-            return Picture.ofOpenCv(height, width, mode, data, decoding).in(shape);
+            return onTrainedScale(
+                    Picture.ofOpenCv(height, width, mode, data, decoding).in(shape), name);
         } catch (IOException e) {
             throw invalid(name, e.getMessage(), "an image that Spark's image source could decode");
         }
@@ -85,6 +104,22 @@ public record ImageReading(ImageShape shape, PixelOrder order, Decoding decoding
                 throw invalid(name, values[i] + " at place " + i, "finite numbers");
             }
             pixels[stored.place(i)] = values[i];
+        }
+        return pixels;
+    }
+
+    private float[] onTrainedScale(float[] pixels, String name) {
+        if (Double.isFinite(brightest)) {
+            double mean = IntStream.range(0, pixels.length)
+                    .mapToDouble(i -> pixels[i])
+                    .average()
+                    .orElse(0);
+            if (mean > brightest) {
+                throw invalid(
+                        name,
+                        "pixels from 0 to 255, with a mean of " + Math.round(mean),
+                        "the far smaller values on which the model was trained; give the pixels as numbers on that scale");
+            }
         }
         return pixels;
     }

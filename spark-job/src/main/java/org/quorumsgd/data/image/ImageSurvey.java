@@ -2,9 +2,9 @@ package org.quorumsgd.data.image;
 
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.quorumsgd.config.DataFormat;
 import org.quorumsgd.config.InvalidInputException;
-import org.quorumsgd.data.RowOrder;
 import org.quorumsgd.data.io.HadoopFiles;
 
 /**
@@ -14,9 +14,14 @@ import org.quorumsgd.data.io.HadoopFiles;
  * @param height the height of the first image
  * @param width the width of the first image
  * @param isResizable whether the images are pictures of any size, which a configuration can resize and convert
+ * @param imageColumn the column of the images, if they are in a table
  */
-public record ImageSurvey(ImageDataSet dataSet, int channels, int height, int width, boolean isResizable) {
+public record ImageSurvey(
+        ImageDataSet dataSet, int channels, int height, int width, boolean isResizable, String imageColumn) {
     private static final int SAMPLE = 32;
+
+    /** Spark often writes an empty first file. */
+    private static final int FILES = 2;
 
     /** The sample is read as thumbnails, in colour. Hardly any file has as few bytes as they have values, so none is taken for pixels. */
     private static final ImageExtents THUMBNAIL = new ImageExtents(3, 4, 4);
@@ -33,13 +38,26 @@ public record ImageSurvey(ImageDataSet dataSet, int channels, int height, int wi
         } catch (InvalidInputException noImages) {
             return Optional.empty();
         }
+        Optional<String> pictures = format == DataFormat.PARQUET ? pictureColumn(settings, files) : Optional.empty();
         try {
-            return Optional.of(of(settings, files));
+            return Optional.of(of(pictures.map(settings::withImageColumn).orElse(settings), files));
         } catch (InvalidInputException e) {
-            if (format == DataFormat.PARQUET) { // of other things than images
+            if (format == DataFormat.PARQUET && pictures.isEmpty()) { // of other things than images
                 return Optional.empty();
             }
             throw e;
+        }
+    }
+
+    private static Optional<String> pictureColumn(DataSettings settings, HadoopFiles files) {
+        try {
+            return new TableFiles(files)
+                    .of(settings.path(), NamedSplit.TRAIN).stream()
+                            .limit(FILES)
+                            .flatMap(file -> ParquetPictures.column(file).stream())
+                            .findFirst();
+        } catch (InvalidInputException onlyForSpark) {
+            return Optional.empty();
         }
     }
 
@@ -58,7 +76,8 @@ public record ImageSurvey(ImageDataSet dataSet, int channels, int height, int wi
                 : source instanceof ParquetSource table ? table.stored() : null;
         if (stored == null || isGiven) {
             ImageShape shape = source.shape();
-            return new ImageSurvey(dataSet, shape.channels(), shape.height(), shape.width(), false);
+            return new ImageSurvey(
+                    dataSet, shape.channels(), shape.height(), shape.width(), false, settings.imageColumn());
         }
         if (!stored.isFile()) {
             throw settings.extents().incomplete();
@@ -68,11 +87,18 @@ public record ImageSurvey(ImageDataSet dataSet, int channels, int height, int wi
                 isGrey(source) ? 1 : 3,
                 stored.first().height(),
                 stored.first().width(),
-                true);
+                true,
+                settings.imageColumn());
     }
 
     private static boolean isGrey(ImageSource source) {
-        ImageSamples sample = ImageSamples.stream(source, RowOrder.natural(Math.min(SAMPLE, source.size())));
+        // The first rows of a folder are of all classes, but those of a table may be of one.
+        int[] rows = IntStream.range(0, Math.min(SAMPLE, source.size()))
+                .flatMap(i -> IntStream.of(i, (int) ((long) i * source.size() / SAMPLE)))
+                .distinct()
+                .sorted()
+                .toArray();
+        ImageSamples sample = ImageSamples.stream(source, rows);
         Normalisation none = new Normalisation(new float[3], new float[] {1, 1, 1});
         float[] pixels = new float[source.shape().pixels()];
         int plane = source.shape().pixelsPerChannel();

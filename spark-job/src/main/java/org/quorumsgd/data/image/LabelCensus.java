@@ -63,7 +63,7 @@ final class LabelCensus {
 
     /**
      * The classes of a training split. Numbers from 1 to the number of classes are taken as counted from 1; texts that are not
-     * all numbers become classes in their order.
+     * all numbers become classes in their order, and so do numbers that count from neither or are written otherwise, as 01 is.
      *
      * @param asked number of classes that the network is to have; if none, as many as there are labels without a gap
      */
@@ -75,7 +75,21 @@ final class LabelCensus {
                 firsts.keySet().stream().mapToLong(LabelCensus::value).summaryStatistics();
         long least = numbers.getMin();
         long most = numbers.getMax();
-        if (asked.isEmpty() && (least < 0 || least > 1 || most - least + 1 != numbers.getCount() || most - least < 1)) {
+        boolean isCounted = (least == 0 || least == 1) && most - least + 1 == numbers.getCount() && most > least;
+        boolean isPlain = firsts.keySet().stream().allMatch(label -> label.equals(Long.toString(value(label))));
+        boolean isOnce =
+                firsts.keySet().stream().map(LabelCensus::value).distinct().count() == firsts.size();
+        boolean repeats = 2L * firsts.size() <= rows; // unlike prices or ids
+        if (asked.isEmpty() && isOnce && (isCounted ? !isPlain : repeats)) {
+            Classes named = named(asked, problems);
+            return new Classes(
+                    named.count(),
+                    0,
+                    named.names().stream()
+                            .sorted(Comparator.comparingLong(LabelCensus::value))
+                            .toList());
+        }
+        if (asked.isEmpty() && !isCounted) {
             problems.invalid(
                     Keys.DATA_CLASSES.name(),
                     "null",
@@ -90,6 +104,11 @@ final class LabelCensus {
         boolean isCounted = IntStream.range(0, firsts.size()).allMatch(i -> firsts.containsKey(Integer.toString(i)))
                 || IntStream.rangeClosed(1, firsts.size()).allMatch(i -> firsts.containsKey(Integer.toString(i)));
         return isCounted ? classes(asked, problems) : named(asked, problems);
+    }
+
+    /** Returns the number of different labels. */
+    int distinct() {
+        return firsts.size();
     }
 
     private Classes named(Optional<Integer> asked, DataProblems problems) {

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -26,7 +27,7 @@ import org.quorumsgd.data.io.DataProblems;
  *
  * @param name the file's path in the folder of images
  * @param labels the label of each image that the file names; empty if it has no label column
- * @param isColumnNamed whether the label column has the name that the configuration gives
+ * @param isColumnNamed whether the label column has the name that the configuration gives, or a usual one
  * @param problems what keeps the file from being used for training, one line each
  */
 record LabelFile(String name, Map<String, String> labels, boolean isColumnNamed, List<String> problems) {
@@ -85,8 +86,10 @@ record LabelFile(String name, Map<String, String> labels, boolean isColumnNamed,
                         "one class for each image");
             }
         }
-        return Optional.of(
-                new LabelFile(name, labels, header.get(label).equalsIgnoreCase(labelColumn), problems.lines()));
+        String heading = header.get(label);
+        boolean isNamed =
+                heading.equalsIgnoreCase(labelColumn) || USUAL_COLUMNS.contains(heading.toLowerCase(Locale.ROOT));
+        return Optional.of(new LabelFile(name, labels, isNamed, problems.lines()));
     }
 
     /**

@@ -16,13 +16,14 @@ import org.apache.parquet.schema.MessageType;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.Decoding;
 import org.quorumsgd.data.io.DataProblems;
+import org.quorumsgd.data.io.HadoopFile;
 
 /**
  * Decodes the wanted rows of a row group column by column. No objects are made per value, as Parquet's record readers do: a
  * list of floats is read as fast as bytes.
  */
 final class ParquetRows {
-    private final String file;
+    private final HadoopFile file;
     private final ParquetColumns columns;
     private final StoredImages stored;
     private final Classes classes;
@@ -31,10 +32,11 @@ final class ParquetRows {
     private final byte[] bytes;
     private final float[] floats;
     private final int pixels;
+    private int damaged;
 
     /** @param classOfFile of all rows, where no column holds it */
     ParquetRows(
-            String file,
+            HadoopFile file,
             ParquetColumns columns,
             StoredImages stored,
             Classes classes,
@@ -90,7 +92,9 @@ final class ParquetRows {
                         ? handOpenCv(readers, value, fileStart + row, label, consumer)
                         : stored.hand(value, fileStart + row, label, consumer);
                 if (problem != null) {
-                    problems.add("images", "Invalid image " + row + " in " + file + ": " + problem);
+                    // Looking up a name opens the file again, so it is done only for the problems that are shown.
+                    String name = damaged++ < DataProblems.SHOWN_OF_A_KIND ? ParquetPictures.name(file, row) : "";
+                    problems.add("images", "Invalid image " + name + ": " + problem);
                 }
             } else if (readPixels(value(images), row) && label >= 0) {
                 consumer.bytes(fileStart + row, label, bytes);
@@ -116,7 +120,7 @@ final class ParquetRows {
         String label = ParquetLabels.next(column);
         int found = label == null ? -1 : classes.of(label);
         if (found < 0) {
-            problems.invalid("labels", "label " + row + " in " + file, String.valueOf(label), classes.labels());
+            problems.invalid("labels", "label " + row + " in " + file.name(), String.valueOf(label), classes.labels());
         }
         return found;
     }
@@ -229,7 +233,7 @@ final class ParquetRows {
     private boolean invalidPixel(@Nullable Double value, int pixel, int row) {
         problems.invalid(
                 "pixels",
-                "pixel " + pixel + " of image " + row + " in " + file,
+                "pixel " + pixel + " of image " + row + " in " + file.name(),
                 String.valueOf(value),
                 "a finite 32-bit floating-point number");
         return false;
@@ -237,7 +241,7 @@ final class ParquetRows {
 
     private boolean checkLength(int length, int row) {
         if (length != pixels) {
-            problems.invalid("images", "length of image " + row + " in " + file, length, pixels + " values");
+            problems.invalid("images", "length of image " + row + " in " + file.name(), length, pixels + " values");
         }
         return length == pixels;
     }

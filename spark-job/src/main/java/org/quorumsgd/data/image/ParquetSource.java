@@ -66,7 +66,7 @@ record ParquetSource(
                             types.get(0) + " as in " + files.get(0).name());
                 }
                 if (stored == null && reader.getRecordCount() > 0) {
-                    stored = first(reader, columns, settings);
+                    stored = first(file, reader, columns, settings);
                 }
                 count(file, reader, columns, settings.labelColumn(), labels);
             } catch (InvalidInputException e) {
@@ -102,7 +102,8 @@ record ParquetSource(
     }
 
     /** How images are stored, as the first one tells. */
-    private static StoredImages first(ParquetFileReader reader, ParquetColumns columns, DataSettings settings)
+    private static StoredImages first(
+            HadoopFile file, ParquetFileReader reader, ParquetColumns columns, DataSettings settings)
             throws IOException {
         reader.setRequestedSchema(columns.projection());
         if (columns.pixelType() == PixelType.UNSIGNED_BYTE) {
@@ -115,7 +116,12 @@ record ParquetSource(
             }
             boolean isPixels = settings.extents().shape().stream().anyMatch(shape -> shape.pixels() == value.length);
             if (!isPixels && FileFormat.of(value).isPresent()) {
-                return StoredImages.ofPictures(PictureDecoder.decode(value, settings.decoding()), settings);
+                try {
+                    return StoredImages.ofPictures(PictureDecoder.decode(value, settings.decoding()), settings);
+                } catch (IOException e) {
+                    throw InvalidInputException.of("Invalid image " + ParquetPictures.name(file, 0) + ": "
+                            + e.getMessage() + " (expected " + PictureDecoder.EXPECTED + ")");
+                }
             }
         }
         return StoredImages.ofPixels(
@@ -152,7 +158,7 @@ record ParquetSource(
         }
     }
 
-    private static ParquetFileReader open(HadoopFile file) throws IOException {
+    static ParquetFileReader open(HadoopFile file) throws IOException {
         Configuration hadoop = file.files().configuration();
         ParquetReadOptions options = HadoopReadOptions.builder(hadoop)
                 .withCodecFactory(new CheckedSnappy(hadoop))
@@ -249,7 +255,7 @@ record ParquetSource(
             }
             int classOfFile =
                     TableFiles.partitionValue(file, labelColumn).map(labels::of).orElse(-1);
-            ParquetRows decoder = new ParquetRows(file.name(), columns, stored, labels, classOfFile, problems);
+            ParquetRows decoder = new ParquetRows(file, columns, stored, labels, classOfFile, problems);
             for (int group = 0; group < counts.size(); group++) {
                 int[] wanted = groups.within(group, inFile);
                 if (wanted.length > 0) {

@@ -29,22 +29,25 @@ public final class Archives {
 
     /** Where the archive, or what the path names in it, lies on this machine. */
     public static Path local(HadoopFiles files, String path) {
-        int end = path.contains(MEMBER) ? path.indexOf(MEMBER) : path.length();
-        File directory = unpacked(files, new Path(path.substring(0, end)));
-        if (end < path.length()) {
-            return new Path(new Path(directory.toURI()), path.substring(end + MEMBER.length()));
-        }
-        return new Path(directory.toURI());
+        int end = (path + "/").contains(MEMBER)
+                ? (path + "/").indexOf(MEMBER)
+                : path.length(); // Hadoop trims a last slash
+        Path directory =
+                new Path(unpacked(files, new Path(path.substring(0, end))).toURI());
+        return end + MEMBER.length() < path.length()
+                ? new Path(directory, path.substring(end + MEMBER.length()))
+                : directory;
     }
 
     /** What a file is called everywhere: one of an archive by its place in it, others by their path. */
     public static synchronized String name(Path file) {
-        String path = file.toUri().getPath();
+        String path = file.toUri().getPath().replaceFirst("/$", "");
         return UNPACKED.entrySet().stream()
-                .filter(unpacked -> path.startsWith(unpacked.getValue().getPath() + "/"))
+                .filter(unpacked -> (path + "/").startsWith(unpacked.getValue().getPath() + "/"))
                 .map(unpacked -> unpacked.getKey().substring(unpacked.getKey().indexOf(' ') + 1)
                         + MEMBER
-                        + path.substring(unpacked.getValue().getPath().length() + 1))
+                        + path.substring(Math.min(
+                                path.length(), unpacked.getValue().getPath().length() + 1)))
                 .findFirst()
                 .orElse(file.toString());
     }

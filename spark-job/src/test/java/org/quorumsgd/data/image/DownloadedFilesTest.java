@@ -25,6 +25,8 @@ import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.data.io.DataFile;
 import org.quorumsgd.data.io.HadoopFiles;
@@ -116,9 +118,10 @@ final class DownloadedFilesTest {
                                 + "/train/dog/5.png: an unknown format (expected an intact PNG, JPEG, GIF, BMP, WebP or TIFF file)");
     }
 
-    @Test
-    void archivesOfFolders() throws IOException {
-        writeFolders("in/animals/");
+    @ParameterizedTest
+    @ValueSource(strings = {"animals/", ""})
+    void archivesOfFolders(String top) throws IOException {
+        writeFolders("in/" + top);
         Path root = directory.resolve("in");
         List<Path> files;
         try (Stream<Path> walk = Files.walk(root)) {
@@ -147,7 +150,16 @@ final class DownloadedFilesTest {
             assertThat(dataSet.name()).isEqualTo(archive.getFileName().toString());
             assertThat(dataSet.files())
                     .extracting(DataFile::name)
-                    .containsExactly("file:" + archive + "!/animals/train", "file:" + archive + "!/animals/test");
+                    .containsExactly("file:" + archive + "!/" + top + "train", "file:" + archive + "!/" + top + "test");
+            assertThat(FoundImages.at(HadoopFiles.ofClassPath(), archive.toString(), "label", List.of("cat", "dog"))
+                            .groups())
+                    .singleElement()
+                    .satisfies(found -> {
+                        assertThat(found.labels()).hasSize(7);
+                        assertThat(found.folder().content(found.files().get(0))).isNotEmpty();
+                        assertThat(found.folder().path(found.files().get(0)))
+                                .isEqualTo("file:" + archive + "!/" + top + "test/cat/5.png");
+                    });
         }
     }
 

@@ -138,7 +138,27 @@ final class FolderLayoutTest {
         images("car/1.png", "car/2.png", "train/3.png");
         text("about.csv", "file,camera\n1.png,x\n2.png,y\n3.png,x\n");
         assertThat(classes()).containsExactly("car", "car", "train");
+        assertThat(open().warnings()).singleElement().asString().endsWith("the folders give the classes: about.csv");
         assertThat(classes("data.label-column=camera")).containsExactly("x", "y", "x");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "file,label\n1.png,x\n2.png,x\n3.png,x\n4.png,y",
+                "file,target\n1.png,x\n2.png,y\n3.png,y\n4.png,x"
+            })
+    void aLabelColumnWinsOverFoldersThatGroupTheImagesOtherwise(String labels) {
+        images("ann/1.png", "ann/2.png", "bob/3.png", "eve/4.png");
+        text("labels.csv", labels);
+        assertThat(classes())
+                .isEqualTo(labels.lines().skip(1).map(row -> row.substring(6)).toList());
+    }
+
+    @Test
+    void classesMayHaveTheNamesOfSplits() {
+        images("valid/1.png", "invalid/2.png", "test_tube/3.png");
+        assertThat(classes()).containsExactly("valid", "invalid", "test_tube");
     }
 
     @Test

@@ -70,7 +70,7 @@ public final class Keys {
             .free();
     public static final Key<AgentPlacement> PLACEMENT = choice("placement", AgentPlacement.AUTO)
             .text(
-                    "Where agents compute; it does not change the result. packed: all in one JVM (the driver in local mode, otherwise one executor task). spread: one task per agent, which sends its parameters to the driver. sharded: the parameters stay on the executors, in slices. auto packs in local mode and for small runs of a batch, and shards on a cluster if the driver has too little memory.")
+                    "Where agents compute; it does not change the result. packed: all in one JVM (the driver in local mode, otherwise one executor task). spread: one task per agent, which sends its parameters to the driver. sharded: the parameters stay on the executors, in slices. auto packs in local mode and for small runs of a batch that do not read a table, and shards on a cluster if the driver has too little memory.")
             .free();
 
     public static final Key<Shuffle> SHUFFLE = choice("shuffle", Shuffle.AUTO)
@@ -344,7 +344,7 @@ public final class Keys {
 
     public static final Key<ModelPreset> MODEL_PRESET = choice("model.preset", ModelPreset.MLP)
             .text(
-                    "Network to train. The preset table is the one for tables; it chooses the training settings that are not given from the data (docs/tables.md). The value file, the default once model.file is given, takes the network from there.");
+                    "Network to train. The preset table is the one for tables; from the data, it chooses every training setting that you do not give (docs/tables.md). The value file, the default once model.file is given, takes the network from there.");
     public static final Key<Optional<String>> MODEL_FILE = optionalKey("model.file", path())
             .text(
                     "Your own network: a Deeplearning4j MultiLayerConfiguration as JSON or, with model.backend = torch, a TorchScript file.")
@@ -466,7 +466,7 @@ public final class Keys {
             .onlyWith(DATA_FORMAT, DataFormat.TABLE);
     public static final Key<Boolean> DATA_STANDARDIZE = key("data.standardize", flag(), true)
             .text(
-                    "Whether numeric columns are scaled to mean 0 and deviation 1; false passes them on as they are, as token ids need. The preset table always scales; table only.")
+                    "Whether numeric columns are scaled to mean 0 and standard deviation 1; false passes them on as they are, as token ids need. The preset table always scales; table only.")
             .onlyWith(DATA_FORMAT, DataFormat.TABLE)
             .where(MODEL_PRESET, preset -> preset != ModelPreset.TABLE && preset != ModelPreset.PYTHON);
     public static final Key<ClassWeights> DATA_CLASS_WEIGHTS = choice("data.class-weights", ClassWeights.NONE)
@@ -512,7 +512,7 @@ public final class Keys {
     public static final Key<Optional<Integer>> DATA_CLASSES = optionalKey("data.classes", integerAtLeast(2))
             .unit("classes")
             .text(
-                    "Number of classes. Labels are names or count from 0 or 1. The default is the number of distinct labels, or 10 for idx.")
+                    "Number of classes, for labels that count from 0 or 1. The default is the number of distinct labels, and at least 10 for idx.")
             .onlyWith(
                     DATA_FORMAT,
                     DataFormat.AUTO,

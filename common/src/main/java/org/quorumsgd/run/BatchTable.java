@@ -104,12 +104,13 @@ public final class BatchTable {
         columns.longs("steps", "local steps completed by each agent");
         columns.doubles("epochs", "passes over the training split");
         columns.doubles("train_loss", "mean of the agents' minibatch losses in the last logged round");
-        columns.doubles("validation_loss", "loss of the quorum model on the validation split");
+        columns.doubles("validation_loss", "loss of the delivered model on the validation split");
         columns.doubles(
                 "validation_error",
-                "misclassified fraction of the validation split, quorum model; 1 - R2 for regression");
-        columns.doubles("test_loss", "loss of the quorum model on the test split");
-        columns.doubles("test_error", "misclassified fraction of the test split, quorum model; 1 - R2 for regression");
+                "misclassified fraction of the validation split, delivered model; 1 - R2 for regression");
+        columns.doubles("test_loss", "loss of the delivered model on the test split");
+        columns.doubles(
+                "test_error", "misclassified fraction of the test split, delivered model; 1 - R2 for regression");
         columns.doubles("spread", "(1/p) sum_i |x^i - xbar|^2 at the end");
         columns.doubles("images_per_second", "1/s", "training examples of all agents per second of the rounds");
         columns.doubles("overhead_fraction", "share of the rounds' wall time outside the slowest agent's compute");

@@ -120,7 +120,7 @@ public record ChosenPlacement(Place place, String reason, boolean possible) impl
             return "the vectors of several groups cannot be sharded; set groups = 1";
         }
         if (configuration.value(Keys.DEADLINE_ACTION) == DeadlineAction.SPECULATE) {
-            return Keys.DEADLINE_ACTION.name() + " = speculate gives up executors, and their slices with them";
+            return Keys.DEADLINE_ACTION.name() + " = speculate abandons late executors, which would lose their slices";
         }
         return configuration.value(Keys.CLOCK) != ClockName.NONE
                 ? "asynchronous agents commit to the driver"

@@ -106,6 +106,19 @@ def test_one_uncoupled_agent_follows_a_plain_loop(rows, tmp_path):
     torch.testing.assert_close(actual, expected, rtol=1e-4, atol=1e-4)
 
 
+def test_copies_of_a_row_are_spread_over_the_splits(spark):
+    clicks = spark.sql("select int(id % 3) ad, int(id % 7 < id % 3) clicked from range(4200)")
+
+    def loss(model, batch):
+        return nn.functional.binary_cross_entropy_with_logits(model(batch["ad"])[:, 0], batch["clicked"].float())
+
+    settings = {"agents": 1, "batch_size": 512, "rounds": 8, "learning_rate": 0.1, "validation_fraction": 0.4}
+    fitted = QuorumTorch(model=lambda: nn.Embedding(3, 1), loss=loss, **settings).fit(clicks)
+
+    assert fitted.module().weight.sigmoid()[:, 0].tolist() == pytest.approx([0, 1 / 7, 2 / 7], abs=0.05)
+    assert fitted.metrics["validation_loss"] == pytest.approx(0.34, abs=0.04)
+
+
 def test_wrong_parameters_are_reported_before_any_worker_starts(spark, rows):
     with pytest.raises(InvalidInputError, match=r"^Invalid loss: NoneType \(expected a function\)$"):
         QuorumTorch(model=nn.Identity).fit(rows)

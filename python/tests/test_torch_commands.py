@@ -2,6 +2,7 @@
 
 import json
 import os
+import re
 import shutil
 import subprocess
 import sys
@@ -9,6 +10,7 @@ import sys
 import pandas as pd
 import pyspark
 import pytest
+from conftest import ROOT
 from sklearn.datasets import load_digits
 from torch_models import digits
 
@@ -109,6 +111,23 @@ def test_a_batch_sweeps_the_learning_rate_of_the_models_optimiser(home, undistur
 
     results = [path.read_bytes() for path in home.glob("runs/sweep/**/model.safetensors")]
     assert sorted(result == undisturbed for result in results) == [False, True]
+
+
+def test_every_algorithm_trains_a_module(home):
+    examples = {}
+    for file in sorted((ROOT / "conf" / "algorithms").glob("*.conf"), key=lambda file: -len(file.name)):
+        if (algorithm := re.search(r"(?m)^algorithm = (\S+)", file.read_text())) and file.stem != "papa":
+            examples[algorithm[1]] = file
+    files = [shutil.copy(file, home) for file in examples.values()]
+    shared = (ROOT / "conf" / "algorithms" / "digits.inc").read_text()
+    module = 'model.python = "digits.py:awkward", python.arguments = ["own_optimizer=false"], data.path = digits.parquet'
+    (home / "digits.inc").write_text(re.sub(r"(?m)^(model|data).*", "", shared) + module)
+
+    quorum(home, "batch", *files, "--set", "agents=2", "--set", "epochs=3", "--run-id", "algorithms")
+
+    runs = pd.read_csv(home / "runs/algorithms/batch.csv", index_col="run")
+    assert len(runs) == len(examples) > 12
+    assert runs.test_error[~(runs.test_error < 0.3)].to_dict() == {}
 
 
 def test_a_missing_python_is_reported_in_one_line(home):

@@ -10,7 +10,7 @@ import torch
 from torch import nn
 from torch_models import digits
 
-from quorumsgd.torch import pickling, predictions, trial
+from quorumsgd.torch import live_classes, pickling, predictions, trial
 from quorumsgd.torch.definition import Definition, require_layout
 from quorumsgd.torch.optimizer import Stepper
 from quorumsgd.torch.rejection import RejectedError
@@ -87,6 +87,43 @@ def test_parameters_outside_the_optimiser_count_as_frozen():
     _, findings = tried(optimizer=lambda model: torch.optim.SGD(model.output.parameters(), 0.1))
 
     assert [tensor["name"] for tensor in findings["layout"]["parameters"]] == ["output.weight", "output.bias"]
+
+
+def test_a_frozen_part_in_evaluation_mode_stays_in_it():
+    def model():
+        frozen = nn.Sequential(nn.BatchNorm1d(64), nn.Dropout()).requires_grad_(False)
+        return nn.Sequential(frozen, nn.Sequential(nn.Linear(64, 10), nn.Dropout())).eval()
+
+    network, _ = tried(model=model, optimizer=None)
+    network.load(Flat(torch.zeros(650)), Flat(torch.zeros(129)), training=True)
+
+    assert [[layer.training for layer in part] for part in network.module] == [[False, False], [True, True]]
+
+
+def test_only_a_loss_that_reads_the_label_makes_a_classifier_and_predict_need_not_have_it():
+    def predict(model, rows):
+        return model(*(values for name, values in rows.items() if name != "label"))
+
+    def reconstruction(model, rows):
+        return nn.functional.mse_loss(model(rows["pixels"]), rows["pixels"])
+
+    layout = tried(model=lambda: nn.Linear(64, 64), loss=reconstruction, predict=predict, optimizer=None)[1]["layout"]
+
+    assert (layout["label"], layout["inputs"]) == (None, ["pixels"])
+    assert tried(predict=lambda model, rows: rows["label"])[1]["layout"]["inputs"] == ["label"]
+
+
+def test_a_class_of_a_notebook_sees_later_changes_of_its_globals_after_its_pickle_was_loaded():
+    notebook = {"__name__": "__main__", "WIDTH": 1}
+    exec("class Net:\n    def __init__(self):\n        self.width = WIDTH", notebook)
+    code = pickling.dumps(notebook["Net"])
+    notebook["WIDTH"] = 2
+
+    with live_classes.restored():
+        trained = pickle.loads(code)()
+
+    assert isinstance(trained, notebook["Net"])
+    assert (trained.width, notebook["Net"]().width) == (1, 2)
 
 
 def test_a_model_whose_frozen_values_differ_is_rejected():
@@ -172,3 +209,6 @@ def test_predictions_become_columns():
     assert predictions.to_arrow(result, 2, None).to_pylist()[1] == {"scores": [[1, 1, 1]], "name": "b", "ids": [5]}
     with pytest.raises(RejectedError, match="3 entries for 2 rows"):
         predictions.to_arrow(torch.ones(3), 2, None)
+    with pytest.raises(RejectedError, match="Invalid type of prediction: unknown"):
+        predictions.to_arrow([[], []], 2, None)
+    assert predictions.to_arrow(pa.array([[]], pa.list_(pa.string())), 1, None)[0].type == pa.list_(pa.string())

@@ -17,7 +17,7 @@ from quorumsgd._keys import KEYS
 from quorumsgd.errors import ParameterError
 from quorumsgd.params import declare, with_aliases
 from quorumsgd.progress import follow
-from quorumsgd.torch import pickling
+from quorumsgd.torch import live_classes, pickling
 from quorumsgd.torch.model import QuorumTorchModel
 from quorumsgd.torch.stage import TorchStage, calling
 
@@ -164,6 +164,7 @@ class QuorumTorch(TorchStage, Estimator[QuorumTorchModel], HasInputCols, HasLabe
 
     @classmethod
     def _restored(cls, path: str, params: dict[str, Any]) -> QuorumTorch:
-        for name in params.keys() & _FUNCTIONS:
-            params[name] = pickle.loads(base64.b64decode(params[name]))
+        with live_classes.restored():
+            for name in params.keys() & _FUNCTIONS:
+                params[name] = pickle.loads(base64.b64decode(params[name]))
         return cls().setParams(**params)

@@ -40,7 +40,14 @@ class Network:
             if name in persistent and name not in changing
         }
         self._bound: Flat | None = None
-        self.module.train()
+        # A frozen part that model() has put in evaluation mode stays in it, with its batch statistics.
+        self._evaluating = [part for part in self.module.modules() if not part.training and _is_frozen(part)]
+        self._train(True)
+
+    def _train(self, training: bool) -> None:
+        self.module.train(training)
+        for part in self._evaluating:
+            part.eval()
 
     def _place(self, name: str) -> tuple[torch.nn.Module, str]:
         """Returns where a buffer is looked up at every use, because an assignment replaces its tensor."""
@@ -63,7 +70,7 @@ class Network:
             buffer = getattr(*place).detach()
             buffer.copy_(view if buffer.is_floating_point() else view.round())
         if self.module.training != training:
-            self.module.train(training)
+            self._train(training)
 
     def gradient(self, rows: Rows, key: int, parameters: Flat, buffers: Flat, gradient: Flat) -> float:
         """Returns the loss, writes its gradient, and moves the buffers on."""
@@ -137,6 +144,10 @@ class Network:
     def predict(self, rows: Rows) -> Any:
         assert self.definition.predict is not None
         return self.definition.predict(self.module, rows)
+
+
+def _is_frozen(module: torch.nn.Module) -> bool:
+    return {parameter.requires_grad for parameter in module.parameters()} == {False}
 
 
 def changed_parameter(name: str) -> RejectedError:

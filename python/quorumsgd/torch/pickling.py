@@ -8,6 +8,8 @@ from typing import Any
 
 from pyspark.cloudpickle import CloudPickler  # type: ignore[attr-defined]
 
+from quorumsgd.torch import live_classes
+
 
 class _Pickler(CloudPickler):
     def reducer_override(self, obj: Any) -> Any:
@@ -15,7 +17,10 @@ class _Pickler(CloudPickler):
         # save. It tries as soon as a function uses `torch` and, anywhere, a name such as `classes`.
         if isinstance(obj, ModuleType) and type(obj) is not ModuleType and sys.modules.get(obj.__name__) is obj:
             return importlib.import_module, (obj.__name__,)
-        return super().reducer_override(obj)  # type: ignore[no-untyped-call]
+        reduced = super().reducer_override(obj)  # type: ignore[no-untyped-call]
+        if isinstance(obj, type) and reduced is not NotImplemented:
+            live_classes.pickled.add(obj)
+        return reduced
 
 
 def dumps(value: object) -> bytes:

@@ -19,16 +19,28 @@ def to_arrow(result: Any, rows: int, schema: pa.Schema | None) -> pa.RecordBatch
         raise RejectedError("columns of predict", ", ".join(named), f"{', '.join(schema.names)}, as in training")
     columns = []
     for name, values in named.items():
-        if not isinstance(values, torch.Tensor | np.ndarray | list | tuple):
+        if not isinstance(values, torch.Tensor | np.ndarray | pa.Array | list | tuple):
             raise RejectedError("result of predict", type(values).__name__, _EXPECTED)
         count = len(values) if getattr(values, "ndim", 1) else 0
         if count != rows:
             raise RejectedError("result of predict", f"{count} entries for {rows} rows", _EXPECTED)
         columns.append(_column(values, None if schema is None else schema.field(name).type))
+        if _lacks_type(columns[-1].type):
+            raise RejectedError(
+                f"type of {name}",
+                "unknown, because the untrained model predicts only None or empty lists",
+                "predict to return pyarrow.array(values, type) then",
+            )
     return pa.RecordBatch.from_arrays(columns, list(named))
 
 
+def _lacks_type(kind: pa.DataType) -> bool:
+    return bool(pa.types.is_null(kind)) or any(_lacks_type(kind.field(i).type) for i in range(kind.num_fields))
+
+
 def _column(values: Any, kind: pa.DataType | None) -> pa.Array:
+    if isinstance(values, pa.Array):
+        return values if kind is None else values.cast(kind)
     values = _plain(values)
     if isinstance(values, list):
         return pa.array([item.tolist() if isinstance(item, np.ndarray) else item for item in map(_plain, values)], kind)

@@ -9,6 +9,7 @@ from pathlib import Path
 import numpy as np
 import torch
 
+from quorumsgd.torch import live_classes
 from quorumsgd.torch.definition import Definition, require_layout, tensors
 from quorumsgd.torch.rejection import RejectedError
 
@@ -32,7 +33,8 @@ def restore(read: Callable[[str], bytes]) -> torch.nn.Module:
     content = read("model.pkl") if code.endswith(".pkl") else read("model.py") if ".py:" in code else b""
     generators = random.getstate(), np.random.get_state(), torch.get_rng_state()
     try:
-        module = Definition.build(code, content, saved["arguments"], saved["layout"]["seed"]).module
+        with live_classes.restored():
+            module = Definition.build(code, content, saved["arguments"], saved["layout"]["seed"]).module
     finally:
         random.setstate(generators[0])
         np.random.set_state(generators[1])

@@ -173,8 +173,17 @@ def _predicted(network: Network, batch: pa.RecordBatch, label: str) -> tuple[lis
         return [], None
     rows = Rows(batch, network.device)
     scores, classes = network.predict(rows), rows.get(label)
+    inputs = set(rows._required)
+    if label in inputs:  # rows.items() and **rows read the label without needing it
+        with suppress(Exception):
+            network.predict(Rows(batch.select([name for name in rows if name != label]), network.device))
+            inputs.remove(label)
+    of_loss = Rows(batch, network.device)
+    with torch.no_grad():
+        network.definition.loss(network.module, of_loss)
     classifies = (
-        isinstance(scores, Tensor)
+        label in of_loss._converted
+        and isinstance(scores, Tensor)
         and scores.dtype in (torch.float32, torch.float16, torch.bfloat16)
         and scores.ndim == 2
         and isinstance(classes, Tensor)
@@ -182,7 +191,7 @@ def _predicted(network: Network, batch: pa.RecordBatch, label: str) -> tuple[lis
         and classes.dtype == torch.int64
         and scores.shape[1] > max(1, int(classes.max()))
     )
-    return sorted(rows._required), label if classifies else None
+    return sorted(inputs), label if classifies else None
 
 
 def _same_bits(one: Tensor, other: Tensor) -> bool:

@@ -29,7 +29,8 @@ final class CrossChecks {
             CrossChecks::messagesAreOfAllPositionsAndNothingElse,
             CrossChecks::judgingNeedsValidationData,
             look -> look.refuse(
-                    look.value(Keys.LEARNING_RATE_FLOOR) > look.value(Keys.LEARNING_RATE_INITIAL),
+                    look.value(Keys.LEARNING_RATE_FLOOR) > look.value(Keys.LEARNING_RATE_INITIAL)
+                            && look.value(Keys.MODEL_PYTHON).isEmpty(), // whose rate is known only after its trial
                     Keys.LEARNING_RATE_FLOOR,
                     "at most learning-rate.initial = " + look.value(Keys.LEARNING_RATE_INITIAL)),
             look -> look.refuse(

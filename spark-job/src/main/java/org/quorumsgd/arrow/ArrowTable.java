@@ -20,6 +20,7 @@ import org.quorumsgd.reading.TaskErrors;
 public final class ArrowTable {
     private final Configuration configuration;
     private final TableOpener opener;
+    private final boolean numbered;
     private final KeyedRows rows;
     private final RowCounts counts;
 
@@ -31,15 +32,24 @@ public final class ArrowTable {
     public ArrowTable(SparkSession session, Configuration configuration, Optional<TableReading> known) {
         this.configuration = configuration;
         this.opener = new TableOpener(configuration, known);
-        this.rows = KeyedRows.open(session, opener, configuration);
-        this.counts = TaskErrors.unwrapped(() -> rows.keyed()
+        KeyedRows byValues = KeyedRows.open(session, opener, configuration, false);
+        RowCounts first = count(byValues);
+        // If most rows are copies, a split by values alone would keep whole combinations of features and label from
+        // training.
+        this.numbered = first.isMostlyCopies();
+        this.rows = numbered ? KeyedRows.open(session, opener, configuration, true) : byValues;
+        this.counts = numbered ? count(rows) : first;
+        if (trainingRows() == 0) {
+            throw InvalidInputException.of("Invalid number of training rows: 0 (expected at least 1)");
+        }
+    }
+
+    private static RowCounts count(KeyedRows rows) {
+        return TaskErrors.unwrapped(() -> rows.keyed()
                 .queryExecution()
                 .toRdd()
                 .toJavaRDD()
                 .aggregate(new RowCounts(), RowCounts::add, RowCounts::plus));
-        if (trainingRows() == 0) {
-            throw InvalidInputException.of("Invalid number of training rows: 0 (expected at least 1)");
-        }
     }
 
     public StructType schema() {
@@ -104,7 +114,7 @@ public final class ArrowTable {
      */
     public ArrowPartitions partition(SparkSession session, int agents, HadoopFiles files, String directory) {
         boolean stopped = rows.keyed().sparkSession().sparkContext().isStopped();
-        Dataset<Row> keyed = (stopped ? KeyedRows.open(session, opener, configuration) : rows).keyed();
+        Dataset<Row> keyed = (stopped ? KeyedRows.open(session, opener, configuration, numbered) : rows).keyed();
         StructType schema = schema();
         List<ArrowPartition> partitions = TaskErrors.unwrapped(() -> keyed.repartition(agents, keyed.col("hash"))
                 .sortWithinPartitions("hash", "split", "values")

@@ -14,10 +14,13 @@ import org.apache.spark.sql.catalyst.expressions.GenericInternalRow;
 import org.apache.spark.sql.catalyst.expressions.UnsafeProjection;
 import org.apache.spark.sql.catalyst.expressions.UnsafeRow;
 import org.apache.spark.sql.catalyst.expressions.XXH64;
+import org.apache.spark.sql.expressions.Window;
 import org.apache.spark.sql.functions;
+import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructType;
 import org.apache.spark.unsafe.Platform;
+import org.apache.spark.unsafe.types.UTF8String;
 import org.quorumsgd.compat.SparkLine;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
@@ -43,12 +46,20 @@ record KeyedRows(StructType schema, Dataset<Row> keyed) {
     static final int SPLITS = 3;
 
     private static final List<String> FOR_VALIDATION = List.of("validation", "valid", "val", "dev");
-    private static final StructType KEYED = new StructType()
-            .add("hash", DataTypes.LongType)
-            .add("split", DataTypes.IntegerType)
-            .add("values", DataTypes.BinaryType);
+    private static final StructType KEYED = withSplit(DataTypes.IntegerType);
 
-    static KeyedRows open(SparkSession session, TableOpener opener, Configuration configuration) {
+    /** The same with the text that the table gives as the split. */
+    private static final StructType HASHED = withSplit(DataTypes.StringType);
+
+    private static StructType withSplit(DataType type) {
+        return new StructType()
+                .add("hash", DataTypes.LongType)
+                .add("split", type)
+                .add("values", DataTypes.BinaryType);
+    }
+
+    /** @param numbered whether the copies of a row get different hashes, which takes a shuffle */
+    static KeyedRows open(SparkSession session, TableOpener opener, Configuration configuration, boolean numbered) {
         Dataset<Row> table = opener.open(session);
         Optional<Dataset<Row>> test = opener.openTest(session);
         List<String> names = ArrowColumns.selected(table.schema(), configuration);
@@ -70,8 +81,20 @@ record KeyedRows(StructType schema, Dataset<Row> keyed) {
                 schema,
                 configuration.value(Keys.DATA_TEST_FRACTION),
                 namesValidation ? 0 : configuration.value(Keys.DATA_VALIDATION_FRACTION));
-        JavaRDD<InternalRow> keyed = rows.queryExecution().toRdd().toJavaRDD().mapPartitions(keying::apply);
+        JavaRDD<InternalRow> hashed = rows.queryExecution().toRdd().toJavaRDD().mapPartitions(keying::hashed);
+        JavaRDD<InternalRow> keyed =
+                (numbered ? numbered(SparkLine.table(session, hashed.rdd(), HASHED)) : hashed).map(keying::keyed);
         return new KeyedRows(schema, SparkLine.table(session, keyed.rdd(), KEYED));
+    }
+
+    /** Mixes the number of each copy into its hash. Copies are alike, so their order cannot matter. */
+    private static JavaRDD<InternalRow> numbered(Dataset<Row> hashed) {
+        Column copy =
+                functions.row_number().over(Window.partitionBy("hash", "split").orderBy("values"));
+        return hashed.withColumn("hash", functions.xxhash64(hashed.col("hash"), copy))
+                .queryExecution()
+                .toRdd()
+                .toJavaRDD();
     }
 
     static UnsafeRow values(byte[] bytes, StructType schema) {
@@ -86,7 +109,7 @@ record KeyedRows(StructType schema, Dataset<Row> keyed) {
     }
 
     private record Keying(StructType schema, double testFraction, double validationFraction) implements Serializable {
-        Iterator<InternalRow> apply(Iterator<InternalRow> rows) {
+        Iterator<InternalRow> hashed(Iterator<InternalRow> rows) {
             UnsafeProjection unsafe = UnsafeProjection.create(schema);
             return new Iterator<>() {
                 @Override
@@ -100,11 +123,18 @@ record KeyedRows(StructType schema, Dataset<Row> keyed) {
                     byte[] values =
                             unsafe.apply(row.getStruct(0, schema.size())).copy().getBytes();
                     long hash = XXH64.hashUnsafeBytes(values, Platform.BYTE_ARRAY_OFFSET, values.length, 0);
-                    String said =
-                            row.isNullAt(1) ? "null" : row.getUTF8String(1).toString();
-                    return new GenericInternalRow(new Object[] {hash, split(said, hash), values});
+                    UTF8String said = row.isNullAt(1)
+                            ? UTF8String.fromString("null")
+                            : row.getUTF8String(1).clone();
+                    return new GenericInternalRow(new Object[] {hash, said, values});
                 }
             };
+        }
+
+        InternalRow keyed(InternalRow hashed) {
+            long hash = hashed.getLong(HASH);
+            int split = split(hashed.getUTF8String(SPLIT).toString(), hash);
+            return new GenericInternalRow(new Object[] {hash, split, hashed.getBinary(VALUES)});
         }
 
         private int split(String said, long hash) {

@@ -19,7 +19,7 @@ public final class SparkDefaults {
      * system and gives them back, which then clears every page again. It is told to keep them; bin/quorum says the same to the driver.
      * Threads have their memory in heaps of 64 MiB, of which an empty one goes back unless the pad is as large.
      */
-    private static final Map<String, String> KEEPS_MEMORY = Map.of(
+    public static final Map<String, String> KEEPS_MEMORY = Map.of(
             "MALLOC_MMAP_THRESHOLD_",
             "33554432",
             "MALLOC_TRIM_THRESHOLD_",

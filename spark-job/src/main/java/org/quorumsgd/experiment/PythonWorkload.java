@@ -99,6 +99,10 @@ record PythonWorkload(
             problems.invalid(
                     configuration, Keys.OPTIMISER_NAME, "another one, because the model provides no optimizer");
         }
+        double rate = configuration.value(Keys.LEARNING_RATE_INITIAL);
+        if (configuration.value(Keys.LEARNING_RATE_FLOOR) > rate) {
+            problems.invalid(configuration, Keys.LEARNING_RATE_FLOOR, "at most learning-rate.initial = " + rate);
+        }
         if (table.validationRows() == 0 && Rules.judgesAgents(configuration)) {
             problems.invalid(
                     configuration,

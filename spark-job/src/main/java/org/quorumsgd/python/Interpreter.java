@@ -21,6 +21,7 @@ import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.engine.AssignedGpu;
+import org.quorumsgd.engine.SparkDefaults;
 
 /**
  * How executors start Python. As in pyspark, the driver chooses the executable and the executors resolve it.
@@ -92,6 +93,7 @@ public record Interpreter(
         variables.put("QUORUM_DEVICE", !device.equals("auto") ? device : gpu.isEmpty() ? "cpu" : "cuda");
         Stream.of("OMP_NUM_THREADS", "MKL_NUM_THREADS", "OPENBLAS_NUM_THREADS")
                 .forEach(name -> variables.put(name, Integer.toString(threads)));
+        SparkDefaults.KEEPS_MEMORY.forEach(variables::putIfAbsent);
         variables.put("PYTHONHASHSEED", "0");
         variables.put("PYTHONUNBUFFERED", "1");
         variables.putIfAbsent("CUBLAS_WORKSPACE_CONFIG", ":4096:8");

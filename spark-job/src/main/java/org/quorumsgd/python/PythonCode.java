@@ -1,5 +1,6 @@
 package org.quorumsgd.python;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.Serializable;
@@ -33,14 +34,20 @@ public record PythonCode(String reference, byte[] content, List<String> argument
             return new PythonCode(given, new byte[0], arguments);
         }
         try {
-            Path path = new Path(Objects.requireNonNullElse(file.group(1), given));
+            String name = Objects.requireNonNullElse(file.group(1), given);
+            // Like a configuration, a source file is looked for on the driver's disk first. That is where --files puts
+            // it.
+            Path path = file.group(1) != null && new File(name).isFile()
+                    ? new Path(new File(name).toURI())
+                    : new Path(name);
             try (InputStream in = path.getFileSystem(hadoop).open(path)) {
                 return new PythonCode(
                         path.getName() + Objects.requireNonNullElse(file.group(2), ""), in.readAllBytes(), arguments);
             }
         } catch (IOException | IllegalArgumentException e) {
             throw InvalidInputException.of("Invalid " + Keys.MODEL_PYTHON.name() + ": " + given
-                    + " (expected a file that can be read; " + e.getMessage() + ")");
+                    + " (expected a file that the driver can read, which in cluster mode --files provides; "
+                    + e.getMessage() + ")");
         }
     }
 

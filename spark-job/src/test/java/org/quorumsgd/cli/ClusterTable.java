@@ -44,8 +44,13 @@ public record ClusterTable(Path directory) {
 
     /** Asserts that a run and its scores are those of the same commands in local mode. */
     public void assertSameAsLocal(String model, RunFiles run, Path scores) throws IOException {
-        String table = write(directory.resolve("customers.csv")).toString();
-        Path file = Files.writeString(directory.resolve("local.conf"), configuration(table, model));
+        assertSameAs(configuration(write(directory.resolve("customers.csv")).toString(), model), run, scores);
+    }
+
+    /** Does the same for any configuration that trains on {@code customers.csv} of this directory. */
+    void assertSameAs(String configuration, RunFiles run, Path scores) throws IOException {
+        String table = directory.resolve("customers.csv").toString();
+        Path file = Files.writeString(directory.resolve("local.conf"), configuration);
         Path local = directory.resolve("run");
         Path localScores = directory.resolve("scores");
         succeed(List.of("train", file.toString(), "--out", directory.toString(), "--run-id", "run"));

@@ -127,6 +127,41 @@ final class YarnIT {
                         cluster.copyOf("/scores").directory());
     }
 
+    /** Python comes from an archive, whose relative path only the containers can resolve. The model's file comes by --files. */
+    @Tag("long")
+    @Test
+    void clusterModeTrainsAPyTorchModelAndScoresItAsLocalModeDoes() throws IOException {
+        cluster.put(ClusterTable.write(directory.resolve("module/customers.csv")), "/module/customers.csv");
+        String table = cluster.uri("/module/customers.csv");
+        Path configuration = write("module/run.conf", ClusterModule.configuration(table, "churn.py:parts"));
+        Path python =
+                write("environment/bin/python", "#!/bin/sh\nexec " + ClusterModule.python(directory) + " \"$@\"\n");
+        Files.setPosixFilePermissions(python, PosixFilePermissions.fromString("rwxr-xr-x"));
+        Path archive = directory.resolve("environment.tar.gz");
+        try (JobProcess tar = JobProcess.start(
+                directory, "tar", "-czf", archive.toString(), "-C", directory + "/environment", "bin")) {
+            tar.endsWith(ExitCode.DONE);
+        }
+        List<String> options = new ArrayList<>(ONE_EXECUTOR);
+        options.addAll(List.of("--archives", archive + "#environment"));
+        options.addAll(
+                List.of("--files", write("module/churn.py", ClusterModule.CODE).toString()));
+        options.addAll(List.of("--conf", "spark.pyspark.python=./environment/bin/python"));
+        options.addAll(List.of("--conf", "spark.executor.memoryOverhead=1g"));
+
+        try (JobProcess job = quorum(JobProcess.sparkOptions(), options, train(configuration.toString(), "module"))) {
+            cluster.endsWith(job, ExitCode.DONE);
+        }
+        try (JobProcess job = quorum(
+                options, ClusterTable.score(cluster.uri("/runs/module"), table, cluster.uri("/module/scores")))) {
+            cluster.endsWith(job, ExitCode.DONE);
+        }
+        new ClusterModule(directory.resolve("local-module"))
+                .assertSameAsLocal(
+                        cluster.copyOf("/runs/module"),
+                        cluster.copyOf("/module/scores").directory());
+    }
+
     @Tag("long")
     @Test
     void clusterModeChecksATableAndRejectsAWrongOneWithCode2() throws IOException {

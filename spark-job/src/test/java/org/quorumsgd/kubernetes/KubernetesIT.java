@@ -24,6 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.quorumsgd.cli.ClusterModule;
 import org.quorumsgd.cli.ClusterTable;
 import org.quorumsgd.cli.JobProcess;
 import org.quorumsgd.cli.Oracle;
@@ -110,6 +111,33 @@ final class KubernetesIT {
         }
         new ClusterTable(directory.resolve("local-table"))
                 .assertSameAsLocal(model, run("table"), volume.resolve("scores"));
+    }
+
+    @Tag("long")
+    @Test
+    void clusterModeTrainsAPyTorchModelAndScoresItAsLocalModeDoes() throws IOException {
+        Path volume = kubelet.claim("quorum-runs");
+        ClusterTable.write(volume.resolve("customers.csv"));
+        String table = "/data/quorum/runs/customers.csv";
+        configure(Map.of(
+                "module.conf",
+                ClusterModule.configuration(table, "/etc/quorum/churn.py:parts"),
+                "churn.py",
+                ClusterModule.CODE));
+        List<String> options = List.of(
+                "--conf",
+                "spark.executor.instances=1",
+                "--conf",
+                "spark.pyspark.python=" + ClusterModule.python(directory));
+
+        try (JobProcess submission = submit("module.conf", "module", options)) {
+            assertThat(submission.exitCode()).as(said(submission)).isZero();
+        }
+        List<String> score = ClusterTable.score("/data/quorum/runs/module", table, "/data/quorum/runs/scores");
+        try (JobProcess submission = submit(score, options)) {
+            assertThat(submission.exitCode()).as(said(submission)).isZero();
+        }
+        new ClusterModule(directory.resolve("local-module")).assertSameAsLocal(run("module"), volume.resolve("scores"));
     }
 
     @Tag("long")

@@ -26,7 +26,8 @@ PROCESSES, PERIOD, WARM_UP, CONTEXT, RATE = 2, 16, 32, 64, 1e-3
 
 parser = argparse.ArgumentParser(description=__doc__)
 parser.add_argument("text", type=Path, help="a text file of about 1 MB")
-parser.add_argument("--steps", type=int, default=128, help="steps of each process, a multiple of 16")
+parser.add_argument("--steps", type=int, default=384, help="steps of each process, a multiple of 32")
+parser.add_argument("--turns", type=int, default=2, help="undisturbed runs of each, in turn")
 parser.add_argument("--width", type=int, default=256)
 parser.add_argument("--batch-size", type=int, default=8, help="rows of each process in a step")
 parser.add_argument("--local", action="store_true", help="use local mode, which has no executor to kill")
@@ -78,7 +79,6 @@ def with_quorum(spark, training, validation, log):
         batch_size=options.batch_size,
         coupling_period=PERIOD,
         rounds=options.steps // PERIOD,
-        lineage_cut_every_rounds=4,
         validation_indicator_col="held",
         evaluation_every_epochs=1000,
         probe_every_epochs=0,
@@ -113,6 +113,7 @@ def measure(trainer, kill, *arguments):
         log = Path(directory)
         if kill:
             (log / "kill").touch()
+        began = time.time()
         try:
             result = trainer(*arguments, log)
         except Exception as error:
@@ -120,13 +121,14 @@ def measure(trainer, kill, *arguments):
                 raise
             reason = next((line for line in str(error).splitlines() if "aborted" in line), type(error).__name__)
             result = f"FAILED, all steps are lost: {reason[:160]}"
+        total = time.time() - began
         notes = [(int(step), float(at)) for step, at in map(str.split, (log / "steps").read_text().splitlines())]
     last = max(step for step, _ in notes) // PERIOD * PERIOD  # whole rounds, each with its exchange
     seconds = max(at for step, at in notes if step == last) - sorted(at for step, at in notes if step == WARM_UP)[1]
     rate = (last - WARM_UP) * PROCESSES * options.batch_size / seconds
     steps = sum(step >= WARM_UP for step, _ in notes) + PROCESSES * WARM_UP
     name = trainer.__name__.removeprefix("with_") + (", executor killed" if kill else "")
-    print(f"{name:29} {rate:6.1f} examples/s over {seconds:4.1f} s, {steps} steps computed, {result}", flush=True)
+    print(f"{name:29} {rate:6.1f} examples/s, {total:5.1f} s in all, {steps} steps computed, {result}", flush=True)
 
 
 def main():
@@ -143,7 +145,7 @@ def main():
         windows[128:][: PROCESSES * options.batch_size * options.steps].clone(),
     )
     print(f"{master}, {sum(each.numel() for each in LanguageModel().parameters()):,} parameters", flush=True)
-    for kill in (False,) if options.local else (False, True):
+    for kill in [False] * options.turns + [True] * (not options.local):
         for trainer in (with_quorum, with_distributor):
             measure(trainer, kill, spark, training, validation)
     spark.stop()

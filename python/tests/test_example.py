@@ -15,7 +15,8 @@ spark.stop()
 """
 
 
-def test_the_served_model_agrees_with_transform(tmp_path):
+def test_the_served_model_agrees_with_transform(tmp_path, monkeypatch):
+    monkeypatch.delenv("SPARK_SUBMIT_OPTS")  # A fit of full length needs the optimising compiler.
     notebook = nbformat.read(NOTEBOOK, as_version=4)
     notebook.cells.append(nbformat.v4.new_code_cell(CHECKS))
 

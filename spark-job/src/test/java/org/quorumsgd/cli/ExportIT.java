@@ -139,6 +139,7 @@ final class ExportIT {
         return runs;
     }
 
+    @Tag("long")
     @Test
     void noCellFailsOnRunsThatAreNotLikeOthers() throws IOException, InterruptedException {
         List<Path> runs = unusualRuns();

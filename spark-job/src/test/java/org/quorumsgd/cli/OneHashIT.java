@@ -60,7 +60,10 @@ final class OneHashIT {
             assertThat(job.out()).as(job.logs()).contains("train ends with 0");
             // Without AVX there is no fused multiply-add for vectors.
             boolean plain = options.isEmpty() || options.endsWith("UseAVX=0");
-            assertThat(job.out().contains("Java computes the network in plain loops"))
+            assertThat(
+                            job.out()
+                                    .contains(
+                                            "Java computes the network without SIMD instructions, which is slower and gives the same result"))
                     .as(job.logs())
                     .isEqualTo(plain);
         }

@@ -153,6 +153,7 @@ final class SameBitsIT {
     }
 
     /** What was right before and after the loss is right without one. */
+    @Tag("long")
     @Test
     void executorsInJvmsOfTheirOwnGiveTheBitsOfTheOracleThoughAllAreLost() throws IOException {
         assertTheLossOfAllExecutorsChangesNoBit(ASYNCHRONOUS);

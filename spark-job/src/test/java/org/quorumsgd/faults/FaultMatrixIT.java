@@ -117,6 +117,7 @@ final class FaultMatrixIT {
     }
 
     /** All agents live in it, with the loop around them: what it has done since the newest checkpoint is done anew. */
+    @Tag("long")
     @Test
     void theExecutorOfAWholeRunKilled() throws IOException {
         int rounds = 1_500;

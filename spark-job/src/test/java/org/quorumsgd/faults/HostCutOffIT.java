@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorumsgd.cli.JobProcess;
@@ -47,6 +48,7 @@ final class HostCutOffIT {
         settings = Files.writeString(directory.resolve("secure.properties"), SETTINGS);
     }
 
+    @Tag("long")
     @Test
     void aHostThatIsCutOffAndComesBackChangesNoBitAndOnlySparkListens() throws Exception {
         Path configuration = Files.writeString(directory.resolve("cut.conf"), """

@@ -15,6 +15,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorumsgd.cli.JobProcess;
@@ -28,6 +29,7 @@ final class MembershipIT {
     @TempDir
     private Path directory;
 
+    @Tag("long")
     @Test
     void aWorkerJoinsAndTheFirstLeavesUnderDynamicAllocation() throws IOException {
         Path configuration = Files.writeString(directory.resolve("membership.conf"), """

@@ -159,6 +159,7 @@ final class KubernetesIT {
         assertThat(run.summary().quorumSha256()).isEqualTo(Oracle.sha256(directory.resolve("run.conf")));
     }
 
+    @Tag("long")
     @Test
     void theWrapperEndsWithTheDriversExitCode() throws IOException {
         configure(Map.of("bad.conf", "coupling.gian = 1"));

@@ -9,12 +9,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.spark.launcher.JavaModuleOptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorumsgd.cli.JobProcess;
 import org.quorumsgd.cli.SharedClasses;
 
 final class LostExecutorIT {
+    @Tag("long")
     @Test
     void aLostExecutorsAgentComesBackWithItsMinibatchesBitForBit(@TempDir Path folder)
             throws IOException, InterruptedException {

@@ -58,7 +58,7 @@ def test_a_saved_pipeline_and_its_run_open_again(rows, trained, tmp_path):
         torch.testing.assert_close(module.state_dict(), trained.module().state_dict(), rtol=0, atol=0)
 
 
-def test_a_killed_worker_an_exception_and_a_resume_end_with_the_undisturbed_hash(rows, trained, tmp_path):
+def test_a_killed_worker_an_exception_and_a_resume_end_with_the_undisturbed_hash(rows, trained, tmp_path, capsys):
     for order in ("worker-6", "raise-30"):
         (tmp_path / order).touch()
     parts = digits.awkward(disturbances=str(tmp_path))
@@ -72,7 +72,7 @@ def test_a_killed_worker_an_exception_and_a_resume_end_with_the_undisturbed_hash
     assert 'raise ArithmeticError(f"a mistake at step {step}")' in str(failure.value)
     assert str(failure.value).endswith("ArithmeticError: a mistake at step 30")
     assert (tmp_path / "done").read_text().split()[::2] == ["worker-6", "raise-30"]
-    assert [each["after_round"] for each in json.loads(resumed.run_file("manifest.json"))["resumptions"]] == [6]
+    assert "The run night was resumed after round 6." in capsys.readouterr().out
     assert resumed.summary["quorum_sha256"] == trained.summary["quorum_sha256"]
     assert resumed.run_file("model.safetensors") == trained.run_file("model.safetensors")
 

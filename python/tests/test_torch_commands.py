@@ -116,14 +116,17 @@ def test_a_batch_sweeps_the_learning_rate_of_the_models_optimiser(home, undistur
 def test_every_algorithm_trains_a_module(home):
     examples = {}
     for file in sorted((ROOT / "conf" / "algorithms").glob("*.conf"), key=lambda file: -len(file.name)):
-        if (algorithm := re.search(r"(?m)^algorithm = (\S+)", file.read_text())) and file.stem != "papa":
+        if algorithm := re.search(r"(?m)^algorithm = (\S+)", file.read_text()):
             examples[algorithm[1]] = file
     files = [shutil.copy(file, home) for file in examples.values()]
     shared = (ROOT / "conf" / "algorithms" / "digits.inc").read_text()
-    module = 'model.python = "digits.py:awkward", python.arguments = ["own_optimizer=false"], data.path = digits.parquet'
+    module = (
+        'model.python = "digits.py:awkward", python.arguments = ["own_optimizer=false"], data.path = digits.parquet'
+    )
     (home / "digits.inc").write_text(re.sub(r"(?m)^(model|data).*", "", shared) + module)
 
-    quorum(home, "batch", *files, "--set", "agents=2", "--set", "epochs=3", "--run-id", "algorithms")
+    settings = ("agents=2", "epochs=3", "service-time.multipliers=[]")
+    quorum(home, "batch", *files, *(f"--set={each}" for each in settings), "--run-id", "algorithms")
 
     runs = pd.read_csv(home / "runs/algorithms/batch.csv", index_col="run")
     assert len(runs) == len(examples) > 12

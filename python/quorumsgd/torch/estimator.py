@@ -140,6 +140,8 @@ class QuorumTorch(TorchStage, Estimator[QuorumTorchModel], HasInputCols, HasLabe
             background = fit.start()
             follow(background, self.progress)
             fitted = QuorumTorchModel(background.model())
+        for resumption in json.loads(fitted._required_file("manifest.json")).get("resumptions", [])[-1:]:
+            print(f"The run {self._given('resume')} was resumed after round {resumption['after_round']}.")
         fitted._resetUid(self.uid)
         return fitted.setParams(predictionCol=self._given("predictionCol"))
 

@@ -62,7 +62,8 @@ record ComparisonReport(
                 .findFirst()
                 .orElse(null);
         Endings endings = Endings.of(runs.stream().map(RunCurves::facts).toList(), batch);
-        Verdict verdict = Verdict.of(ranked, baseline, rankedBy, endings, commands);
+        Verdict verdict =
+                Verdict.of(ranked, baseline, rankedBy, endings, commands).withValidation(ranked);
         return new ComparisonReport(title, ranked, rankedBy, baseline, endings, verdict, null);
     }
 

@@ -160,7 +160,7 @@ const DeliveredModel = (() => {
     return figure('importance', 'Permutation importance', `increase in ${measured.metric}`, bars(columns.slice(0, columns.length - rest.length)),
       rest.length ? el('details', null, el('summary', null, `${rest.length} more columns`), bars(rest)) : null,
       footnote(`Each column was shuffled in turn among ${count(measured.examples)} examples`
-        + `${measured.members < members ? `, using ${measured.members} of the ${members} networks` : ''}. The lines show one standard error.`));
+        + `${measured.members < members ? `, using ${measured.members} of the ${members} networks to save time` : ''}. The lines show one standard error.`));
   }
 
   function sentences({delivered, epochs}, evaluation) {

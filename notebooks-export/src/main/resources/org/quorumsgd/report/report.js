@@ -57,7 +57,7 @@ const Report = (() => {
       runs: async () => ({runs: [data]}),
       run: async (id, query) => part(query),
       state: stateOf,
-      links: {run: () => null, runs: () => null, comparison: () => null, of: each => [['Kept rounds as CSV', rounds, each.id + '-rounds.csv']]},
+      links: {run: () => null, runs: () => null, comparison: () => null, of: each => [['Plotted rounds as CSV', rounds, each.id + '-rounds.csv']]},
     });
     const rows = document.getElementById('quorum-rows');
     if (data.theory.length) rows.before(theory());

@@ -86,6 +86,16 @@ class ComparisonReportTest {
     }
 
     @Test
+    void theVerdictSaysIfTheValidationLossPrefersAnotherSetting() throws IOException {
+        Path batch = directory.resolve("lucky");
+        MadeUpRun.of("a", 1, 0.1).named("overfitted").write(batch.resolve("a"));
+        MadeUpRun.of("b", 1, 0.2).write(batch.resolve("b"));
+
+        assertThat(data(html(batch)).at("/verdict").toString())
+                .containsPattern("a is best.*The validation loss prefers .*b \\(0.510 against 0.910\\)");
+    }
+
+    @Test
     void exactTiesShareARankAndOneSeedSaysNothingOfChance() throws IOException {
         Path batch = directory.resolve("tied");
         for (String algorithm : List.of("a", "b", "c")) {

@@ -92,7 +92,8 @@ record MadeUpRun(
                 roundsTable.append(RoundsTable.SCHEMA
                         .row()
                         .set(RoundsTable.ROUND, rounds + 1L)
-                        .set(RoundsTable.TEST_ERROR, testError));
+                        .set(RoundsTable.TEST_ERROR, testError)
+                        .set(RoundsTable.VALIDATION_LOSS, name.equals("overfitted") ? 0.91 : 0.51));
             }
         }
         if (clock != ClockName.NONE) {

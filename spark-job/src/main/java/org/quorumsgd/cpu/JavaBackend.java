@@ -25,8 +25,8 @@ public record JavaBackend(double l2) implements NetworkBackend {
     @Override
     public String enable() {
         return Kernels.fastest() instanceof PlainKernels
-                ? "Java computes the network in plain loops"
-                : "Java computes the network in the processor's vectors";
+                ? "Java computes the network without SIMD instructions, which is slower and gives the same result"
+                : "Java computes the network with SIMD instructions";
     }
 
     @Override

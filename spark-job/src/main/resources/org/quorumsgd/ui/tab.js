@@ -39,7 +39,7 @@
       job: job => `${root}/jobs/job/?id=${job}`,
       of: run => [
         ['All runs', `${root}/quorum/`],
-        ['Kept rounds as CSV', `${root}/quorum-data/rounds.csv?id=${encodeURIComponent(run.id)}`],
+        ['Plotted rounds as CSV', `${root}/quorum-data/rounds.csv?id=${encodeURIComponent(run.id)}`],
         ['Spark’s jobs', `${root}/jobs/`],
       ],
     },

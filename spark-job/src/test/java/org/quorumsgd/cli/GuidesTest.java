@@ -49,6 +49,7 @@ final class GuidesTest {
                 customers(20).stream()
                         .map(row -> row.substring(0, row.lastIndexOf(',')))
                         .toList());
+        Files.write(work.resolve("recent.csv"), customers(40));
         follow("guide-table.md");
         assertThat(new RunFiles(work.resolve("runs/v2")).summary().testError()).isLessThan(0.2);
         assertThat(work.resolve("scores/night=2026-12-18")).isDirectoryContaining("glob:**.parquet");

@@ -14,6 +14,8 @@ import org.apache.spark.sql.catalyst.expressions.Cast;
 import org.apache.spark.sql.functions;
 import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.DataTypes;
+import org.apache.spark.sql.types.FractionalType;
+import org.apache.spark.sql.types.IntegralType;
 import org.apache.spark.sql.types.StringType;
 import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
@@ -148,13 +150,12 @@ record TableColumns(ScoreDestination to, SparkSession session, StructType schema
         if (Cast.canUpCast(field.dataType(), type.asNullable())) {
             return value.cast(type.asNullable());
         }
-        return checked(
-                field,
-                type,
-                value.isNull()
-                        .or(functions
-                                .expr(tryCast(Names.quoted(field.name()), type))
-                                .isNotNull()));
+        String cast = tryCast(Names.quoted(field.name()), type);
+        if (field.dataType() instanceof FractionalType
+                && type instanceof IntegralType) { // The cast would cut 2.5 to 2.
+            return checked(field, type, value.eqNullSafe(functions.expr(tryCast(cast, field.dataType()))));
+        }
+        return checked(field, type, value.isNull().or(functions.expr(cast).isNotNull()));
     }
 
     /** Casts the values that fit, and ends the job with an {@link InvalidInputException} at any other. */

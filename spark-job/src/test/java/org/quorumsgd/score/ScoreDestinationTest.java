@@ -75,6 +75,9 @@ final class ScoreDestinationTest {
         to("default.nights", OVERWRITE, "NIGHT=2026-12-17").write(row(4));
         to("default.nights", APPEND, "night=2026-12-18").write(spark.sql("select '5' id"));
         assertThatThrownBy(
+                        () -> to("default.nights", APPEND, "night=2026-12-18").write(spark.sql("select 2.5d id")))
+                .hasStackTraceContaining("Invalid value of column id: 2.5");
+        assertThatThrownBy(
                 () -> to("default.nights", OVERWRITE, "night=2026-12-16").write(failing(spark)));
 
         assertThat(lines(spark.table("default.nights")))

@@ -71,8 +71,8 @@ public final class AlarmRules {
      * @param spreadBound see {@link org.quorumsgd.run.Forecast}; not positive or NaN where there is none
      */
     public List<Alarm> completed(Round row, int agents, double spreadBound) {
-        if (row.value("learning_rate")
-                > learningRate) { // The spread grows with the rate, so a warm-up has no usual one.
+        // The spread grows with the rate, so a warm-up has no usual one.
+        if (row.value("learning_rate") > learningRate) {
             spread = new Typical();
         }
         learningRate = row.value("learning_rate");

@@ -11,11 +11,12 @@ import org.quorumsgd.data.ComposedText;
  *
  * @param first the number that the files give class 0: 0, or 1 where they count from 1
  * @param names of the classes, in their order; none where labels are numbers
+ * @param areNumbers whether the names spell numbers and ascend with them, so that 01, 1 and 1.0 are one class; else they ascend as texts
  */
-public record Classes(int count, int first, List<String> names) implements Serializable {
+public record Classes(int count, int first, List<String> names, boolean areNumbers) implements Serializable {
     /** Numbers from 0. */
     static Classes numbered(int count) {
-        return new Classes(count, 0, List.of());
+        return new Classes(count, 0, List.of(), false);
     }
 
     /** The class of a number; -1 where there is none. */
@@ -28,8 +29,12 @@ public record Classes(int count, int first, List<String> names) implements Seria
         if (names.isEmpty()) {
             return LabelCensus.number(label).map(this::of).orElse(-1);
         }
-        int found = Collections.binarySearch(names, ComposedText.of(label));
-        return found >= 0 ? found : names.indexOf(label); // Numbers are in another order.
+        if (areNumbers) {
+            return LabelCensus.number(label).isEmpty()
+                    ? -1
+                    : Math.max(-1, Collections.binarySearch(names, label, LabelCensus.BY_VALUE));
+        }
+        return Math.max(-1, Collections.binarySearch(names, ComposedText.of(label)));
     }
 
     /** What the files may have. */

@@ -55,7 +55,7 @@ record IdxSource(
             if (classes == null) {
                 Optional<Integer> usual =
                         Optional.of(DataSettings.USUAL_CLASSES).filter(count -> census.distinct() <= count);
-                classes = census.classes(settings.classes().or(() -> usual), problems);
+                classes = census.classes(settings.classes().or(() -> usual), settings.decoding(), problems);
             }
             census.check(classes, problems);
         }

@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import org.quorumsgd.config.Decoding;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.data.ComposedText;
@@ -16,6 +17,9 @@ import org.quorumsgd.data.io.DataProblems;
 
 /** The labels of one split, counted before any pixel is read: they say which classes there are, and what is wrong with them. */
 final class LabelCensus {
+    /** The order of labels that all spell numbers. */
+    static final Comparator<String> BY_VALUE = Comparator.comparingLong(LabelCensus::value);
+
     private static final int MOST_LABELS = 1 << 16;
     private static final Pattern NUMBER = Pattern.compile("\\s*[+-]?[0-9]{1,18}(\\.0*)?\\s*");
 
@@ -66,8 +70,9 @@ final class LabelCensus {
      * all numbers become classes in their order, and so do numbers that count from neither or are written otherwise, as 01 is.
      *
      * @param asked number of classes that the network is to have; if none, as many as there are labels without a gap
+     * @param decoding with the basic one, numbers that count from 0 or 1 lose their spelling
      */
-    Classes classes(Optional<Integer> asked, DataProblems problems) {
+    Classes classes(Optional<Integer> asked, Decoding decoding, DataProblems problems) {
         if (!firsts.keySet().stream().allMatch(label -> number(label).isPresent())) {
             return named(asked, problems);
         }
@@ -80,14 +85,10 @@ final class LabelCensus {
         boolean isOnce =
                 firsts.keySet().stream().map(LabelCensus::value).distinct().count() == firsts.size();
         boolean repeats = 2L * firsts.size() <= rows; // unlike prices or ids
-        if (asked.isEmpty() && isOnce && (isCounted ? !isPlain : repeats)) {
+        if (asked.isEmpty() && isOnce && (isCounted ? !isPlain && decoding != Decoding.BASIC : repeats)) {
             Classes named = named(asked, problems);
             return new Classes(
-                    named.count(),
-                    0,
-                    named.names().stream()
-                            .sorted(Comparator.comparingLong(LabelCensus::value))
-                            .toList());
+                    named.count(), 0, named.names().stream().sorted(BY_VALUE).toList(), true);
         }
         if (asked.isEmpty() && !isCounted) {
             problems.invalid(
@@ -96,14 +97,14 @@ final class LabelCensus {
                     "the number of classes; there are labels from " + least + " to " + most);
         }
         int count = asked.orElse((int) Math.max(2, Math.min(MOST_LABELS, most - least + 1)));
-        return new Classes(count, least >= 1 && most == count ? 1 : 0, List.of());
+        return new Classes(count, least >= 1 && most == count ? 1 : 0, List.of(), false);
     }
 
     /** The same of folders, whose names are classes even where they are numbers, unless these count from 0 or 1. */
     Classes classesOfFolders(Optional<Integer> asked, DataProblems problems) {
         boolean isCounted = IntStream.range(0, firsts.size()).allMatch(i -> firsts.containsKey(Integer.toString(i)))
                 || IntStream.rangeClosed(1, firsts.size()).allMatch(i -> firsts.containsKey(Integer.toString(i)));
-        return isCounted ? classes(asked, problems) : named(asked, problems);
+        return isCounted ? classes(asked, Decoding.VIEWER, problems) : named(asked, problems);
     }
 
     /** Returns the number of different labels. */
@@ -128,7 +129,7 @@ final class LabelCensus {
                     names.size() + ", the number of different labels in "
                             + place(names.get(0)).file());
         }
-        return new Classes(Math.max(asked.orElse(2), names.size()), 0, names);
+        return new Classes(Math.max(asked.orElse(2), names.size()), 0, names, false);
     }
 
     private Place place(String label) {

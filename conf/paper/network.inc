@@ -13,6 +13,8 @@ model {
   dropout = 0.5
   batch-norm-evaluation = batch
 }
+# Fashion-MNIST's files are in random order already.
+evaluation.order = stored
 data {
   format = idx
   path = /usr/share/datasets/fashion-mnist

@@ -128,6 +128,7 @@ class Keywords(TypedDict, total=False):
     augmentation_multipliers: list[float] | None
     evaluation_every_epochs: float | None
     evaluation_batch_size: int | None
+    evaluation_order: str | None
     evaluation_each_agent: bool | None
     selection_keep: str | None
     selection_patience: int | None
@@ -258,6 +259,7 @@ KEYS = (
     Key("data.augmentation-multipliers", "augmentation_multipliers", list[float], None, True, "A factor on crop-padding, erase and jitter for each of the p agents; [] makes all equal. Allowed: a list, each element a finite number >= 0."),
     Key("evaluation.every-epochs", "evaluation_every_epochs", float, None, True, "Time between two evaluations of the reported model. With selection.keep = best or selection.patience it decides the result, and a resumed run must keep it. Unit: epochs. Allowed: a finite number > 0."),
     Key("evaluation.batch-size", "evaluation_batch_size", int, 256, False, "Minibatch size in evaluation. Unit: examples. Allowed: a whole number >= 1 and < 2^31."),
+    Key("evaluation.order", "evaluation_order", str, "shuffled", False, "Order of the validation and test images with model.batch-norm-evaluation = batch; stored gives too high an error unless the files are in random order. A run keeps the value that it started with. Allowed: one of shuffled, stored."),
     Key("evaluation.each-agent", "evaluation_each_agent", bool, False, False, "Whether each agent's own model is also evaluated on the validation split once per epoch, for agents.csv; this costs p evaluations. Allowed: true or false."),
     Key("selection.keep", "selection_keep", str, None, True, "Model that the run delivers: the last one, or the best one, which has the lowest validation loss of all evaluations. Allowed: one of last, best."),
     Key("selection.patience", "selection_patience", int, None, False, "Early stopping: the run ends after this many evaluations in a row without a lower validation loss; null never stops early. Unit: evaluations. Allowed: null or a whole number >= 1 and < 2^31."),

@@ -577,6 +577,11 @@ public final class Keys {
             .unit("examples")
             .text("Minibatch size in evaluation.")
             .onlyWith(PROBLEM, ProblemName.IMAGES);
+    public static final Key<EvaluationOrder> EVALUATION_ORDER = choice("evaluation.order", EvaluationOrder.SHUFFLED)
+            .text(
+                    "Order of the validation and test images with model.batch-norm-evaluation = batch; stored gives too high an error unless the files are in random order. A run keeps the value that it started with.")
+            .free()
+            .onlyWith(MODEL_BATCH_NORM_EVALUATION, BatchNormEvaluation.BATCH);
     public static final Key<Boolean> EVALUATION_EACH_AGENT = key("evaluation.each-agent", flag(), false)
             .text(
                     "Whether each agent's own model is also evaluated on the validation split once per epoch, for agents.csv; this costs p evaluations.")

@@ -82,7 +82,8 @@ public record Manifest(
 
     /**
      * Returns the overrides with which the run's data are read and laid out as they were when the run began. Manifests without the key
-     * {@code data.detection}, {@code data.decoding} or {@code model.tensor-layout} come from versions that had only the basic way.
+     * {@code data.detection}, {@code data.decoding} or {@code model.tensor-layout} come from versions that had only the basic way, and
+     * those without {@code evaluation.order} from versions that had only the stored order.
      */
     public List<String> readingOverrides() {
         List<String> overrides = new ArrayList<>();
@@ -96,6 +97,11 @@ public record Manifest(
         }
         if (configuration.get("model") instanceof Map<?, ?> model && "torch".equals(model.get("backend"))) {
             overrides.add("model.tensor-layout=" + Objects.toString(model.get("tensor-layout"), "basic"));
+        }
+        if (configuration.get("model") instanceof Map<?, ?> model
+                && "batch".equals(model.get("batch-norm-evaluation"))
+                && configuration.get("evaluation") instanceof Map<?, ?> evaluation) {
+            overrides.add("evaluation.order=" + Objects.toString(evaluation.get("order"), "stored"));
         }
         return overrides;
     }

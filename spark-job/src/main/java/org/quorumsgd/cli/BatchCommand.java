@@ -19,10 +19,12 @@ import org.quorumsgd.batch.ContestExecution;
 import org.quorumsgd.batch.NightsWriter;
 import org.quorumsgd.config.Backend;
 import org.quorumsgd.config.Batch;
+import org.quorumsgd.config.BatchNormEvaluation;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.DataFormat;
 import org.quorumsgd.config.Decoding;
+import org.quorumsgd.config.EvaluationOrder;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.PlainLine;
@@ -279,6 +281,9 @@ final class BatchCommand implements Callable<Integer> {
         }
         if (format != DataFormat.TABLE && configuration.value(Keys.MODEL_BACKEND) == Backend.TORCH) {
             overrides.add(Keys.MODEL_TENSOR_LAYOUT.name() + "=" + TensorLayout.BASIC.label());
+        }
+        if (configuration.value(Keys.MODEL_BATCH_NORM_EVALUATION) == BatchNormEvaluation.BATCH) {
+            overrides.add(Keys.EVALUATION_ORDER.name() + "=" + EvaluationOrder.STORED.label());
         }
         return overrides.isEmpty()
                 ? configuration

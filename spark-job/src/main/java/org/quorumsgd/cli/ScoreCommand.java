@@ -14,6 +14,7 @@ import org.apache.spark.sql.SaveMode;
 import org.apache.spark.sql.SparkSession;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.PlainLine;
 import org.quorumsgd.driver.EventLogs;
 import org.quorumsgd.driver.ExitCode;
@@ -157,7 +158,15 @@ final class ScoreCommand implements Callable<Integer> {
     }
 
     private Scoring inJava(SavedRun saved) throws IOException {
-        TrainedModel model = saved.model();
+        String key = Keys.MODEL_BATCH_NORM_EVALUATION.name();
+        boolean switches = data != null
+                && saved.usesBatchStatistics()
+                && overrides.stream().noneMatch(override -> override.contains(key));
+        TrainedModel model = (switches ? saved.forNewRows() : saved).model();
+        if (switches) {
+            console.println("Note: batch normalisation uses its running statistics, so that no prediction depends on other rows. --set "
+                    + key + "=batch uses those of each batch, as the run's evaluations did.");
+        }
         RunRows source = new RunRows(saved);
         return (session, table, input, destination) -> {
             Optional<ReportFile> file = report == null

@@ -1,5 +1,6 @@
 package org.quorumsgd.data;
 
+import java.util.Arrays;
 import java.util.stream.IntStream;
 
 /** Lists of rows: strictly ascending and within the source. */
@@ -19,5 +20,12 @@ public final class RowOrder {
 
     public static int[] natural(int size) {
         return IntStream.range(0, size).toArray();
+    }
+
+    /** Returns a sorted copy. */
+    public static int[] ascending(int[] rows) {
+        int[] sorted = rows.clone();
+        Arrays.sort(sorted);
+        return sorted;
     }
 }

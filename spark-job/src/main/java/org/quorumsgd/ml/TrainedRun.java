@@ -60,7 +60,7 @@ record TrainedRun(
     static TrainedRun read(String directory, Configuration hadoop) throws IOException {
         SavedRun saved = SavedRun.open(directory, hadoop, List.of());
         return new TrainedRun(
-                saved.model(),
+                saved.forNewRows().model(),
                 saved.reading().orElse(null),
                 saved.configuration().value(Keys.DATA_IMAGE_COLUMN),
                 saved.preparation() == null ? saved.images() : null,

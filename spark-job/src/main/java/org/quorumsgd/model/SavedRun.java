@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.quorumsgd.config.BatchNormEvaluation;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.InvalidInputException;
@@ -113,6 +114,26 @@ public record SavedRun(
                             + " for a network of one's own: train it again, or write the file");
         }
         throw invalid(path, "a finished run with a model; this one is " + manifest.status());
+    }
+
+    /** Returns whether batch normalisation uses the statistics of the evaluated batch, so that a prediction depends on other rows. */
+    public boolean usesBatchStatistics() {
+        return configuration.value(Keys.MODEL_BATCH_NORM_EVALUATION) == BatchNormEvaluation.BATCH;
+    }
+
+    /**
+     * Returns the run with running statistics in place of each batch's own, as in its ONNX model. New rows may come alone or sorted by class,
+     * and the statistics of such a batch would remove what tells the classes apart.
+     */
+    public SavedRun forNewRows() {
+        if (!usesBatchStatistics()) {
+            return this;
+        }
+        Configuration running = ConfigurationLoader.fromText(
+                configuration.render(),
+                path(MANIFEST),
+                List.of(Keys.MODEL_BATCH_NORM_EVALUATION.name() + "=" + BatchNormEvaluation.RUNNING.label()));
+        return new SavedRun(directory, hadoop, running, card, preparation);
     }
 
     /** The model, ready to travel. */

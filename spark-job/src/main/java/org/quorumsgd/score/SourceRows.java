@@ -73,7 +73,7 @@ final class SourceRows {
             this.part = part;
             this.isBytes = isBytes;
             this.classes = part.source().labels().all();
-            this.samples = ImageSamples.read(part.source(), part.rows());
+            this.samples = ImageSamples.readInOrder(part.source(), part.rows());
         }
 
         @Override

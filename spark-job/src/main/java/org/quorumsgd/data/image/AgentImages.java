@@ -64,8 +64,8 @@ public record AgentImages(ImageDataSet dataSet, SplitSettings split, List<Intege
         return new AgentSamples(
                 training,
                 training.select(share(agent, training.size())),
-                ImageSamples.read(dataSet.train(), plan.validationRows(agent)),
-                ImageSamples.read(dataSet.test(), plan.testRows(agent)),
+                ImageSamples.readInOrder(dataSet.train(), plan.validationRows(agent)),
+                ImageSamples.readInOrder(dataSet.test(), plan.testRows(agent)),
                 new BatchSampler(
                         training.size(), batchSize(agent), epoch -> streams.stream(Purpose.SAMPLING, agent, epoch)));
     }
@@ -105,8 +105,8 @@ public record AgentImages(ImageDataSet dataSet, SplitSettings split, List<Intege
         DataProblems problems = new DataProblems();
         ChannelStatistics statistics =
                 problems.attempt(() -> ChannelStatistics.of(dataSet.train(), plan.trainingShard(agent)));
-        problems.attempt(() -> ChannelStatistics.of(dataSet.train(), plan.validationRows(agent)));
-        problems.attempt(() -> ChannelStatistics.of(dataSet.test(), plan.testRows(agent)));
+        problems.attempt(() -> ChannelStatistics.of(dataSet.train(), RowOrder.ascending(plan.validationRows(agent))));
+        problems.attempt(() -> ChannelStatistics.of(dataSet.test(), RowOrder.ascending(plan.testRows(agent))));
         problems.throwIfAny();
         if (statistics == null) {
             throw new IllegalStateException("no statistics and no problem");

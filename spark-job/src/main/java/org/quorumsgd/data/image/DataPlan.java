@@ -5,6 +5,7 @@ import java.util.Arrays;
 import org.apache.commons.rng.UniformRandomProvider;
 import org.apache.commons.rng.sampling.ArraySampler;
 import org.quorumsgd.config.Assignment;
+import org.quorumsgd.config.EvaluationOrder;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.Problems;
@@ -17,6 +18,9 @@ import org.quorumsgd.data.RowOrder;
  * k mod p: shards of one kind are disjoint, cover all and differ in size by at most one. The test source's rows are dealt in
  * their own order. Every list of rows is ascending.
  *
+ * <p>With {@link EvaluationOrder#SHUFFLED}, the test rows are dealt from a random permutation too, and an agent's validation and test rows
+ * stay in their random order. Shuffling an agent's own rows would not do: where the classes take turns, every p-th row lacks some of them.
+ *
  * <p>A pure function of source sizes, settings and the generator's stream, so any machine can compute it again.
  */
 public final class DataPlan implements Serializable {
@@ -24,13 +28,13 @@ public final class DataPlan implements Serializable {
 
     private final int[] permutation;
     private final int trainingSize;
-    private final int testSize;
+    private final int[] testOrder;
     private final SplitSettings settings;
 
-    private DataPlan(int[] permutation, int trainingSize, int testSize, SplitSettings settings) {
+    private DataPlan(int[] permutation, int trainingSize, int[] testOrder, SplitSettings settings) {
         this.permutation = permutation;
         this.trainingSize = trainingSize;
-        this.testSize = testSize;
+        this.testOrder = testOrder;
         this.settings = settings;
     }
 
@@ -69,7 +73,11 @@ public final class DataPlan implements Serializable {
         problems.throwIfAny();
         int drawnFrom = settings.draw() == TrainDraw.RANDOM ? trainSize : used;
         int[] permutation = ArraySampler.shuffle(random, RowOrder.natural(drawnFrom));
-        return new DataPlan(Arrays.copyOf(permutation, used), training, testSize, settings);
+        int[] testOrder = RowOrder.natural(testSize);
+        if (settings.evaluationOrder() == EvaluationOrder.SHUFFLED) {
+            ArraySampler.shuffle(random, testOrder);
+        }
+        return new DataPlan(Arrays.copyOf(permutation, used), training, testOrder, settings);
     }
 
     /** Number of training rows over all agents, each counted once. */
@@ -82,7 +90,7 @@ public final class DataPlan implements Serializable {
     }
 
     public int testSize() {
-        return testSize;
+        return testOrder.length;
     }
 
     /** Rows of the training source on which the agent trains. */
@@ -91,22 +99,26 @@ public final class DataPlan implements Serializable {
             return trainingShard(agent);
         }
         checkAgent(agent, settings.agents());
-        return dealt(permutation, 0, trainingSize, 0, 1);
+        return RowOrder.ascending(dealt(permutation, 0, trainingSize, 0, 1));
     }
 
     /** The agent's share of the training rows whatever the assignment, for work that needs each row once (statistics). */
     public int[] trainingShard(int agent) {
-        return dealt(permutation, 0, trainingSize, agent, settings.agents());
+        return RowOrder.ascending(dealt(permutation, 0, trainingSize, agent, settings.agents()));
     }
 
     /** The agent's share of the validation rows, rows of the training source; may be empty. */
     public int[] validationRows(int agent) {
-        return dealt(permutation, trainingSize, permutation.length, agent, settings.agents());
+        return inEvaluationOrder(dealt(permutation, trainingSize, permutation.length, agent, settings.agents()));
     }
 
     /** The agent's share of the test source's rows; may be empty. */
     public int[] testRows(int agent) {
-        return dealt(RowOrder.natural(testSize), 0, testSize, agent, settings.agents());
+        return inEvaluationOrder(dealt(testOrder, 0, testOrder.length, agent, settings.agents()));
+    }
+
+    private int[] inEvaluationOrder(int[] rows) {
+        return settings.evaluationOrder() == EvaluationOrder.SHUFFLED ? rows : RowOrder.ascending(rows);
     }
 
     private static int[] dealt(int[] rows, int from, int to, int agent, int agents) {
@@ -115,7 +127,6 @@ public final class DataPlan implements Serializable {
         for (int i = 0; i < hand.length; i++) {
             hand[i] = rows[from + agent + i * agents];
         }
-        Arrays.sort(hand);
         return hand;
     }
 

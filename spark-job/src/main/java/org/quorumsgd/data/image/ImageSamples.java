@@ -41,6 +41,15 @@ public final class ImageSamples {
         return source.samples(rows);
     }
 
+    /** Reads distinct rows that may be in any order, and keeps that order. */
+    public static ImageSamples readInOrder(ImageSource source, int[] rows) {
+        int[] ascending = RowOrder.ascending(rows);
+        return read(source, ascending)
+                .select(Arrays.stream(rows)
+                        .map(row -> Arrays.binarySearch(ascending, row))
+                        .toArray());
+    }
+
     /** Reads the given rows in one pass over the source's files. */
     static ImageSamples stream(ImageSource source, int[] rows) {
         int[] labels = new int[rows.length];

@@ -13,6 +13,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorumsgd.config.Assignment;
+import org.quorumsgd.config.EvaluationOrder;
+import org.quorumsgd.config.TrainDraw;
+import org.quorumsgd.data.RowOrder;
 import org.quorumsgd.random.Purpose;
 import org.quorumsgd.random.RandomStreams;
 
@@ -27,6 +30,24 @@ class DataPlanTest {
 
     private static DataPlan plan(int train, int test, int agents) {
         return plan(train, test, 0.2, Assignment.PARTITION, agents, SplitSettings.ALL_ROWS);
+    }
+
+    /** The mean of 100 of 1,000 rows without replacement has a standard deviation of 27, so 150 is 5.5 of them: 1e-7 for each mean. */
+    @Test
+    void shuffledEvaluationMixesTheSameRowsAndLeavesTrainingAlone() {
+        DataPlan stored = plan(1000, 1000, 0.5, Assignment.PARTITION, 2, SplitSettings.ALL_ROWS);
+        DataPlan shuffled = DataPlan.of(
+                1000,
+                1000,
+                new SplitSettings(
+                        0.5, Assignment.PARTITION, 2, SplitSettings.ALL_ROWS, TrainDraw.FIRST, EvaluationOrder.SHUFFLED),
+                random(7));
+        assertThat(shuffled.trainingRows(1)).isEqualTo(stored.trainingRows(1));
+        assertThat(shuffled.validationRows(1)).containsExactlyInAnyOrder(stored.validationRows(1));
+        assertThat(dealt(agent -> RowOrder.ascending(shuffled.testRows(agent)), 2)).hasSize(1000);
+        for (int[] rows : List.of(shuffled.validationRows(1), shuffled.testRows(1))) {
+            assertThat(Arrays.stream(rows, 0, 100).average().orElseThrow()).isBetween(350.0, 650.0);
+        }
     }
 
     private static List<Integer> dealt(IntFunction<int[]> hands, int agents) {

@@ -164,8 +164,9 @@ final class ScoreCommand implements Callable<Integer> {
                 && overrides.stream().noneMatch(override -> override.contains(key));
         TrainedModel model = (switches ? saved.forNewRows() : saved).model();
         if (switches) {
-            console.println("Note: batch normalisation uses its running statistics, so that no prediction depends on other rows. --set "
-                    + key + "=batch uses those of each batch, as the run's evaluations did.");
+            console.println(
+                    "Note: batch normalisation uses its running statistics, so that no prediction depends on other rows. --set "
+                            + key + "=batch uses those of each batch, as the run's evaluations did.");
         }
         RunRows source = new RunRows(saved);
         return (session, table, input, destination) -> {

@@ -127,7 +127,12 @@ record ResumePoint(
             overrides.add(Keys.SHUFFLE.name() + "="
                     + manifest.configuration().getOrDefault(Keys.SHUFFLE.name(), Shuffle.STORED.label()));
         }
-        Stream.of(Keys.DATA_DETECTION, Keys.DATA_DECODING, Keys.MODEL_TENSOR_LAYOUT, Keys.EVALUATION_ORDER, Keys.SHUFFLE)
+        Stream.of(
+                        Keys.DATA_DETECTION,
+                        Keys.DATA_DECODING,
+                        Keys.MODEL_TENSOR_LAYOUT,
+                        Keys.EVALUATION_ORDER,
+                        Keys.SHUFFLE)
                 .forEach(key -> overrides.remove(
                         key.name() + "=" + configuration.value(key).label()));
         return overrides.isEmpty()

@@ -116,7 +116,8 @@ final class BatchStatisticsTest {
     @Test
     void aRunWhoseManifestLacksTheOrderResumesInTheStoredOne() throws IOException, InterruptedException {
         RunFiles earlier = new RunFiles(directory.resolve("earlier"));
-        InProcess.interruptedAfter(8, earlier, () -> train("earlier", "rounds=1000000", "--set=evaluation.order=stored"));
+        InProcess.interruptedAfter(
+                8, earlier, () -> train("earlier", "rounds=1000000", "--set=evaluation.order=stored"));
         ObjectMapper json = new ObjectMapper();
         Path file = directory.resolve("earlier/manifest.json");
         ObjectNode manifest = (ObjectNode) json.readTree(file.toFile());

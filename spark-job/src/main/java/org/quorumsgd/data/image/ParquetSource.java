@@ -81,7 +81,8 @@ record ParquetSource(
             throw InvalidInputException.of(
                     "Invalid number of images in " + files.get(0).name() + ": 0 (expected at least 1)");
         }
-        Classes classes = training == null ? labels.classes(settings.classes(), settings.decoding(), problems) : training.labels;
+        Classes classes =
+                training == null ? labels.classes(settings.classes(), settings.decoding(), problems) : training.labels;
         labels.check(classes, problems);
         problems.throwIfAny();
         return new ParquetSource(

@@ -17,7 +17,12 @@ import org.quorumsgd.config.TrainDraw;
  * @param evaluationOrder the order of the validation and test rows
  */
 public record SplitSettings(
-        double validationFraction, Assignment assignment, int agents, int trainLimit, TrainDraw draw, EvaluationOrder evaluationOrder)
+        double validationFraction,
+        Assignment assignment,
+        int agents,
+        int trainLimit,
+        TrainDraw draw,
+        EvaluationOrder evaluationOrder)
         implements Serializable {
     public static final int ALL_ROWS = Integer.MAX_VALUE;
 

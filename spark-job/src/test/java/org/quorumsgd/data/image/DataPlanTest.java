@@ -40,11 +40,17 @@ class DataPlanTest {
                 1000,
                 1000,
                 new SplitSettings(
-                        0.5, Assignment.PARTITION, 2, SplitSettings.ALL_ROWS, TrainDraw.FIRST, EvaluationOrder.SHUFFLED),
+                        0.5,
+                        Assignment.PARTITION,
+                        2,
+                        SplitSettings.ALL_ROWS,
+                        TrainDraw.FIRST,
+                        EvaluationOrder.SHUFFLED),
                 random(7));
         assertThat(shuffled.trainingRows(1)).isEqualTo(stored.trainingRows(1));
         assertThat(shuffled.validationRows(1)).containsExactlyInAnyOrder(stored.validationRows(1));
-        assertThat(dealt(agent -> RowOrder.ascending(shuffled.testRows(agent)), 2)).hasSize(1000);
+        assertThat(dealt(agent -> RowOrder.ascending(shuffled.testRows(agent)), 2))
+                .hasSize(1000);
         for (int[] rows : List.of(shuffled.validationRows(1), shuffled.testRows(1))) {
             assertThat(Arrays.stream(rows, 0, 100).average().orElseThrow()).isBetween(350.0, 650.0);
         }

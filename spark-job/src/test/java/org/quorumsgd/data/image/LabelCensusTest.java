@@ -24,7 +24,9 @@ final class LabelCensusTest {
     void numbersKeepTheirSpellingAndAreFoundByTheirValue() {
         Classes classes = classesOf(Decoding.VIEWER, "100", "09", "20");
         assertThat(classes.all()).containsExactly("09", "20", "100");
-        assertThat(List.of("09", "9", "20.0", "100", "7", "cat")).map(classes::of).containsExactly(0, 0, 1, 2, -1, -1);
+        assertThat(List.of("09", "9", "20.0", "100", "7", "cat"))
+                .map(classes::of)
+                .containsExactly(0, 0, 1, 2, -1, -1);
     }
 
     @Test

@@ -581,7 +581,8 @@ public final class Keys {
             .text(
                     "Order of the validation and test images with model.batch-norm-evaluation = batch; stored gives too high an error unless the files are in random order. A run keeps the value that it started with.")
             .free()
-            .onlyWith(MODEL_BATCH_NORM_EVALUATION, BatchNormEvaluation.BATCH);
+            .onlyWith(MODEL_BATCH_NORM_EVALUATION, BatchNormEvaluation.BATCH)
+            .where(DATA_FORMAT, format -> format != DataFormat.TABLE);
     public static final Key<Boolean> EVALUATION_EACH_AGENT = key("evaluation.each-agent", flag(), false)
             .text(
                     "Whether each agent's own model is also evaluated on the validation split once per epoch, for agents.csv; this costs p evaluations.")

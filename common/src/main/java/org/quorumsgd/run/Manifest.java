@@ -5,7 +5,6 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonPropertyOrder;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -14,9 +13,11 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.ClockName;
 import org.quorumsgd.config.Keys;
+import org.quorumsgd.config.LaterKey;
 import org.quorumsgd.config.Secrets;
 
 /**
@@ -80,30 +81,12 @@ public record Manifest(
     /** The entry of {@code computing} that lists {@link #kernels}. */
     public static final String KERNELS = "kernels";
 
-    /**
-     * Returns the overrides with which the run's data are read and laid out as they were when the run began. Manifests without the key
-     * {@code data.detection}, {@code data.decoding} or {@code model.tensor-layout} come from versions that had only the basic way, and
-     * those without {@code evaluation.order} from versions that had only the stored order.
-     */
+    /** Returns the overrides that give each {@link LaterKey} the value with which the run began. */
     public List<String> readingOverrides() {
-        List<String> overrides = new ArrayList<>();
-        if (configuration.get("data") instanceof Map<?, ?> data) {
-            if ("table".equals(data.get("format"))) {
-                return List.of("data.detection=" + Objects.toString(data.get("detection"), "basic"));
-            }
-            if (List.of("auto", "folder", "parquet").contains(String.valueOf(data.get("format")))) {
-                overrides.add("data.decoding=" + Objects.toString(data.get("decoding"), "basic"));
-            }
-        }
-        if (configuration.get("model") instanceof Map<?, ?> model && "torch".equals(model.get("backend"))) {
-            overrides.add("model.tensor-layout=" + Objects.toString(model.get("tensor-layout"), "basic"));
-        }
-        if (configuration.get("model") instanceof Map<?, ?> model
-                && "batch".equals(model.get("batch-norm-evaluation"))
-                && configuration.get("evaluation") instanceof Map<?, ?> evaluation) {
-            overrides.add("evaluation.order=" + Objects.toString(evaluation.get("order"), "stored"));
-        }
-        return overrides;
+        return Stream.of(LaterKey.values())
+                .filter(later -> later.affects(configuration))
+                .map(later -> later.key() + "=" + later.valueIn(configuration))
+                .toList();
     }
 
     public Manifest {

@@ -10,7 +10,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.quorumsgd.config.Configuration;
+import org.quorumsgd.config.LaterKey;
 import org.quorumsgd.report.BatchRun;
 import org.quorumsgd.report.ConfigurationText;
 import org.quorumsgd.report.Directory;
@@ -89,11 +91,14 @@ final class ChangedSettings {
         }
     }
 
-    /** Those that its version did not know have their defaults. */
+    /** Those that its version did not know have the value that does what that version did, which for most is the default. */
     private static Map<String, String> keys(Manifest manifest) {
         Map<String, String> keys =
                 new TreeMap<>(ConfigurationText.flat(Configuration.defaults().asMap()));
         keys.putAll(ConfigurationText.flat(manifest.configuration()));
+        Stream.of(LaterKey.values())
+                .filter(later -> later.affects(manifest.configuration()))
+                .forEach(later -> keys.put(later.key(), later.valueIn(manifest.configuration())));
         return keys;
     }
 

@@ -3,7 +3,6 @@ package org.quorumsgd.cli;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,27 +15,19 @@ import org.quorumsgd.batch.BatchNotification;
 import org.quorumsgd.batch.BatchReport;
 import org.quorumsgd.batch.BatchResult;
 import org.quorumsgd.batch.ContestExecution;
+import org.quorumsgd.batch.FormerBehaviour;
 import org.quorumsgd.batch.NightsWriter;
-import org.quorumsgd.config.Backend;
 import org.quorumsgd.config.Batch;
-import org.quorumsgd.config.BatchNormEvaluation;
 import org.quorumsgd.config.Configuration;
-import org.quorumsgd.config.ConfigurationLoader;
-import org.quorumsgd.config.DataFormat;
-import org.quorumsgd.config.Decoding;
-import org.quorumsgd.config.EvaluationOrder;
 import org.quorumsgd.config.InvalidInputException;
-import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.PlainLine;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.config.ProblemsByRun;
-import org.quorumsgd.config.TensorLayout;
 import org.quorumsgd.driver.ExitCode;
 import org.quorumsgd.experiment.Experiment;
 import org.quorumsgd.files.BatchDirectory;
 import org.quorumsgd.files.BatchLock;
 import org.quorumsgd.files.ReportWriter;
-import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.run.BatchCommands;
 import org.quorumsgd.run.RunIds;
 import org.quorumsgd.run.RunStatus;
@@ -222,17 +213,14 @@ final class BatchCommand implements Callable<Integer> {
         boolean outputIsGood = problems.isEmpty();
         String runsOutput = new org.apache.hadoop.fs.Path(output, id).toString();
         ProblemsByRun byRun = new ProblemsByRun(batch.runs().size());
-        boolean isBasic = outputIsGood && options.resume() && wasBegunWithBasicImages(batch, runsOutput);
+        FormerBehaviour former = outputIsGood && options.resume()
+                ? FormerBehaviour.of(batch, hadoop(), runsOutput)
+                : FormerBehaviour.NONE;
         Map<Batch.Run, PlannedRun> plans = new LinkedHashMap<>();
         for (Batch.Run run : batch.runs()) {
             try {
                 if (outputIsGood) {
-                    plans.put(
-                            run,
-                            plan(
-                                    run.label(),
-                                    isBasic ? withBasicImages(run.configuration()) : run.configuration(),
-                                    runsOutput));
+                    plans.put(run, plan(run.label(), former.appliedTo(run.configuration()), runsOutput));
                 } else {
                     Experiment.prepare(run.configuration(), hadoop());
                 }
@@ -254,40 +242,6 @@ final class BatchCommand implements Callable<Integer> {
         byRun.addTo(problems);
         problems.throwIfAny();
         return plans;
-    }
-
-    /** Returns whether a version without {@code data.decoding} began the batch. Its remaining runs must see the same pixels as the others. */
-    private boolean wasBegunWithBasicImages(Batch batch, String output) throws IOException {
-        for (Batch.Run run : batch.runs()) {
-            if (run.configuration().value(Keys.DATA_FORMAT) != DataFormat.TABLE
-                    && RunDirectory.exists(hadoop(), output, run.label())
-                    && RunDirectory.open(hadoop(), output, run.label())
-                                    .manifest()
-                                    .configuration()
-                                    .get("data")
-                            instanceof Map<?, ?> data
-                    && !data.containsKey("decoding")) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    private static Configuration withBasicImages(Configuration configuration) {
-        List<String> overrides = new ArrayList<>();
-        DataFormat format = configuration.value(Keys.DATA_FORMAT);
-        if (List.of(DataFormat.AUTO, DataFormat.FOLDER, DataFormat.PARQUET).contains(format)) {
-            overrides.add(Keys.DATA_DECODING.name() + "=" + Decoding.BASIC.label());
-        }
-        if (format != DataFormat.TABLE && configuration.value(Keys.MODEL_BACKEND) == Backend.TORCH) {
-            overrides.add(Keys.MODEL_TENSOR_LAYOUT.name() + "=" + TensorLayout.BASIC.label());
-        }
-        if (configuration.value(Keys.MODEL_BATCH_NORM_EVALUATION) == BatchNormEvaluation.BATCH) {
-            overrides.add(Keys.EVALUATION_ORDER.name() + "=" + EvaluationOrder.STORED.label());
-        }
-        return overrides.isEmpty()
-                ? configuration
-                : ConfigurationLoader.fromText(configuration.render(), "the batch to resume", overrides);
     }
 
     private PlannedRun plan(String label, Configuration configuration, String output) throws IOException {

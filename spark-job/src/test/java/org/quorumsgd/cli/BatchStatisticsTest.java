@@ -113,6 +113,17 @@ final class BatchStatisticsTest {
         }
     }
 
+    /** A resume leaves the run of an earlier release like the first one here, with the former value in its manifest. */
+    @Test
+    void theRemainingRunsOfABatchKeepTheOrderOfThoseThatHaveBegun() throws IOException {
+        List<String> batch = List.of("batch", path("run.conf"), "--out", path(""), "--run-id=batch", "--set=rounds=5");
+        succeeded(run(batch, "--set=batch.grid.seed=[1]", "--set=evaluation.order=stored"));
+        succeeded(run(batch, "--set=batch.grid.seed=[1,2]", "--resume"));
+
+        assertThat(new RunFiles(directory.resolve("batch/seed=2")).manifest().readingOverrides())
+                .containsExactly("data.decoding=viewer", "evaluation.order=stored");
+    }
+
     @Test
     void aRunWhoseManifestLacksTheOrderResumesInTheStoredOne() throws IOException, InterruptedException {
         RunFiles earlier = new RunFiles(directory.resolve("earlier"));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,10 +28,20 @@ final class UpgradedNightTest {
                 .contains("same configuration and seed: seed=1; no recorded setting has changed");
     }
 
+    @Test
+    void aKeyWhoseDefaultDiffersFromWhatLastNightsVersionDidIsNamed() throws IOException {
+        night("2026-11-20");
+        for (String run : List.of("seed=1", "seed=2")) {
+            Path manifest = directory.resolve("n-2026-11-20/" + run + "/manifest.json");
+            replace(manifest, "\"order\" ?: \"shuffled\",", "");
+        }
+        assertThat(night("2026-11-21")).contains("evaluation.order: stored -> shuffled");
+    }
+
     private String night(String date) throws IOException {
         Path file = Files.writeString(
                 directory.resolve("n.conf"),
-                "name = n, problem = quadratic, rounds = 3, batch-size = 7, batch.grid.seed = [1, 2]");
+                "name = n, problem = quadratic, rounds = 3, batch-size = 7, batch.grid.seed = [1, 2], model.batch-norm-evaluation = batch");
         InProcess batch = InProcess.run("batch", file.toString(), "--out=" + directory, "--date=" + date);
         assertThat(batch.exitCode()).as("%s", batch).isZero();
         return String.join("\n", batch.out());

@@ -1,5 +1,6 @@
 package org.quorumsgd.score;
 
+import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -7,6 +8,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.hadoop.fs.Path;
@@ -52,14 +54,18 @@ record ImageRows(SavedRun run, SparkSession session) {
     private static final int FILES_PER_TASK = 5_000;
     private static final int PACKED_IMAGES_PER_TASK = 20_000;
 
+    private interface PixelCheck extends UnaryOperator<float[]>, Serializable {}
+
     /** Returns the run's own test images. A partition is what one agent evaluates, in its order, so the metrics are the run's own. */
     RunRows.Rows test() {
         Configuration configuration = run.configuration();
         ImageDataSet dataSet = ImageDataSets.open(DataSettings.of(configuration), files());
         DataPlan plan = AgentImages.of(dataSet, configuration).plan();
-        return ofParts(IntStream.range(0, configuration.value(Keys.AGENTS))
-                .mapToObj(agent -> new SourceRows.Part(dataSet.test(), plan.testRows(agent), null, true))
-                .toList());
+        return ofParts(
+                IntStream.range(0, configuration.value(Keys.AGENTS))
+                        .mapToObj(agent -> new SourceRows.Part(dataSet.test(), plan.testRows(agent), null, true))
+                        .toList(),
+                pixels -> pixels);
     }
 
     /**
@@ -91,7 +97,10 @@ record ImageRows(SavedRun run, SparkSession session) {
         List<String> classes = run.card().classes();
         List<PackedImages> packed = PackedImages.at(files, path, DataSettings.of(run.configuration()), classes.size());
         if (!packed.isEmpty()) {
-            return Optional.of(ofParts(packed.stream().flatMap(ImageRows::parts).toList()));
+            ImageReading reading = run.images();
+            return Optional.of(ofParts(
+                    packed.stream().flatMap(ImageRows::parts).toList(),
+                    pixels -> reading.onTrainedScale(pixels, "in " + path)));
         }
         FoundImages found = FoundImages.at(files, path, labelColumn(), classes);
         if (found.groups().isEmpty() && isOwn) {
@@ -116,10 +125,14 @@ record ImageRows(SavedRun run, SparkSession session) {
                         file.hasLabels()));
     }
 
-    private RunRows.Rows ofParts(List<SourceRows.Part> parts) {
+    private RunRows.Rows ofParts(List<SourceRows.Part> parts, PixelCheck check) {
         String image = run.configuration().value(Keys.DATA_IMAGE_COLUMN);
         Dataset<Row> table = SourceRows.table(session, parts, image, labelColumn());
-        return RunRows.Rows.ofRecords(table, image, label(table));
+        ModelColumns records = ModelColumns.ofRecords(table.schema(), image);
+        ModelColumns.Reader reader = records.reader();
+        ModelColumns checked =
+                new ModelColumns(records.columns(), model -> reader.open(model).andThen(check));
+        return RunRows.Rows.of(table, checked, Set.of(image), label(table));
     }
 
     /** The rows hold only names. A file is read when its pixels are needed, so a batch of rows never holds a batch of photographs. */

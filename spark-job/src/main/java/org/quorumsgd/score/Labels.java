@@ -29,6 +29,9 @@ final class Labels {
 
     private final Map<UTF8String, Integer> byText = new HashMap<>();
     private final Map<String, Integer> byName = new HashMap<>();
+    /** The classes whose names spell a number, such as 01; {@link #UNKNOWN} where several spell the same. */
+    private final Map<Double, Integer> byValue = new HashMap<>();
+
     private final int text;
     private final int number;
 
@@ -37,6 +40,10 @@ final class Labels {
         for (int c = 0; c < classes.size(); c++) {
             byName.put(ComposedText.of(classes.get(c)), c);
             byText.put(UTF8String.fromString(classes.get(c)), c);
+            double value = NumberUtils.toDouble(classes.get(c), Double.NaN);
+            if (Double.isFinite(value)) {
+                byValue.merge(value, c, (one, other) -> UNKNOWN);
+            }
         }
         this.text = first;
         this.number = first + 1;
@@ -86,6 +93,9 @@ final class Labels {
             if (index == null && !row.isNullAt(number)) { // true where training had the text True or TRUE
                 index = byName.getOrDefault(StringUtils.capitalize(name), byName.get(name.toUpperCase(Locale.ROOT)));
             }
+        }
+        if (index == null && !row.isNullAt(number)) {
+            index = byValue.get(row.getDouble(number));
         }
         return index == null ? UNKNOWN : index;
     }

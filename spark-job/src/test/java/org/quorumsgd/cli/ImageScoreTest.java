@@ -3,6 +3,8 @@ package org.quorumsgd.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.awt.image.BufferedImage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -28,6 +30,7 @@ import org.quorumsgd.experiment.FirstConfiguration;
 import org.quorumsgd.model.SavedRun;
 import org.quorumsgd.model.TrainedModel;
 import org.quorumsgd.reading.TaskErrors;
+import org.quorumsgd.run.ModelCard;
 import org.quorumsgd.score.RunRows;
 import org.quorumsgd.score.ScoredTable;
 import org.quorumsgd.score.Table;
@@ -197,6 +200,31 @@ final class ImageScoreTest {
 
         assertThat(init.apply("table")).contains("preset = resnet", "data.image-column = \"content\"");
         assertThatThrownBy(() -> init.apply("unlabelled")).hasMessageContaining(": label (expected one of its columns");
+    }
+
+    @Test
+    void aModelOfPixelsFromZeroToOneRejectsTheBytesOfAnIdxFile() throws IOException {
+        ByteBuffer file = ByteBuffer.allocate(20 + 3 * SIDE * SIDE);
+        IntStream.of(0x804, 1, 3, SIDE, SIDE).forEach(file::putInt);
+        Path idx = Files.write(
+                directory.resolve("bright-images-idx4-ubyte"),
+                file.put(pixels("left", 1)).array());
+        SavedRun run = source.run();
+        ObjectMapper json = new ObjectMapper();
+        ObjectNode card =
+                (ObjectNode) json.readTree(directory.resolve("run/model.json").toFile());
+        List.of("mean", "standard_deviation")
+                .forEach(name -> card.putArray(name).add(0.3).add(0.3).add(0.3));
+        RunRows small = new RunRows(new SavedRun(
+                run.directory(),
+                run.hadoop(),
+                run.configuration(),
+                ModelCard.fromJson("model.json", json.writeValueAsBytes(card)),
+                null));
+
+        assertThatThrownBy(() -> scored(small.read(session, new Table(idx.toString()), "idx", false, note -> {})))
+                .isInstanceOf(InvalidInputException.class)
+                .hasMessageContaining("bright-images-idx4-ubyte: pixels from 0 to 255");
     }
 
     @Test

@@ -21,6 +21,9 @@ public record Classes(int count, int first, List<String> names, boolean areNumbe
 
     /** The class of a number; -1 where there is none. */
     int of(long label) {
+        if (!names.isEmpty()) {
+            return of(Long.toString(label));
+        }
         return label >= first && label - first < count ? (int) (label - first) : -1;
     }
 

@@ -108,7 +108,12 @@ public record ImageReading(ImageShape shape, PixelOrder order, Decoding decoding
         return pixels;
     }
 
-    private float[] onTrainedScale(float[] pixels, String name) {
+    /**
+     * Returns the given pixels of a file.
+     *
+     * @throws InvalidInputException if they are far brighter than those of training
+     */
+    public float[] onTrainedScale(float[] pixels, String name) {
         if (Double.isFinite(brightest)) {
             double mean = IntStream.range(0, pixels.length)
                     .mapToDouble(i -> pixels[i])

@@ -18,6 +18,9 @@ import org.quorumsgd.data.io.HadoopFiles;
  * @param hasLabels whether the source's labels are real; an IDX file of images may come without its file of labels
  */
 public record PackedImages(String path, ImageSource source, boolean hasLabels) implements Serializable {
+    /** Every label of an IDX file is taken as it is, and then looked up among the model's classes by name. */
+    private static final int BYTE_VALUES = 256;
+
     private static final Pattern IDX_IMAGES = Pattern.compile("(?i).*images[-_.]idx[0-9].*");
     private static final Pattern CIFAR_10 = Pattern.compile("(?i)(data|test)_batch.*\\.bin");
     private static final Pattern CIFAR_100 = Pattern.compile("(?i)(train|test)\\.bin");
@@ -44,7 +47,7 @@ public record PackedImages(String path, ImageSource source, boolean hasLabels) i
                                 .count());
                 found.add(new PackedImages(
                         images.name(),
-                        IdxSource.open(images, labelFile, settings.withClasses(classes), null),
+                        IdxSource.open(images, labelFile, settings.withClasses(Math.max(BYTE_VALUES, classes)), null),
                         hasLabels));
             } else if (isTen || CIFAR_100.matcher(file.getName()).matches()) {
                 found.add(new PackedImages(

@@ -18,6 +18,7 @@ import org.apache.parquet.hadoop.metadata.ColumnChunkMetaData;
 import org.apache.parquet.hadoop.util.HadoopInputFile;
 import org.apache.parquet.schema.MessageType;
 import org.jspecify.annotations.Nullable;
+import org.quorumsgd.config.Decoding;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.PixelOrder;
 import org.quorumsgd.data.RowOrder;
@@ -68,7 +69,7 @@ record ParquetSource(
                 if (stored == null && reader.getRecordCount() > 0) {
                     stored = first(file, reader, columns, settings);
                 }
-                count(file, reader, columns, settings.labelColumn(), labels);
+                count(file, reader, columns, settings, labels);
             } catch (InvalidInputException e) {
                 problems.addAll(e);
             } catch (IOException | RuntimeException e) {
@@ -131,12 +132,22 @@ record ParquetSource(
     }
 
     private static void count(
-            HadoopFile file, ParquetFileReader reader, ParquetColumns columns, String labelColumn, LabelCensus labels)
+            HadoopFile file,
+            ParquetFileReader reader,
+            ParquetColumns columns,
+            DataSettings settings,
+            LabelCensus labels)
             throws IOException {
+        String labelColumn = settings.labelColumn();
         if (columns.label() == null) {
             String label = TableFiles.partitionValue(file, labelColumn).orElseThrow();
+            boolean isNull = label.equals(TableFiles.NULL_PARTITION) && settings.decoding() != Decoding.BASIC;
             for (long row = 0; row < reader.getRecordCount(); row++) {
-                labels.add(file.name(), row, label);
+                if (isNull) {
+                    labels.addMissing(file.name(), row);
+                } else {
+                    labels.add(file.name(), row, label);
+                }
             }
             return;
         }

@@ -22,6 +22,9 @@ import org.quorumsgd.data.io.LakeTable;
  * one. A Delta table has the files that its log says.
  */
 final class TableFiles {
+    /** The value in the name of the partition folder to which Spark and Hive write nulls. */
+    static final String NULL_PARTITION = "__HIVE_DEFAULT_PARTITION__";
+
     private static final String ENDING = ".parquet";
     /** Stands for the files whose names tell no split. */
     private static final Object UNNAMED = "unnamed";

@@ -20,6 +20,8 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.data.io.HadoopFiles;
 
@@ -56,20 +58,22 @@ class IdxTest {
                 .isEqualTo(expectedRows(row -> Arrays.toString(ExampleFiles.pixels(row, 12)), SOME));
     }
 
-    @Test
-    void labelsFromOneToTwentySixGiveAsManyClasses() {
-        byte[] letters = ExampleFiles.idxLabels(30);
-        for (int row = 0; row < 30; row++) {
-            letters[8 + row] = (byte) (row % 26 + 1);
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 10})
+    void twentySixLabelsGiveAsManyClassesWhereverTheyBegin(int first) {
+        write(file("train-images-idx3-ubyte"), ExampleFiles.idxImages(60, 4, 3));
+        byte[] letters = ExampleFiles.idxLabels(60);
+        for (int row = 0; row < 60; row++) {
+            letters[8 + row] = (byte) (row % 26 + first);
         }
         write(file("train-labels-idx1-ubyte"), letters);
         write(file("t10k-labels-idx1-ubyte"), letters);
-        write(file("t10k-images-idx3-ubyte"), ExampleFiles.idxImages(30, 4, 3));
+        write(file("t10k-images-idx3-ubyte"), ExampleFiles.idxImages(60, 4, 3));
         ImageDataSet dataSet = ImageDataSets.open(
                 DataSettings.of(ConfigurationLoader.fromText("data.path = \"" + directory + "\"", "test", List.of())),
                 HadoopFiles.ofClassPath());
 
-        assertThat(dataSet.test().labels().all()).hasSize(26).startsWith("1").endsWith("26");
+        assertThat(dataSet.test().labels().all()).hasSize(26).startsWith(Integer.toString(first));
         assertThat(ImageSamples.read(dataSet.test(), new int[] {0, 25}).labels(new int[] {0, 1}))
                 .containsExactly(0, 25);
     }

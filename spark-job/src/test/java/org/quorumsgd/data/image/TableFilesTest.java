@@ -139,6 +139,24 @@ final class TableFilesTest {
     }
 
     @Test
+    void thePartitionOfNullLabelsIsNoClass() {
+        for (String label : List.of("cat", "dog", "__HIVE_DEFAULT_PARTITION__")) {
+            Pictures.write(directory.resolve("label=" + label + "/x"), new byte[0]);
+            writeParquet(
+                    directory.resolve("label=" + label + "/part-0.parquet"),
+                    "message m { required binary image; }",
+                    2,
+                    (row, group) -> group.add("image", Binary.fromConstantByteArray(new byte[4])));
+        }
+        DataSettings settings = DataSettings.parquet(
+                directory.toString(), directory.toString(), 3, new ImageShape(1, 2, 2), "image", "label");
+        assertThat(ExampleFiles.problemsOf(() -> ImageDataSets.open(settings, HadoopFiles.ofClassPath())))
+                .containsOnly(
+                        "Invalid label 0 in file:" + directory
+                                + "/label=__HIVE_DEFAULT_PARTITION__/part-0.parquet: null (expected one of cat, dog; 2 have none)");
+    }
+
+    @Test
     void aLimitThatLeavesOutLabelsOfASortedTableIsDoubtful() {
         writeParquet(
                 directory.resolve("t.parquet"),

@@ -307,7 +307,11 @@ public final class TableData {
     }
 
     private TableDealer dealer(Preprocessing by, List<Double> classWeights) {
-        return new TableDealer(new RecordCoder(source.columns, by, classWeights), source.hash, source.split);
+        return new TableDealer(
+                new RecordCoder(source.columns, by, classWeights),
+                source.hash,
+                source.split,
+                configuration.value(Keys.DATA_DETECTION) == Detection.FULL);
     }
 
     private Dataset<Row> rows(SparkSession session) {

@@ -23,8 +23,14 @@ import org.quorumsgd.compat.SparkLine;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.data.io.HadoopFiles;
 
-/** Sends every row to its agent, by its hash, and has the agents' rows written in the order of their hashes: one shuffle of the table. */
-record TableDealer(RecordCoder coder, RowHash hash, RowSplit split) implements java.io.Serializable {
+/**
+ * Sends every row to its agent, by its hash, and has the agents' rows written in the order of their hashes: one shuffle of the table.
+ *
+ * @param sortsCopies whether copies of a row in several splits are put in the order of the splits, which only the SHA-256 shows. Runs of
+ *     earlier releases have recorded that of the order in which the copies came.
+ */
+record TableDealer(RecordCoder coder, RowHash hash, RowSplit split, boolean sortsCopies)
+        implements java.io.Serializable {
     static final int HASH = 0;
     static final int PART = 1;
     static final int RECORD = 2;
@@ -77,7 +83,7 @@ record TableDealer(RecordCoder coder, RowHash hash, RowSplit split) implements j
                 .rdd();
         return SparkLine.table(selected.sparkSession(), records, DEALT)
                 .repartition(agents, functions.col("hash"))
-                .sortWithinPartitions("hash", "record");
+                .sortWithinPartitions("hash", sortsCopies ? new String[] {"record", "part"} : new String[] {"record"});
     }
 
     /** See {@link TableData#test}. */

@@ -89,6 +89,23 @@ final class TableDataTest {
     }
 
     @Test
+    void theHashOfTheRowsDoesNotDependOnWhichSplitOfARepeatedRowComesFirst() throws Exception {
+        List<String> hashes = new ArrayList<>();
+        for (String splits : List.of("'train', 'test'", "'test', 'train'")) {
+            Configuration configuration =
+                    configuration("agents = 1, data.split-column = s, data.table = \"SELECT *, explode(array(" + splits
+                            + ")) s FROM customers\"");
+            hashes.add(TableData.open(session, configuration)
+                    .deal(
+                            session,
+                            HadoopFiles.ofClassPath(),
+                            directory.resolve("rows" + hashes.size()).toString())
+                    .sha256());
+        }
+        assertThat(hashes.get(1)).isEqualTo(hashes.get(0));
+    }
+
+    @Test
     void newRowsBecomeTheFeaturesThatTrainingSaw() throws Exception {
         Configuration configuration = configuration("agents = 2");
         TableData data = TableData.open(session, configuration);

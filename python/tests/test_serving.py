@@ -200,14 +200,15 @@ def test_a_model_of_a_csv_file_takes_what_pandas_reads_from_it(tmp_path: Path) -
         ["1.5", " ", "3", "9", "?"],
     )
     lines = [
-        f"{i},{codes[i % 4]},{sales[i % 3]},{flags[i // 7 % 2]},{sizes[i % 5]},{'ny'[i % 4 < i % 3]}"
+        f"{i},{codes[i % 4]},{sales[i % 3]},{flags[i // 7 % 2]},{sizes[i % 5]},{'ny'[i % 4 < i % 3]},"
+        f"{i % 4 * 1.5 + i % 31 if i % 3 else -999}"
         for i in range(400)
     ]
-    (tmp_path / "t.csv").write_text("\n".join(["id,code,sale,flag,size,label", *lines]))
+    (tmp_path / "t.csv").write_text("\n".join(["id,code,sale,flag,size,label,depth", *lines]))
     (tmp_path / "t.conf").write_text(
         'data { format = table, path = t.csv, features = ["*", "!id"] }, model.preset = table, agents = 2, epochs = 5'
     )
-    _quorum(tmp_path, "train", "t.conf", "--run-id", "r")
+    _quorum(tmp_path, "train", "t.conf", "--run-id", "r", "--set", 'data.options=["nullValue=-999"]')
     _quorum(tmp_path, "score", "runs/r", "--data", "t.csv", "--to", "scores")
     expected = _flat(pd.read_parquet(tmp_path / "scores").astype({"id": int}), "prediction")
     pyfunc = mlflow.pyfunc.load_model(str(tmp_path / "runs" / "r"))

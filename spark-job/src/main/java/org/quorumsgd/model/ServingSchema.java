@@ -164,11 +164,8 @@ final class ServingSchema {
         if (read != null) {
             ArrayNode missing = node.putArray("missing");
             read.missing().forEach(missing::add);
-            // Training trims the fields of a CSV file and takes empty ones as missing, unless the categories show
-            // otherwise.
-            boolean csv = !reading.separator().isEmpty();
-            node.put("trim", csv && column.categories().stream().allMatch(name -> name.equals(name.trim())));
-            if (csv && !column.categories().contains("")) {
+            node.put("trim", read.trimmed());
+            if (read.trimmed()) {
                 missing.add("");
             }
             read.booleans().forEach(node.putArray("booleans")::add);

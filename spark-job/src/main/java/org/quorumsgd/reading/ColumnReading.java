@@ -19,6 +19,7 @@ import org.apache.spark.sql.api.java.UDF1;
 import org.apache.spark.sql.functions;
 import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.DataTypes;
+import org.apache.spark.sql.types.FloatType;
 import org.apache.spark.sql.types.NullType;
 import org.apache.spark.sql.types.TimestampNTZType;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +34,7 @@ import org.quorumsgd.config.InvalidInputException;
  * @param missing the texts that are missing values; columns of numbers and dates also accept the usual spellings
  * @param digits the length of codes such as 01234, to which numbers are padded; 0 for other columns
  * @param booleans how a column of text spells true and false, for when it arrives as a boolean column
+ * @param trimmed whether a CSV file has left no text of the column empty or with white space around it, so that new texts are trimmed too
  */
 public record ColumnReading(
         String name,
@@ -42,7 +44,8 @@ public record ColumnReading(
         String unit,
         List<String> missing,
         int digits,
-        List<String> booleans)
+        List<String> booleans,
+        boolean trimmed)
         implements Serializable {
     private static final List<WrittenForm> UNAMBIGUOUS_DATES = List.of(WrittenForm.YEAR_FIRST, WrittenForm.MONTH_NAME);
 
@@ -58,17 +61,21 @@ public record ColumnReading(
 
     /** Returns the reading of a column whose source knows its type. */
     static ColumnReading typed(String name, DataType type) {
-        return new ColumnReading(name, ColumnType.of(type), WrittenForm.NONE, "", "", List.of(), 0, List.of());
+        return new ColumnReading(name, ColumnType.of(type), WrittenForm.NONE, "", "", List.of(), 0, List.of(), false);
     }
 
     ColumnReading withForm(WrittenForm other, String otherPattern) {
-        return new ColumnReading(name, type, other, otherPattern, unit, missing, digits, booleans);
+        return new ColumnReading(name, type, other, otherPattern, unit, missing, digits, booleans, trimmed);
     }
 
     ColumnReading withMissing(List<String> more) {
         List<String> all =
                 Stream.concat(missing.stream(), more.stream()).distinct().toList();
-        return new ColumnReading(name, type, form, pattern, unit, all, digits, booleans);
+        return new ColumnReading(name, type, form, pattern, unit, all, digits, booleans, trimmed);
+    }
+
+    ColumnReading withoutTrimming() {
+        return new ColumnReading(name, type, form, pattern, unit, missing, digits, booleans, false);
     }
 
     /**
@@ -89,8 +96,12 @@ public record ColumnReading(
         if (type == ColumnType.TIMESTAMP && (found instanceof TimestampNTZType || from == ColumnType.DATE)) {
             return instant(value.cast(DataTypes.TimestampNTZType), zone);
         }
-        if (from == type && (type != ColumnType.TEXT || missing.isEmpty())) {
-            return value;
+        if (from == type) {
+            return switch (type) {
+                case NUMBER -> withoutMissingNumbers(value, found);
+                case TEXT -> withoutMissingTexts(value);
+                default -> value;
+            };
         }
         Column text = value.cast("string");
 
@@ -105,11 +116,24 @@ public record ColumnReading(
                         ? day(value, found, zone)
                         : date_from_unix_date(parsed(text, each -> days(each, zone), DataTypes.IntegerType));
             case TIMESTAMP -> timestamp_micros(parsed(text, each -> micros(each, zone), DataTypes.LongType));
-            default ->
-                from == ColumnType.TEXT
-                        ? when(not(text.isin(missing.toArray())), text)
-                        : parsed(text, each -> category(each, from), DataTypes.StringType);
+            default -> parsed(text, each -> category(each, from), DataTypes.StringType);
         };
+    }
+
+    /** A code such as -999 also stands for a missing value in a source that has stored it as a number. */
+    private Column withoutMissingNumbers(Column number, DataType found) {
+        Object[] codes = missing.stream()
+                .filter(WrittenNumbers::isPlain)
+                .map(code -> found instanceof FloatType ? (Object) Float.valueOf(code) : Double.valueOf(code))
+                .toArray();
+        return codes.length == 0 ? number : when(not(number.isin(codes)), number);
+    }
+
+    private Column withoutMissingTexts(Column given) {
+        Column text = trimmed ? functions.trim(given, " \t\r\n") : given;
+        Object[] codes = Stream.concat(missing.stream(), trimmed ? Stream.of("") : Stream.empty())
+                .toArray();
+        return codes.length == 0 ? text : when(not(text.isin(codes)), text);
     }
 
     /** Returns the instant of a wall-clock time in a zone. A cast would take the zone of the session. */
@@ -193,7 +217,9 @@ public record ColumnReading(
 
     private @Nullable Integer days(String text, ZoneId zone) {
         ZonedDateTime time = time(text, zone);
-        return time == null ? null : (int) time.toLocalDate().toEpochDay();
+        return time == null
+                ? null
+                : (int) time.withZoneSameInstant(zone).toLocalDate().toEpochDay();
     }
 
     private @Nullable Long micros(String text, ZoneId zone) {

@@ -39,6 +39,7 @@ final class ColumnSurvey implements Serializable {
 
     private int shortest = Integer.MAX_VALUE;
     private int longest;
+    private boolean hasPadding;
     private boolean hasLeadingZeros;
     private boolean hasSeparators;
     private boolean resemblesNumbersOrDates = true;
@@ -85,6 +86,7 @@ final class ColumnSurvey implements Serializable {
         if (options.missing().contains(given)) {
             return;
         }
+        hasPadding |= text.isEmpty() || text.length() < given.length();
         boolean isPlain = WrittenNumbers.isPlain(text);
         if (!isPlain && MissingValues.isUsual(text)) {
             missing.add(text);
@@ -147,6 +149,7 @@ final class ColumnSurvey implements Serializable {
         units.addAll(other.units);
         shortest = Math.min(shortest, other.shortest);
         longest = Math.max(longest, other.longest);
+        hasPadding |= other.hasPadding;
         hasLeadingZeros |= other.hasLeadingZeros;
         hasSeparators |= other.hasSeparators;
         resemblesNumbersOrDates &= other.resemblesNumbersOrDates;
@@ -188,6 +191,16 @@ final class ColumnSurvey implements Serializable {
 
     boolean hasUnits() {
         return !units.isEmpty();
+    }
+
+    /** Whether these values and others like them can be codes of one length, some of which have leading zeros. */
+    boolean mayBeCodes() {
+        return fits(WrittenForm.INTEGER) && shortest == longest && longest > 1;
+    }
+
+    /** Whether a value is empty or has white space around it. */
+    boolean hasPadding() {
+        return hasPadding;
     }
 
     /** The common length of codes such as 01234, or 0 if the column is of another kind. */

@@ -16,7 +16,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.hadoop.fs.Path;
@@ -42,8 +41,8 @@ import org.quorumsgd.data.io.HadoopFiles;
 final class ParquetTable {
     private ParquetTable() {}
 
-    /** The stored type of each column of a file, and the columns that hold nanoseconds. */
-    private record Footer(Map<String, String> types, Set<String> nanoseconds, boolean damaged)
+    /** The stored type of each column of a file, and of the columns that hold nanoseconds whether they are instants and not times on a clock. */
+    private record Footer(Map<String, String> types, Map<String, Boolean> nanoseconds, boolean damaged)
             implements Serializable {}
 
     /**
@@ -72,8 +71,8 @@ final class ParquetTable {
             Footer all = new Footer(
                     Map.of(),
                     names.keySet().stream()
-                            .flatMap(footer -> footer.nanoseconds().stream())
-                            .collect(Collectors.toSet()),
+                            .flatMap(footer -> footer.nanoseconds().entrySet().stream())
+                            .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue, (one, same) -> one)),
                     false);
             Group whole = new Group(files, all, names.size() > 1);
             return RawTable.of(session -> read(session, whole, options), RawTable.Typing.TYPED, List.of());
@@ -91,7 +90,7 @@ final class ParquetTable {
     }
 
     private static Footer footer(HadoopFiles hadoop, Path file) throws IOException {
-        Footer footer = new Footer(new TreeMap<>(), new TreeSet<>(), false);
+        Footer footer = new Footer(new TreeMap<>(), new TreeMap<>(), false);
         HadoopInputFile input = HadoopInputFile.fromPath(file, hadoop.configuration());
         if (input.getLength() == 0 || file.getName().startsWith("_")) {
             return footer;
@@ -104,20 +103,20 @@ final class ParquetTable {
                 footer.types().put(column.getName(), column.toString().replaceAll("\\b(required|optional) ", ""));
                 if (column.getLogicalTypeAnnotation() instanceof TimestampLogicalTypeAnnotation time
                         && time.getUnit() == LogicalTypeAnnotation.TimeUnit.NANOS) {
-                    footer.nanoseconds().add(column.getName());
+                    footer.nanoseconds().put(column.getName(), time.isAdjustedToUTC());
                 }
             }
         } catch (RuntimeException notParquet) {
             return new Footer(
                     new TreeMap<>(),
-                    new TreeSet<>(),
+                    new TreeMap<>(),
                     true); // Spark reports the file, or skips it under ignoreCorruptFiles
         }
         return footer;
     }
 
     private static Dataset<Row> read(SparkSession session, Group group, ReaderOptions options) {
-        Set<String> nanoseconds = group.footer().nanoseconds();
+        Map<String, Boolean> nanoseconds = group.footer().nanoseconds();
         if (!nanoseconds.isEmpty()) {
             session.conf()
                     .set("spark.sql.legacy.parquet.nanosAsLong", "true"); // there is no option of the reader for it
@@ -126,8 +125,15 @@ final class ParquetTable {
         Dataset<Row> rows = group.files()
                 .load(session.read().format("parquet").options(merging).options(options.forSpark()));
         for (String name : rows.columns()) {
-            if (nanoseconds.contains(name)) {
-                rows = rows.withColumn(name, expr("timestamp_micros(`" + name.replace("`", "``") + "` div 1000)"));
+            Boolean isInstant = nanoseconds.get(name);
+            if (isInstant != null) {
+                String micros = "(`" + name.replace("`", "``") + "` div 1000)";
+                rows = rows.withColumn(
+                        name,
+                        expr(
+                                isInstant
+                                        ? "timestamp_micros(" + micros + ")"
+                                        : "timestamp_ntz'1970-01-01 00:00:00' + interval 1 microsecond * " + micros));
             }
         }
         return rows;

@@ -19,7 +19,7 @@ import org.quorumsgd.data.ComposedText;
 
 /** A source whose columns of text have been surveyed, so that it can be read as a training table or as new data. */
 public final class SurveyedTable {
-    /** The first rows of a source with types show which columns of text cannot be dates. */
+    /** The first rows of a source with types show which columns of text cannot be dates, codes or booleans. */
     private static final int PEEKED_ROWS = 1000;
 
     private final RawTable table;
@@ -62,18 +62,20 @@ public final class SurveyedTable {
         if (!unknown.isEmpty()) {
             List<Row> first = TaskErrors.unwrapped(() -> select(rows, unknown).takeAsList(PEEKED_ROWS));
             IntStream.range(0, unknown.size())
-                    .filter(i -> mayBeDates(first, i))
+                    .filter(i -> mayNeedSurvey(first, i))
                     .mapToObj(unknown::get)
                     .forEach(texts::add);
         }
         return texts.isEmpty() ? Map.of() : ColumnSurvey.of(select(rows, texts), options);
     }
 
-    private boolean mayBeDates(List<Row> rows, int column) {
+    private boolean mayNeedSurvey(List<Row> rows, int column) {
         ColumnSurvey survey = new ColumnSurvey();
         rows.stream().filter(row -> !row.isNullAt(column)).forEach(row -> survey.add(row.getString(column), options));
-        return Arrays.stream(WrittenForm.values())
-                .anyMatch(form -> form.isDate() && form != WrittenForm.YEAR_MONTH && survey.fits(form));
+        return survey.mayBeCodes()
+                || survey.fits(WrittenForm.BOOLEAN)
+                || Arrays.stream(WrittenForm.values())
+                        .anyMatch(form -> form.isDate() && form != WrittenForm.YEAR_MONTH && survey.fits(form));
     }
 
     private static Dataset<Row> select(Dataset<Row> rows, List<String> names) {
@@ -106,7 +108,7 @@ public final class SurveyedTable {
         return opened(session, new TypeDetection(basis, options, "", true).reading(schema, zone));
     }
 
-    /** Returns the detected reading with the columns that an earlier run knows read as they were then. */
+    /** Returns the detected reading with the columns that an earlier run knows read as they were then, and in its time zone. */
     OpenedTable continuing(OpenedTable detected, TableReading earlier, String label) {
         List<ColumnReading> shared = new ArrayList<>();
         for (ColumnReading column : detected.reading().columns()) {
@@ -120,7 +122,8 @@ public final class SurveyedTable {
         List<ColumnReading> columns = detected.reading().columns().stream()
                 .map(column -> known.of(column.name()).orElse(column))
                 .toList();
-        return new OpenedTable(detected.raw(), detected.reading().withColumns(columns), detected.notes());
+        return new OpenedTable(
+                detected.raw(), detected.reading().withColumns(columns).inZone(earlier.zone()), detected.notes());
     }
 
     /** Reads the source as new data for a model. */

@@ -64,7 +64,8 @@ public final class TableOpener {
                     "Column " + index
                             + " is left out, because it is empty or the index of a data frame; name it in data.features to use it");
         }
-        return opened.typed().drop(indices);
+        TableReading applied = earlier.isEmpty() ? opened.reading().withoutTrimming() : opened.reading();
+        return applied.applyExactly(opened.raw()).drop(indices);
     }
 
     /** Returns the rows of {@code data.test-path}, if there is one, read in the same way as the training rows. */

@@ -112,6 +112,15 @@ public record TableReading(
         return new TableReading(format, separator, header, decimalComma, zone, others);
     }
 
+    TableReading inZone(String other) {
+        return new TableReading(format, separator, header, decimalComma, other, columns);
+    }
+
+    /** Returns the same reading for the table that it was detected in, whose texts need no trimming. */
+    TableReading withoutTrimming() {
+        return withColumns(columns.stream().map(ColumnReading::withoutTrimming).toList());
+    }
+
     Column exactColumn(StructType schema, String name) {
         StructField field = find(schema, name)
                 .orElseThrow(() -> InvalidInputException.of(

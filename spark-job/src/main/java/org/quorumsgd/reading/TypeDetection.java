@@ -74,7 +74,10 @@ final class TypeDetection {
         String name = field.name();
         ColumnSurvey survey = table.surveys().get(name);
         if (survey == null) {
-            return ColumnReading.typed(name, field.dataType());
+            ColumnReading typed = ColumnReading.typed(name, field.dataType());
+            return typed.withMissing(options.missing().stream()
+                    .filter(code -> !basic && canHold(typed.type(), code))
+                    .toList());
         }
         WrittenForm form = form(name, survey);
         Set<String> missing = new LinkedHashSet<>(options.missing());
@@ -94,7 +97,12 @@ final class TypeDetection {
                 form.type == ColumnType.NUMBER ? survey.unit() : "",
                 List.copyOf(missing),
                 survey.codeDigits(),
-                survey.booleans());
+                survey.booleans(),
+                form == NONE && !table.separator().isEmpty() && !survey.hasPadding());
+    }
+
+    private static boolean canHold(ColumnType type, String text) {
+        return type == ColumnType.TEXT || (type == ColumnType.NUMBER && WrittenNumbers.isPlain(text));
     }
 
     private WrittenForm form(String name, ColumnSurvey survey) {

@@ -73,6 +73,8 @@ class _Column:
             tensor = self._convert(values, self._days, math.nan, np.float64)
         elif values.dtype.kind in "biuf":
             tensor = values.to_numpy(np.float64, na_value=np.nan)
+            codes = np.array(self._missing_numbers(), np.float32 if values.dtype == np.float32 else np.float64)
+            tensor = np.where(np.isin(tensor, codes), np.nan, tensor)
         else:
             tensor = self._convert(values, self._number, math.nan, np.float64)
         return {self.input: tensor}
@@ -89,9 +91,13 @@ class _Column:
     def _is_missing(self, value: Any) -> bool:
         return isinstance(value, str) and (value in self.missing or bool(_MISSING.fullmatch(value.strip())))
 
+    def _missing_numbers(self) -> list[float]:
+        """Returns the codes such as -999 that stand for a missing value."""
+        return [float(text) for text in self.missing if _NUMBER.fullmatch(text)]
+
     def _number(self, value: Any) -> float:
         if isinstance(value, Real | Decimal | np.bool_):
-            return float(value)
+            return math.nan if float(value) in self._missing_numbers() else float(value)
         if self._is_missing(value):
             return math.nan
         text = value.strip().lower() if isinstance(value, str) else ""

@@ -18,6 +18,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.quorumsgd.config.Configuration;
+import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.InvalidInputException;
 
 /** New data is read as the training table was, whatever it looks like by itself. */
@@ -174,6 +176,64 @@ final class NewDataTest {
         assertThat(empty.schema().catalogString())
                 .isEqualTo("struct<zip:string,member:string,joined:timestamp,amount:double>");
         assertThat(Sources.json(empty)).containsExactly("{}");
+    }
+
+    private TableOpener opener(String query, String options) {
+        return new TableOpener(ConfigurationLoader.fromText(
+                "data { format = table, table = \"" + query + "\", options = [" + options + "] }", "test", List.of()));
+    }
+
+    @Test
+    void textIsTrimmedIfTheFieldsOfTrainingWere() throws IOException {
+        TableReading trained = trained("id,work,padded\n1, Private,\" a\"\n2, State ,b\n");
+        Dataset<Row> rows = session.sql("select ' Private\\t' work, ' a' padded union all select '', ''");
+        assertThat(Sources.json(trained.apply(rows)))
+                .containsExactly("{\"work\":\"Private\",\"padded\":\" a\"}", "{\"padded\":\"\"}");
+    }
+
+    @Test
+    void aNullValueIsMissingInColumnsOfAnyType() throws IOException {
+        TableOpener csv = new TableOpener(Sources.configuration(
+                write("train.csv", "a,b,c,d\n1,2.5,x,1\n-999.9,3.5,y,2\n"), "data.options = [\"nullValue=-999.9\"]"));
+        csv.open(session);
+        String query = "select -999.9d a, float(-999.9) b, '-999.9' c, -999 d";
+        assertThat(Sources.json(csv.reading().apply(session.sql(query)))).containsExactly("{\"d\":-999}");
+        assertThat(Sources.json(opener(query, "\"nullValue=-999.9\"").open(session)))
+                .containsExactly("{\"d\":-999}");
+    }
+
+    @Test
+    void codesAndBooleansOfATypedSourceAreRestoredToo() {
+        TableOpener opener = opener("select '80331' zip, 'True' member union all select '02134', 'False'", "");
+        assertThat(opener.open(session).schema().catalogString()).isEqualTo("struct<zip:string,member:string>");
+        assertThat(Sources.json(opener.reading().apply(session.sql("select 2134 zip, true member"))))
+                .containsExactly("{\"zip\":\"02134\",\"member\":\"True\"}");
+    }
+
+    @Test
+    void aLaterRunKeepsTheTimeZoneOfTheEarlierOne() throws IOException {
+        Configuration configuration = Sources.configuration(write("t.csv", "id,seen\n1,2026-03-01 18:00:00\n"), "");
+        SparkSession berlin = session.newSession();
+        berlin.conf().set("spark.sql.session.timeZone", "Europe/Berlin");
+        TableOpener first = new TableOpener(configuration);
+        first.open(berlin);
+        TableOpener later = new TableOpener(configuration, Optional.of(first.reading()));
+        assertThat(Sources.json(later.open(session).select("seen")))
+                .containsExactly("{\"seen\":\"2026-03-01T17:00:00.000Z\"}");
+        assertThat(later.reading().zone()).isEqualTo("Europe/Berlin");
+    }
+
+    @Test
+    void aTextWithAnOffsetHasTheDayThatItIsInTheZoneOfTraining() {
+        TableReading reading = new TableReading(
+                TableReading.FORMAT,
+                "",
+                true,
+                false,
+                "Europe/Berlin",
+                List.of(ColumnReading.typed("day", DataTypes.DateType)));
+        assertThat(Sources.json(reading.apply(session.sql("select '2026-12-30T23:00:00Z' day"))))
+                .containsExactly("{\"day\":\"2026-12-31\"}");
     }
 
     @Test

@@ -129,6 +129,20 @@ final class TableSourcesTest {
     }
 
     @Test
+    void nanosecondsWithoutAZoneAreInThatOfTheSession() throws IOException {
+        long nanos = 1_700_000_000_500_000_000L;
+        parquet(
+                "times.parquet",
+                "optional int64 clock (TIMESTAMP(NANOS,false)); optional int64 instant (TIMESTAMP(NANOS,true));",
+                row -> row.append("clock", nanos).append("instant", nanos));
+        SparkSession newYork = session.newSession();
+        newYork.conf().set("spark.sql.session.timeZone", "America/New_York");
+        assertThat(Sources.rows(newYork, directory.resolve("times.parquet"), ""))
+                .containsExactly(
+                        "{\"clock\":\"2023-11-14T22:13:20.500-05:00\",\"instant\":\"2023-11-14T17:13:20.500-05:00\"}");
+    }
+
+    @Test
     void parquetFilesMayDifferInTheirTypes() throws IOException {
         parquet("parts/a.parquet", "optional int32 x; optional double city;", row -> row.append("x", 1));
         parquet(

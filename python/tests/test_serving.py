@@ -201,7 +201,7 @@ def test_a_model_of_a_csv_file_takes_what_pandas_reads_from_it(tmp_path: Path) -
     )
     lines = [
         f"{i},{codes[i % 4]},{sales[i % 3]},{flags[i // 7 % 2]},{sizes[i % 5]},{'ny'[i % 4 < i % 3]},"
-        f"{i % 4 * 1.5 + i % 31 if i % 3 else -999}"
+        f"{i % 4 * 1.5 + i % 31 if i % 3 else -999.0}"
         for i in range(400)
     ]
     (tmp_path / "t.csv").write_text("\n".join(["id,code,sale,flag,size,label,depth", *lines]))

@@ -119,6 +119,22 @@ def test_copies_of_a_row_are_spread_over_the_splits(spark):
     assert fitted.metrics["validation_loss"] == pytest.approx(0.34, abs=0.04)
 
 
+def test_transform_converts_columns_as_the_fit_did(spark):
+    table = spark.sql("select id, concat(13 + id % 9, '/10/2026') day, '02134' zip from range(60)")
+
+    def predict(model, batch):
+        days = [each.day for each in batch["day"]]
+        return {"user": batch["id"] % 10, "day_of_month": days, "code": batch["zip"]}
+
+    def loss(model, batch):
+        return model(batch["id"].float()[:, None]).square().mean()
+
+    fitted = QuorumTorch(model=lambda: nn.Linear(1, 1), loss=loss, predict=predict, agents=1, rounds=1).fit(table)
+    scored = fitted.transform(spark.sql("select '20000001' id, '05/10/2026 12:00' day, 2134 zip"))
+
+    assert tuple(scored.first()) == ("20000001", "05/10/2026 12:00", 2134, 1, 5, "02134")
+
+
 def test_wrong_parameters_are_reported_before_any_worker_starts(spark, rows):
     with pytest.raises(InvalidInputError, match=r"^Invalid loss: NoneType \(expected a function\)$"):
         QuorumTorch(model=nn.Identity).fit(rows)

@@ -104,6 +104,24 @@ def test_score_repeats_the_test_error_and_writes_predictions(home, undisturbed):
     assert (scored.prediction.map(lambda scores: scores.argmax()) == scored.label).mean() > 0.9
 
 
+def test_score_reads_a_csv_file_in_the_types_of_training_and_keeps_its_texts(tmp_path):
+    (tmp_path / "clicks.py").write_text(
+        "from torch import nn\n"
+        "def predict(model, rows): return model(rows['user'] % 2)\n"
+        "def loss(model, rows): return nn.functional.cross_entropy(predict(model, rows), rows['label'])\n"
+        "def parts(): return {'model': lambda: nn.Embedding(2, 2), 'loss': loss, 'predict': predict}\n"
+    )
+    pd.DataFrame({"user": range(200), "share": 0.5, "label": [0, 1] * 100}).to_parquet(tmp_path / "t.parquet")
+    (tmp_path / "t.conf").write_text(
+        'model.python = "clicks.py:parts", data.path = t.parquet, agents = 1, rounds = 9, learning-rate.initial = 0.3'
+    )
+    (tmp_path / "new.csv").write_text("user,share,label\n1234567890123456789,0.50,1\n")
+    quorum(tmp_path, "train", "t.conf", "--run-id", "r")
+
+    assert "error              0.0000" in quorum(tmp_path, "score", "runs/r", "--data", "new.csv", "--to", "out.csv")
+    assert "1234567890123456789,0.50,1," in "".join(file.read_text() for file in tmp_path.glob("out.csv/*.csv"))
+
+
 def test_a_batch_sweeps_the_learning_rate_of_the_models_optimiser(home, undisturbed):
     (home / "batch.conf").write_text('include "run.conf"\nbatch.grid { learning-rate.initial = [0.01, 0.001] }')
 

@@ -18,6 +18,8 @@ import org.apache.spark.sql.expressions.Window;
 import org.apache.spark.sql.functions;
 import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.DataTypes;
+import org.apache.spark.sql.types.IntegralType;
+import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
 import org.apache.spark.unsafe.Platform;
 import org.apache.spark.unsafe.types.UTF8String;
@@ -27,6 +29,7 @@ import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.random.RandomStreams;
 import org.quorumsgd.reading.TableOpener;
+import org.quorumsgd.reading.TaskErrors;
 
 /**
  * The rows of a table, each with a hash of its values and its split. The hash decides the row's agent, its place there and, unless the
@@ -74,6 +77,7 @@ record KeyedRows(StructType schema, Dataset<Row> keyed) {
                 named.orElse(functions.lit(test.isPresent() ? "train" : "")));
         StructType schema = ((StructType) rows.schema().fields()[0].dataType()).asNullable();
         if (test.isPresent()) {
+            checkIntegers(test.get(), schema);
             rows = rows.union(test.get()
                     .select(ArrowColumns.struct(test.get().schema(), names).cast(schema), functions.lit("test")));
         }
@@ -85,6 +89,29 @@ record KeyedRows(StructType schema, Dataset<Row> keyed) {
         JavaRDD<InternalRow> keyed =
                 (numbered ? numbered(SparkLine.table(session, hashed.rdd(), HASHED)) : hashed).map(keying::keyed);
         return new KeyedRows(schema, SparkLine.table(session, keyed.rdd(), KEYED));
+    }
+
+    /** Test rows are cast to the types of training, which must not cut off a number. */
+    private static void checkIntegers(Dataset<Row> test, StructType schema) {
+        for (StructField given : test.schema().fields()) {
+            DataType wanted = List.of(schema.fieldNames()).contains(given.name())
+                    ? schema.apply(given.name()).dataType()
+                    : given.dataType();
+            if (wanted instanceof IntegralType && !wanted.equals(given.dataType())) {
+                Column value = ArrowColumns.named(given.name());
+                List<Row> changed = TaskErrors.unwrapped(() -> test.select(value)
+                        .filter(functions.not(value.cast(wanted).equalTo(value)))
+                        .takeAsList(1));
+                if (!changed.isEmpty()) {
+                    throw InvalidInputException.of(
+                            "Invalid value of column " + given.name() + " in " + Keys.DATA_TEST_PATH.name()
+                                    + ": " + changed.get(0).get(0) + " (expected a whole number of the type "
+                                    + wanted.catalogString()
+                                    + ", as in the training rows; " + Keys.DATA_SPLIT_COLUMN.name()
+                                    + " gives all rows one type)");
+                }
+            }
+        }
     }
 
     /** Mixes the number of each copy into its hash. Copies are alike, so their order cannot matter. */

@@ -8,11 +8,10 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.api.java.JavaSparkContext;
-import org.apache.spark.sql.Dataset;
-import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SaveMode;
 import org.apache.spark.sql.SparkSession;
 import org.jspecify.annotations.Nullable;
+import org.quorumsgd.arrow.ConvertedRows;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.PlainLine;
@@ -202,12 +201,13 @@ final class ScoreCommand implements Callable<Integer> {
         }
         PythonScoring scoring = new PythonScoring(saved);
         return (session, table, input, destination) -> {
-            Dataset<Row> rows = table.isEmpty()
+            ConvertedRows rows = table.isEmpty()
                     ? scoring.testRows(session)
                     : scoring.read(
                             session,
                             table.get(),
                             dataFormat == null ? table.get().format() : dataFormat,
+                            destination.map(ScoreDestination::isText).orElse(false),
                             note -> console.println(PlainLine.of("Note: " + note)));
             List<String> lines = scoring.score(rows, keep, destination);
             destination.ifPresent(written -> console.println("Written to " + written));

@@ -3,25 +3,28 @@ package org.quorumsgd.ml;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
+import java.util.Optional;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 import org.jspecify.annotations.Nullable;
-import org.quorumsgd.arrow.ArrowColumns;
+import org.quorumsgd.arrow.ConvertedRows;
 import org.quorumsgd.files.HadoopDirectory;
 import org.quorumsgd.model.SavedRun;
 import org.quorumsgd.python.TrainedModule;
+import org.quorumsgd.reading.TableReading;
 
 /** A finished run with {@code model.python} in memory, for the Python class {@code QuorumTorchModel}, for which alone it is public. */
 public final class PythonRun {
     private final TrainedModule trained;
+    private final Optional<TableReading> reading;
     private final Map<String, byte[]> files;
 
-    private PythonRun(TrainedModule trained, Map<String, byte[]> files) {
+    private PythonRun(TrainedModule trained, Optional<TableReading> reading, Map<String, byte[]> files) {
         this.trained = trained;
+        this.reading = reading;
         this.files = files;
     }
 
@@ -32,7 +35,7 @@ public final class PythonRun {
 
     static PythonRun read(String path, Configuration hadoop) throws IOException {
         SavedRun saved = SavedRun.open(path, hadoop, List.of());
-        return new PythonRun(TrainedModule.read(saved), TrainedRun.filesOf(saved));
+        return new PythonRun(TrainedModule.read(saved), saved.reading(), TrainedRun.filesOf(saved));
     }
 
     /** Returns whether a directory holds a saved stage rather than a run. */
@@ -50,10 +53,13 @@ public final class PythonRun {
         return files.get(name);
     }
 
-    /** Appends the predictions to the rows. */
+    /** Appends the predictions to the rows, which the model gets in the types of training. */
     public Dataset<Row> transform(Dataset<Row> rows, String predictionColumn) {
+        ConvertedRows converted = ConvertedRows.of(
+                rows,
+                raw -> reading.map(known -> known.applyKeepingIntegers(raw)).orElse(raw));
         return trained.apply(
-                rows, Stream.of(rows.columns()).map(ArrowColumns::named).toList(), predictionColumn);
+                converted.table(), List.copyOf(converted.asWritten().values()), predictionColumn);
     }
 
     private static Configuration hadoop() {

@@ -164,6 +164,9 @@ final class ServingSchema {
         if (read != null) {
             ArrayNode missing = node.putArray("missing");
             read.missing().forEach(missing::add);
+            if (!read.missingNumbers().isEmpty()) {
+                read.missingNumbers().forEach(node.putArray("missing_numbers")::add);
+            }
             node.put("trim", read.trimmed());
             if (read.trimmed()) {
                 missing.add("");

@@ -20,6 +20,7 @@ import org.apache.spark.sql.functions;
 import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.FloatType;
+import org.apache.spark.sql.types.IntegralType;
 import org.apache.spark.sql.types.NullType;
 import org.apache.spark.sql.types.TimestampNTZType;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +33,7 @@ import org.quorumsgd.config.InvalidInputException;
  * @param pattern the date format that the user has given, or an empty text
  * @param unit the currency, percent sign or unit that the numbers had in training, or an empty text
  * @param missing the texts that are missing values; columns of numbers and dates also accept the usual spellings
+ * @param missingNumbers the codes such as -999 that are missing values in a column of numbers, however they are written or stored
  * @param digits the length of codes such as 01234, to which numbers are padded; 0 for other columns
  * @param booleans how a column of text spells true and false, for when it arrives as a boolean column
  * @param trimmed whether a CSV file has left no text of the column empty or with white space around it, so that new texts are trimmed too
@@ -43,6 +45,7 @@ public record ColumnReading(
         String pattern,
         String unit,
         List<String> missing,
+        List<Double> missingNumbers,
         int digits,
         List<String> booleans,
         boolean trimmed)
@@ -56,26 +59,40 @@ public record ColumnReading(
         Objects.requireNonNull(pattern, "pattern");
         Objects.requireNonNull(unit, "unit");
         missing = List.copyOf(missing);
+        missingNumbers = List.copyOf(Objects.requireNonNullElse(missingNumbers, List.of())); // earlier files lack it
         booleans = List.copyOf(booleans);
     }
 
     /** Returns the reading of a column whose source knows its type. */
     static ColumnReading typed(String name, DataType type) {
-        return new ColumnReading(name, ColumnType.of(type), WrittenForm.NONE, "", "", List.of(), 0, List.of(), false);
+        WrittenForm form = type instanceof IntegralType ? WrittenForm.INTEGER : WrittenForm.NONE;
+        return new ColumnReading(name, ColumnType.of(type), form, "", "", List.of(), List.of(), 0, List.of(), false);
+    }
+
+    /** Returns the values of those texts that are numbers. */
+    static List<Double> numbersAmong(List<String> texts) {
+        return texts.stream()
+                .filter(WrittenNumbers::isPlain)
+                .map(Double::valueOf)
+                .toList();
     }
 
     ColumnReading withForm(WrittenForm other, String otherPattern) {
-        return new ColumnReading(name, type, other, otherPattern, unit, missing, digits, booleans, trimmed);
+        return new ColumnReading(
+                name, type, other, otherPattern, unit, missing, missingNumbers, digits, booleans, trimmed);
     }
 
     ColumnReading withMissing(List<String> more) {
-        List<String> all =
-                Stream.concat(missing.stream(), more.stream()).distinct().toList();
-        return new ColumnReading(name, type, form, pattern, unit, all, digits, booleans, trimmed);
+        List<String> added =
+                more.stream().filter(text -> !missing.contains(text)).toList();
+        List<String> texts = Stream.concat(missing.stream(), added.stream()).toList();
+        List<Double> numbers = Stream.concat(missingNumbers.stream(), numbersAmong(added).stream())
+                .toList();
+        return new ColumnReading(name, type, form, pattern, unit, texts, numbers, digits, booleans, trimmed);
     }
 
     ColumnReading withoutTrimming() {
-        return new ColumnReading(name, type, form, pattern, unit, missing, digits, booleans, false);
+        return new ColumnReading(name, type, form, pattern, unit, missing, missingNumbers, digits, booleans, false);
     }
 
     /**
@@ -108,8 +125,8 @@ public record ColumnReading(
         return switch (type) {
             case NUMBER ->
                 form == WrittenForm.INTEGER
-                        ? parsed(text, Long::valueOf, DataTypes.LongType)
-                        : parsed(text, this::number, DataTypes.DoubleType);
+                        ? parsed(text, each -> unlessCode(integer(each)), DataTypes.LongType)
+                        : parsed(text, each -> unlessCode(number(each)), DataTypes.DoubleType);
             case BOOLEAN -> parsed(text, this::truth, DataTypes.BooleanType);
             case DATE ->
                 from == ColumnType.TIMESTAMP
@@ -120,11 +137,13 @@ public record ColumnReading(
         };
     }
 
-    /** A code such as -999 also stands for a missing value in a source that has stored it as a number. */
+    private @Nullable Number unlessCode(Number number) {
+        return !missingNumbers.isEmpty() && missingNumbers.contains(number.doubleValue()) ? null : number;
+    }
+
     private Column withoutMissingNumbers(Column number, DataType found) {
-        Object[] codes = missing.stream()
-                .filter(WrittenNumbers::isPlain)
-                .map(code -> found instanceof FloatType ? (Object) Float.valueOf(code) : Double.valueOf(code))
+        Object[] codes = missingNumbers.stream()
+                .map(code -> found instanceof FloatType ? (Object) code.floatValue() : code)
                 .toArray();
         return codes.length == 0 ? number : when(not(number.isin(codes)), number);
     }
@@ -184,6 +203,15 @@ public record ColumnReading(
 
     private boolean isMissing(String text) {
         return missing.contains(text) || (!WrittenNumbers.isPlain(text) && MissingValues.isUsual(text));
+    }
+
+    private Long integer(String text) {
+        String written = WrittenNumbers.isInteger(text) ? text : whole(text);
+        try {
+            return Long.valueOf(written);
+        } catch (NumberFormatException e) {
+            throw invalid(text);
+        }
     }
 
     private Double number(String text) {

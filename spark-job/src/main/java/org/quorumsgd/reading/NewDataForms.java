@@ -35,9 +35,9 @@ final class NewDataForms {
 
     List<ColumnReading> columns() {
         return trained.columns().stream()
-                .map(column -> survey(column)
-                        .map(survey -> adapted(column.withMissing(options.missing()), survey))
-                        .orElseGet(() -> unsurveyed(column)))
+                .map(column -> column.withMissing(options.missing()))
+                .map(column ->
+                        survey(column).map(survey -> adapted(column, survey)).orElseGet(() -> unsurveyed(column)))
                 .toList();
     }
 

@@ -60,6 +60,11 @@ public record TableReading(
         return forUnseenRows().applyExactly(rows);
     }
 
+    /** Does the same, except that texts in a column of integers become integers, and are rejected if they have fractions. */
+    public Dataset<Row> applyKeepingIntegers(Dataset<Row> rows) {
+        return withDecimals(Set.of(WrittenForm.PLAIN_NUMBER)).applyExactly(rows);
+    }
+
     /** Returns one line for each column whose texts are interpreted in a way that the user may want to check. */
     public List<String> conversions() {
         Set<WrittenForm> obvious = Set.of(
@@ -87,10 +92,12 @@ public record TableReading(
 
     /** Rows that have not been surveyed may have fractions and separators where the training rows had none. */
     private TableReading forUnseenRows() {
+        return withDecimals(Set.of(WrittenForm.INTEGER, WrittenForm.PLAIN_NUMBER));
+    }
+
+    private TableReading withDecimals(Set<WrittenForm> forms) {
         return withColumns(columns.stream()
-                .map(column -> column.form() == WrittenForm.INTEGER || column.form() == WrittenForm.PLAIN_NUMBER
-                        ? column.withForm(decimalOf(column), "")
-                        : column)
+                .map(column -> forms.contains(column.form()) ? column.withForm(decimalOf(column), "") : column)
                 .toList());
     }
 

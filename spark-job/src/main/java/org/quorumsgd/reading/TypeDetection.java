@@ -96,6 +96,7 @@ final class TypeDetection {
                 options.pattern(form),
                 form.type == ColumnType.NUMBER ? survey.unit() : "",
                 List.copyOf(missing),
+                basic ? List.of() : ColumnReading.numbersAmong(options.missing()),
                 survey.codeDigits(),
                 survey.booleans(),
                 form == NONE && !table.separator().isEmpty() && !survey.hasPadding());

@@ -5,11 +5,14 @@ import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.spark.TaskContext;
 import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
@@ -20,15 +23,18 @@ import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.functions;
 import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.IntegralType;
+import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
 import org.apache.spark.util.CollectionAccumulator;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.EvaluationSums;
 import org.quorumsgd.arrow.ArrowTable;
+import org.quorumsgd.arrow.ConvertedRows;
 import org.quorumsgd.compat.SparkLine;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.model.SavedRun;
 import org.quorumsgd.python.TrainedModule;
+import org.quorumsgd.reading.ColumnType;
 import org.quorumsgd.reading.OpenedTable;
 import org.quorumsgd.reading.TableOpener;
 
@@ -46,16 +52,29 @@ public final class PythonScoring {
     }
 
     /** Returns the run's own test rows. */
-    public Dataset<Row> testRows(SparkSession session) {
-        return new ArrowTable(session, run.configuration(), run.reading()).test();
+    public ConvertedRows testRows(SparkSession session) {
+        return ConvertedRows.of(new ArrowTable(session, run.configuration(), run.reading()).test(), typed -> typed);
     }
 
-    /** Reads new rows as training read its own. */
-    public Dataset<Row> read(SparkSession session, Table table, String format, Consumer<String> notes) {
+    /**
+     * Reads new rows as training read its own.
+     *
+     * @param asText whether kept columns will be written as text; if not, a CSV file's numbers, booleans and dates get their training types
+     */
+    public ConvertedRows read(
+            SparkSession session, Table table, String format, boolean asText, Consumer<String> notes) {
         OpenedTable opened =
                 table.read(session, format, TableOpener.options(run.configuration(), format), run.reading());
         opened.notes().forEach(notes);
-        return opened.typed();
+        ConvertedRows rows =
+                ConvertedRows.of(opened.raw(), raw -> new OpenedTable(raw, opened.reading(), List.of()).typed());
+        Map<String, Column> kept = new LinkedHashMap<>(rows.asWritten());
+        if (!asText && format.equals(Formats.CSV) && table.isPath(session)) {
+            opened.reading().columns().stream()
+                    .filter(column -> column.type() != ColumnType.TEXT)
+                    .forEach(column -> kept.replace(column.name(), Names.column(column.name())));
+        }
+        return new ConvertedRows(rows.table(), kept);
     }
 
     /**
@@ -63,26 +82,30 @@ public final class PythonScoring {
      *
      * @param keep the columns to write beside them; null keeps all but the binary ones
      */
-    public List<String> score(Dataset<Row> rows, @Nullable List<String> keep, Optional<ScoreDestination> destination)
+    public List<String> score(ConvertedRows given, @Nullable List<String> keep, Optional<ScoreDestination> destination)
             throws IOException {
-        List<String> present = List.of(rows.columns());
+        Dataset<Row> rows = given.table();
+        Map<String, Column> asWritten = given.asWritten();
+        List<String> present = List.copyOf(asWritten.keySet());
+        List<String> binary = Stream.of(rows.schema().fields())
+                .filter(field -> field.dataType().equals(DataTypes.BinaryType))
+                .map(StructField::name)
+                .toList();
         List<String> names = keep != null
                 ? keep
-                : present.stream()
-                        .filter(name -> !rows.schema().apply(name).dataType().equals(DataTypes.BinaryType))
-                        .toList();
+                : present.stream().filter(name -> !binary.contains(name)).toList();
         Problems problems = new Problems();
         names.stream()
                 .filter(name -> !present.contains(name))
                 .forEach(name -> problems.invalid("column", name, "one of " + String.join(", ", present)));
         problems.throwIfAny();
         Column label = Optional.ofNullable(trained.model().layout().label())
-                .filter(name ->
-                        present.contains(name) && rows.schema().apply(name).dataType() instanceof IntegralType)
+                .filter(name -> List.of(rows.columns()).contains(name)
+                        && rows.schema().apply(name).dataType() instanceof IntegralType)
                 .map(Names::column)
                 .orElse(functions.lit(null));
         List<Column> kept = new ArrayList<>(List.of(label.cast("long").as(LABEL)));
-        names.stream().distinct().map(Names::column).forEach(kept::add);
+        names.stream().distinct().map(asWritten::get).forEach(kept::add);
         Dataset<Row> scored = trained.apply(rows, kept, TrainedModule.PREDICTION);
 
         CollectionAccumulator<Counts> counts =

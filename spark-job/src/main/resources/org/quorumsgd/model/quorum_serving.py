@@ -56,6 +56,7 @@ class _Column:
     length: int
     nulls: list[str] = field(default_factory=list)
     missing: list[str] = field(default_factory=list)
+    missing_numbers: list[float] = field(default_factory=list)
     booleans: list[str] = field(default_factory=list)
     digits: int = 0
     trim: bool = False
@@ -73,7 +74,7 @@ class _Column:
             tensor = self._convert(values, self._days, math.nan, np.float64)
         elif values.dtype.kind in "biuf":
             tensor = values.to_numpy(np.float64, na_value=np.nan)
-            codes = np.array(self._missing_numbers(), np.float32 if values.dtype == np.float32 else np.float64)
+            codes = np.array(self.missing_numbers, np.float32 if values.dtype == np.float32 else np.float64)
             tensor = np.where(np.isin(tensor, codes), np.nan, tensor)
         else:
             tensor = self._convert(values, self._number, math.nan, np.float64)
@@ -91,19 +92,18 @@ class _Column:
     def _is_missing(self, value: Any) -> bool:
         return isinstance(value, str) and (value in self.missing or bool(_MISSING.fullmatch(value.strip())))
 
-    def _missing_numbers(self) -> list[float]:
-        """Returns the codes such as -999 that stand for a missing value."""
-        return [float(text) for text in self.missing if _NUMBER.fullmatch(text)]
+    def _unless_missing(self, number: float) -> float:
+        return math.nan if number in self.missing_numbers else number
 
     def _number(self, value: Any) -> float:
         if isinstance(value, Real | Decimal | np.bool_):
-            return math.nan if float(value) in self._missing_numbers() else float(value)
+            return self._unless_missing(float(value))
         if self._is_missing(value):
             return math.nan
         text = value.strip().lower() if isinstance(value, str) else ""
         # Where training had decimal commas, the text 1.234 is a thousand times what Python would read.
         if _NUMBER.fullmatch(text) and not (self.decimal_comma and "." in text):
-            return float(text)
+            return self._unless_missing(float(text))
         spellings = _BOOLEAN if self.kind == "boolean" else _TRUTH
         if text in spellings:
             return spellings[text]

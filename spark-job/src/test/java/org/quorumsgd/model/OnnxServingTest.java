@@ -54,7 +54,8 @@ final class OnnxServingTest {
                 List.of(
                         column("prediction", List.of(), new Transform.Standardize(new float[] {1}, new float[] {2})),
                         column("/fc.weight", List.of("None"), new Transform.OneHot(1))));
-        ColumnReading label = new ColumnReading("y", type, WrittenForm.NONE, "", "", List.of(), 0, List.of(), false);
+        ColumnReading label =
+                new ColumnReading("y", type, WrittenForm.NONE, "", "", List.of(), List.of(), 0, List.of(), false);
         ArchitectureBuilder net = Architecture.builder(table.inputs());
         net.add("fc", new Op.Linear(2, Initializer.ZERO, Initializer.ZERO), List.of(Input.DENSE));
         ByteArrayOutputStream out = new ByteArrayOutputStream();

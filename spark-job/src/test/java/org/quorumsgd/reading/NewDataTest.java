@@ -178,9 +178,13 @@ final class NewDataTest {
         assertThat(Sources.json(empty)).containsExactly("{}");
     }
 
-    private TableOpener opener(String query, String options) {
-        return new TableOpener(ConfigurationLoader.fromText(
-                "data { format = table, table = \"" + query + "\", options = [" + options + "] }", "test", List.of()));
+    private static Configuration query(String query, String options) {
+        return ConfigurationLoader.fromText(
+                "data { format = table, table = \"" + query + "\", options = [" + options + "] }", "test", List.of());
+    }
+
+    private static TableOpener opener(String query, String options) {
+        return new TableOpener(query(query, options));
     }
 
     @Test
@@ -200,6 +204,34 @@ final class NewDataTest {
         assertThat(Sources.json(csv.reading().apply(session.sql(query)))).containsExactly("{\"d\":-999}");
         assertThat(Sources.json(opener(query, "\"nullValue=-999.9\"").open(session)))
                 .containsExactly("{\"d\":-999}");
+    }
+
+    @Test
+    void aNumericNullValueIsMissingInEverySpellingUnlessTheDetectionIsBasic() throws IOException {
+        Path file = write("train.csv", "id,depth\n1,-999.0\n2,2.5\n");
+        String option = "data.options = [\"nullValue=-999\"]";
+        assertThat(Sources.rows(session, file, option)).first().isEqualTo("{\"id\":1}");
+        assertThat(Sources.rows(session, file, option + ", data.detection = basic"))
+                .first()
+                .isEqualTo("{\"id\":1,\"depth\":-999.0}");
+    }
+
+    @Test
+    void aLaterRunAppliesItsNullValueToTheColumnsOfTheEarlierOne() {
+        TableOpener first = new TableOpener(query("select 1 a, 2 b", ""));
+        first.open(session);
+        TableOpener later =
+                new TableOpener(query("select -999 a, 2 b", "\"nullValue=-999\""), Optional.of(first.reading()));
+        assertThat(Sources.json(later.open(session))).containsExactly("{\"b\":2}");
+    }
+
+    @Test
+    void integersOfATypedSourceKeepTheirDigitsInAFile() throws IOException {
+        TableOpener opener = opener("select 1L id, 2 n", "");
+        opener.open(session);
+        assertThat(Sources.json(opened(opener.reading(), "csv", "id,n\n9007199254740993,2.5\n")
+                        .typed()))
+                .containsExactly("{\"id\":9007199254740993,\"n\":2.5}");
     }
 
     @Test

@@ -98,7 +98,7 @@ final class BatchStatisticsTest {
     }
 
     @Test
-    void aSparkMlModelPredictsSingleImages() {
+    void aSparkMlModelPredictsSingleImages() throws IOException {
         try (SparkSession unused = SparkSession.builder()
                 .master("local[1]")
                 .config("spark.ui.enabled", false)

@@ -1,5 +1,6 @@
 package org.quorumsgd.reading;
 
+import java.math.BigInteger;
 import java.text.Normalizer;
 import java.util.Objects;
 import java.util.regex.Matcher;
@@ -21,15 +22,18 @@ final class WrittenNumbers {
     private static final Pattern WITH_COMMA = Pattern.compile("(\\d+|[1-9]\\d{0,2}([.'’ ])\\d{3}(\\2\\d{3})*)(,\\d+)?");
     private static final Pattern EXPONENT_WITH_COMMA = Pattern.compile("[-+]?\\d+(,\\d+)?[eE][-+]?\\d{1,3}");
     private static final Pattern INFINITY = Pattern.compile("(?i)[-+]?inf(inity)?");
-    private static final int MOST_DIGITS_OF_LONG = 18;
+    private static final int MOST_DIGITS_OF_LONG = 19;
 
     private WrittenNumbers() {}
 
-    /** Whether the text is an optional sign and so few digits that they fit a long. */
+    /** Whether the text is an optional sign and digits whose value fits a long. */
     static boolean isInteger(String text) {
         int start = afterSign(text, 0);
         int end = afterDigits(text, start);
-        return end == text.length() && end > start && end - start <= MOST_DIGITS_OF_LONG;
+        if (end < text.length() || end == start || end - start > MOST_DIGITS_OF_LONG) {
+            return false;
+        }
+        return end - start < MOST_DIGITS_OF_LONG || new BigInteger(text).bitLength() < Long.SIZE;
     }
 
     /** Whether the text is a finite number as programs write it, such as -1.5 or 2e-3. */

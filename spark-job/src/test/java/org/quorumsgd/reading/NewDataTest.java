@@ -116,6 +116,14 @@ final class NewDataTest {
     }
 
     @Test
+    void everyLongIsAWholeNumber() {
+        assertThat(List.of("9223372036854775807", "-9223372036854775808", "+1234567890123456789"))
+                .allMatch(WrittenNumbers::isInteger);
+        assertThat(List.of("9223372036854775808", "-9223372036854775809", "-", ""))
+                .noneMatch(WrittenNumbers::isInteger);
+    }
+
+    @Test
     void theSeparatorOfTrainingIsTriedFirst() throws IOException {
         assertThat(Sources.json(
                         opened(trained("1;7\n5;2\n"), "csv", "1,5;2,5\n").typed()))

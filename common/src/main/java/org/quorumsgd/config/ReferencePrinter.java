@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /** Writes {@code conf/reference.conf}, {@code docs/configuration.md} and the parameters of the Python estimators from {@link Keys}. */
 public final class ReferencePrinter {
@@ -62,8 +63,15 @@ public final class ReferencePrinter {
 
     private static String comment(Key<?> key) {
         String unit = key.unit().isEmpty() ? "" : " Unit: " + key.unit() + ".";
-        String free = key.isFree() ? " " + FREE : "";
+        String free = mayChange(key) ? " " + FREE : "";
         return "# " + key.text() + unit + "\n# Allowed: " + key.expected() + "." + free + "\n";
+    }
+
+    /** A resumed run ignores another value of the keys that it keeps. */
+    private static boolean mayChange(Key<?> key) {
+        boolean isKept = key.equals(Keys.SHUFFLE)
+                || Stream.of(LaterKey.values()).anyMatch(later -> later.key().equals(key.name()));
+        return key.isFree() && !isKept;
     }
 
     /** One Markdown table per section. */
@@ -94,7 +102,7 @@ public final class ReferencePrinter {
                     defaultOf(key),
                     cell(key.unit()),
                     cell(key.expected()),
-                    cell(Keys.all().contains(key) && key.isFree() ? key.text() + " " + FREE : key.text())));
+                    cell(Keys.all().contains(key) && mayChange(key) ? key.text() + " " + FREE : key.text())));
         }
         return out.toString();
     }

@@ -164,8 +164,8 @@ final class ServingSchema {
         if (read != null) {
             ArrayNode missing = node.putArray("missing");
             read.missing().forEach(missing::add);
-            if (!read.missingNumbers().isEmpty()) {
-                read.missingNumbers().forEach(node.putArray("missing_numbers")::add);
+            if (!read.storedMissingNumbers().isEmpty()) {
+                read.storedMissingNumbers().forEach(node.putArray("missing_numbers")::add);
             }
             node.put("trim", read.trimmed());
             if (read.trimmed()) {

@@ -33,7 +33,7 @@ import org.quorumsgd.config.InvalidInputException;
  * @param pattern the date format that the user has given, or an empty text
  * @param unit the currency, percent sign or unit that the numbers had in training, or an empty text
  * @param missing the texts that are missing values; columns of numbers and dates also accept the usual spellings
- * @param missingNumbers the codes such as -999 that are missing values in a column of numbers, however they are written or stored
+ * @param missingNumbers the codes such as -999 that are missing values in a column of numbers, however they are written
  * @param digits the length of codes such as 01234, to which numbers are padded; 0 for other columns
  * @param booleans how a column of text spells true and false, for when it arrives as a boolean column
  * @param trimmed whether a CSV file has left no text of the column empty or with white space around it, so that new texts are trimmed too
@@ -75,6 +75,11 @@ public record ColumnReading(
                 .filter(WrittenNumbers::isPlain)
                 .map(Double::valueOf)
                 .toList();
+    }
+
+    /** Returns the values that are missing in a source that stores numbers, which have no spelling. */
+    public List<Double> storedMissingNumbers() {
+        return numbersAmong(missing);
     }
 
     ColumnReading withForm(WrittenForm other, String otherPattern) {
@@ -142,7 +147,7 @@ public record ColumnReading(
     }
 
     private Column withoutMissingNumbers(Column number, DataType found) {
-        Object[] codes = missingNumbers.stream()
+        Object[] codes = storedMissingNumbers().stream()
                 .map(code -> found instanceof FloatType ? (Object) code.floatValue() : code)
                 .toArray();
         return codes.length == 0 ? number : when(not(number.isin(codes)), number);
@@ -206,6 +211,9 @@ public record ColumnReading(
     }
 
     private Long integer(String text) {
+        if (WrittenForm.BOOLEAN.fits(text, "")) {
+            return Boolean.parseBoolean(text) ? 1L : 0L;
+        }
         String written = WrittenNumbers.isInteger(text) ? text : whole(text);
         try {
             return Long.valueOf(written);

@@ -2,6 +2,7 @@ package org.quorumsgd.reading;
 
 import java.util.List;
 import java.util.Optional;
+import org.apache.spark.sql.types.IntegralType;
 import org.apache.spark.sql.types.StructType;
 import org.quorumsgd.config.InvalidInputException;
 
@@ -35,9 +36,9 @@ final class NewDataForms {
 
     List<ColumnReading> columns() {
         return trained.columns().stream()
-                .map(column -> column.withMissing(options.missing()))
-                .map(column ->
-                        survey(column).map(survey -> adapted(column, survey)).orElseGet(() -> unsurveyed(column)))
+                .map(column -> survey(column)
+                        .map(survey -> adapted(column.withMissing(options.missing()), survey))
+                        .orElseGet(() -> unsurveyed(column)))
                 .toList();
     }
 
@@ -46,8 +47,13 @@ final class NewDataForms {
                 .map(field -> table.surveys().get(field.name()));
     }
 
-    private static ColumnReading unsurveyed(ColumnReading column) {
-        return column.form() == WrittenForm.INTEGER ? column.withForm(WrittenForm.DECIMAL_POINT, "") : column;
+    private ColumnReading unsurveyed(ColumnReading column) {
+        boolean hasIntegers = TableReading.find(schema, column.name())
+                .filter(field -> field.dataType() instanceof IntegralType)
+                .isPresent();
+        return column.form() == WrittenForm.INTEGER && !hasIntegers
+                ? column.withForm(WrittenForm.DECIMAL_POINT, "")
+                : column;
     }
 
     private ColumnReading adapted(ColumnReading column, ColumnSurvey survey) {

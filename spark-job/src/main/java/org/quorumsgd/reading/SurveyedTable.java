@@ -115,7 +115,7 @@ public final class SurveyedTable {
             earlier.of(column.name())
                     .filter(known -> !column.name().equals(label) || known.type() == column.type())
                     .filter(known -> known.name().equals(column.name()))
-                    .ifPresent(shared::add);
+                    .ifPresent(known -> shared.add(known.withMissing(options.missing())));
         }
         TableReading known =
                 earlier.withColumns(new NewDataForms(earlier.withColumns(shared), table, schema, options).columns());

@@ -225,6 +225,37 @@ final class NewDataTest {
     }
 
     @Test
+    void newRowsOfABasicRunHaveTheMissingValuesOfItsTraining() throws IOException {
+        String settings = "data { detection = basic, options = [\"nullValue=-999\"] }";
+        String parquet = directory.resolve("t.parquet").toString();
+        session.sql("select 1 id, -999 depth").write().parquet(parquet);
+        Map<Path, String> expected = Map.of(
+                write("t.csv", "id,depth\n1,-999\n2,5\n"), "{\"id\":1}", Path.of(parquet), "{\"id\":1,\"depth\":-999}");
+        expected.forEach((file, row) -> {
+            TableOpener opener = new TableOpener(Sources.configuration(file, settings));
+            assertThat(Sources.json(opener.open(session))).startsWith(row);
+            OpenedTable scored = TableOpener.openNew(
+                    session,
+                    "--data",
+                    parquet,
+                    Optional.of("parquet"),
+                    Map.of("nullValue", "-999"),
+                    Optional.of(opener.reading()));
+            assertThat(Sources.json(scored.typed())).containsExactly(row);
+        });
+    }
+
+    @Test
+    void integersStayIntegersAfterAWarmStart() {
+        TableOpener first = opener("select 1L id, 0 flag", "");
+        first.open(session);
+        TableOpener later = new TableOpener(query("select 2L id, 1 flag", ""), Optional.of(first.reading()));
+        later.open(session);
+        assertThat(Sources.json(later.reading().applyKeepingIntegers(session.sql("select '7' id, true flag"))))
+                .containsExactly("{\"id\":7,\"flag\":1}");
+    }
+
+    @Test
     void aLaterRunAppliesItsNullValueToTheColumnsOfTheEarlierOne() {
         TableOpener first = new TableOpener(query("select 1 a, 2 b", ""));
         first.open(session);

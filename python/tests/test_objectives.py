@@ -86,9 +86,10 @@ def test_a_validation_loss_of_nan_is_named(rows):
         estimator.fit(rows.selectExpr("if(id = 3, double('nan'), x) x", "id < 50 held").limit(200))
 
 
-def test_a_python_model_of_release_e4a4e34c_resumes_and_scores(tmp_path):
+@pytest.mark.parametrize("release", ["e4a4e34c", "9cf37c62"])
+def test_a_python_model_of_a_release_resumes_and_scores(tmp_path, release):
     """The archive is laid out as that of ReleasedRunsTest. PyTorch rounds differently on other processors."""
-    with zipfile.ZipFile(Path(__file__).with_name("run-e4a4e34c.zip")) as archive:
+    with zipfile.ZipFile(Path(__file__).with_name(f"run-{release}.zip")) as archive:
         archive.extractall(tmp_path)
 
     quorum(tmp_path, "train", "python.conf", "--out", "interrupted", "--run-id", "python", "--resume")

@@ -14,10 +14,13 @@ public enum Behaviour {
      * The split of a table no longer depends on its features, and a label that only test rows have is no class. Evaluations and the scaling of
      * labels are weighted, rows of weight 0 are left out, and labels are scaled in double precision.
      */
-    V2;
+    V2,
+
+    /** The table preset chooses the number of agents, exchanges at most 100 times, and makes fewer passes over a large table. */
+    V3;
 
     /** The version of new runs. */
-    public static final Behaviour LATEST = V2;
+    public static final Behaviour LATEST = V3;
 
     /** Returns the version in settings that are nested as in a manifest. Settings without one have the first version. */
     public static Behaviour in(Map<String, ?> settings) {

@@ -20,10 +20,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.quorumsgd.config.Behaviour;
 import org.quorumsgd.run.Summary;
 
 /**
- * runs-e4a4e34c.zip holds what that release wrote, without its HTML and Parquet files. Each configuration was run to its end in {@code whole},
+ * Each archive runs-COMMIT.zip holds what that release wrote, without its HTML and Parquet files. Each configuration was run to its end in {@code whole},
  * was stopped by SIGTERM in {@code interrupted}, and scored its data into {@code predictions}. The table preset has the same bits on every
  * processor, and libtorch has them only up to rounding.
  */
@@ -31,16 +32,28 @@ final class ReleasedRunsTest {
     /** The checkpoints are tied to this relative path of their data. */
     private static final Path HOME = Path.of("target", "released");
 
-    @BeforeAll
-    static void unpack() throws IOException {
-        FileUtils.deleteDirectory(HOME.toFile());
-        try (ZipInputStream zip = new ZipInputStream(ReleasedRunsTest.class.getResourceAsStream("runs-e4a4e34c.zip"))) {
+    private static final Path SECOND_HOME = Path.of("target", "released-2");
+
+    private static void unpack(String commit, Path home) throws IOException {
+        FileUtils.deleteDirectory(home.toFile());
+        try (ZipInputStream zip =
+                new ZipInputStream(ReleasedRunsTest.class.getResourceAsStream("runs-" + commit + ".zip"))) {
             for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
-                Path file = HOME.resolve(entry.getName());
+                Path file = home.resolve(entry.getName());
                 Files.createDirectories(file.getParent());
                 Files.copy(zip, file);
             }
         }
+    }
+
+    private static Path home(String name) {
+        return Files.exists(HOME.resolve(name + ".conf")) ? HOME : SECOND_HOME;
+    }
+
+    @BeforeAll
+    static void unpack() throws IOException {
+        unpack("e4a4e34c", HOME);
+        unpack("9cf37c62", SECOND_HOME);
         // A manifest names a folder of images by its absolute path.
         Path manifest = HOME.resolve("interrupted/resnet/manifest.json");
         String images = "file:" + HOME.resolve("images").toAbsolutePath();
@@ -48,17 +61,17 @@ final class ReleasedRunsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"classes", "counts", "prices", "resnet"})
+    @ValueSource(strings = {"classes", "counts", "prices", "resnet", "automatic", "quantiles", "threshold"})
     void aCheckpointResumesToTheResultOfThatRelease(String name) {
         InProcess resumed = InProcess.run(
                 "train",
-                HOME.resolve(name + ".conf").toString(),
-                "--out=" + HOME.resolve("interrupted"),
+                home(name).resolve(name + ".conf").toString(),
+                "--out=" + home(name).resolve("interrupted"),
                 "--run-id=" + name,
                 "--resume");
 
         assertThat(resumed.exitCode()).as("%s", resumed).isZero();
-        RunFiles run = new RunFiles(HOME.resolve("interrupted").resolve(name));
+        RunFiles run = new RunFiles(home(name).resolve("interrupted").resolve(name));
         assertThat(run.manifest().resumptions()).singleElement().matches(each -> each.afterRound() > 0);
         Summary expected = whole(name);
         if (name.equals("resnet")) {
@@ -68,26 +81,47 @@ final class ReleasedRunsTest {
             assertThat(run.summary().validationLoss()).isEqualTo(expected.validationLoss());
             assertThat(run.summary().testLoss()).isEqualTo(expected.testLoss());
         }
+        if (name.equals("quantiles")) {
+            assertThat(SECOND_HOME.resolve("interrupted/quantiles/final/quorum.npy"))
+                    .hasSameBinaryContentAs(SECOND_HOME.resolve("whole/quantiles/final/quorum.npy"));
+        }
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"classes", "counts", "prices", "resnet"})
+    @ValueSource(strings = {"automatic", "quantiles", "threshold"})
+    void aNewRunWithBehaviourTwoHasTheResultOfThatRelease(String name) {
+        Path out = SECOND_HOME.resolve("again");
+        InProcess trained = InProcess.run(
+                "train",
+                SECOND_HOME.resolve(name + ".conf").toString(),
+                "--set=behaviour=2",
+                "--out=" + out,
+                "--run-id=" + name);
+
+        assertThat(trained.exitCode()).as("%s", trained).isZero();
+        assertThat(new RunFiles(out.resolve(name)).summary().quorumSha256())
+                .isEqualTo(whole(name).quorumSha256());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"classes", "counts", "prices", "resnet", "automatic", "quantiles", "threshold"})
     void aModelKeepsItsTestRowsAndItsPredictions(String name) throws IOException {
-        String run = HOME.resolve("whole").resolve(name).toString();
+        String run = home(name).resolve("whole").resolve(name).toString();
         assertThat(InProcess.run("score", run).out())
                 .anyMatch(line -> line.matches(
                         String.format(Locale.ROOT, " +loss +%.4f", whole(name).testLoss())));
 
         boolean isImages = name.equals("resnet");
-        Path scores = HOME.resolve("scores").resolve(name + ".json");
+        Path scores = home(name).resolve("scores").resolve(name + ".json");
         InProcess scored = InProcess.run(
                 "score",
                 run,
-                "--data=" + HOME.resolve(isImages ? "images" : "rows.csv"),
+                "--data=" + home(name).resolve(isImages ? "images" : "rows.csv"),
                 "--keep=" + (isImages ? "label" : "x"),
                 "--to=" + scores);
         assertThat(scored.exitCode()).as("%s", scored).isZero();
-        List<String> expected = Files.readAllLines(HOME.resolve("predictions").resolve(name + ".json"));
+        List<String> expected =
+                Files.readAllLines(home(name).resolve("predictions").resolve(name + ".json"));
         if (isImages) {
             assertThat(lines(scores))
                     .zipSatisfy(
@@ -115,7 +149,7 @@ final class ReleasedRunsTest {
                 "--run-id=" + name);
 
         assertThat(trained.exitCode()).as("%s", trained).isZero();
-        assertThat(new RunFiles(warm).manifest().configuration()).containsEntry("behaviour", 2);
+        assertThat(new RunFiles(warm).manifest().configuration()).containsEntry("behaviour", Behaviour.LATEST.number());
         List<String> inherited = testLabels(warm);
         assertThat(testLabels(earlier)).hasSize(inherited.size() + weightless).containsSubsequence(inherited);
     }
@@ -146,7 +180,7 @@ final class ReleasedRunsTest {
     }
 
     private static Summary whole(String name) {
-        return new RunFiles(HOME.resolve("whole").resolve(name)).summary();
+        return new RunFiles(home(name).resolve("whole").resolve(name)).summary();
     }
 
     /** Returns the lines of all parts of Spark's output, in their order. */

@@ -64,6 +64,11 @@ public record Column(
         categories = List.copyOf(categories);
     }
 
+    /** Returns the column without the names of its categories, which its transform does not need. */
+    public Column withoutCategories() {
+        return new Column(name, kind, numbers, List.of(), pooledShare, minimum, maximum, transform);
+    }
+
     public Column with(Transform other) {
         return new Column(name, kind, numbers, categories, pooledShare, minimum, maximum, other);
     }

@@ -38,10 +38,16 @@ public final class SparkDefaults {
 
     /**
      * The SQL settings with which tables are read. A time without a zone is the same number on every machine, and the 31st of February
-     * is a missing value on Spark 4 as it is on 3.5.
+     * is a missing value on Spark 4 as it is on 3.5. The JVM only interprets a method of more than 8,000 bytes, which Spark would otherwise
+     * generate for a few dozen columns.
      */
-    public static final Map<String, String> TABLES =
-            Map.of("spark.sql.session.timeZone", "UTC", "spark.sql.ansi.enabled", "false");
+    public static final Map<String, String> TABLES = Map.of(
+            "spark.sql.session.timeZone",
+            "UTC",
+            "spark.sql.ansi.enabled",
+            "false",
+            "spark.sql.codegen.hugeMethodLimit",
+            "8000");
 
     private SparkDefaults() {}
 

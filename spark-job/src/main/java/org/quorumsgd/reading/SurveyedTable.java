@@ -26,6 +26,10 @@ public final class SurveyedTable {
     private static final int PEEKED_ROWS = 1000;
 
     private final RawTable table;
+
+    /** Opening a source lists its files and may run a job, so the rows are kept for their session. */
+    private final Dataset<Row> surveyed;
+
     private final StructType schema;
     private final ReaderOptions options;
     private final boolean basic;
@@ -38,6 +42,7 @@ public final class SurveyedTable {
      */
     SurveyedTable(RawTable source, ReadRequest request, Predicate<String> wanted) {
         Dataset<Row> rows = composed(source.rows().apply(request.session()));
+        surveyed = rows;
         schema = rows.schema();
         options = request.options();
         basic = request.basic();
@@ -156,7 +161,10 @@ public final class SurveyedTable {
     }
 
     private OpenedTable opened(SparkSession session, TableReading reading) {
-        return new OpenedTable(composed(table.rows().apply(session)), reading, table.notes(), table.omitsNulls());
+        Dataset<Row> rows = session.equals(surveyed.sparkSession())
+                ? surveyed
+                : composed(table.rows().apply(session));
+        return new OpenedTable(rows, reading, table.notes(), table.omitsNulls());
     }
 
     /** Returns the columns of a reading that stay text although they were probably meant as something else. */

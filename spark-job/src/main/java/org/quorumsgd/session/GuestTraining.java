@@ -117,7 +117,7 @@ public final class GuestTraining {
 
     /** Refuses a directory for the run that the executors do not share with the driver. */
     public void requireShared(Path directory, Configuration hadoop) throws IOException {
-        SharedDirectory.require(context, directory, hadoop);
+        SharedDirectory.require(context, "output_dir", directory, hadoop);
     }
 
     /** Does one run. Its warnings go to the log. */

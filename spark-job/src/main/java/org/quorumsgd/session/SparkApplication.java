@@ -2,6 +2,7 @@ package org.quorumsgd.session;
 
 import java.io.IOException;
 import java.util.Optional;
+import org.apache.hadoop.fs.Path;
 import org.apache.spark.SparkConf;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.jspecify.annotations.Nullable;
@@ -32,12 +33,13 @@ public final class SparkApplication implements AutoCloseable {
     private @Nullable JavaSparkContext context;
     private @Nullable Interruption interruption;
     private boolean trained;
+    private boolean outputIsShared;
 
     private SparkApplication(String id, org.apache.hadoop.conf.Configuration hadoop, Optional<String> output) {
         this.id = id;
         this.hadoop = hadoop;
         this.output = output;
-        this.tables = TableSession.startedBy(this::context);
+        this.tables = TableSession.startedBy(this::contextForTables);
     }
 
     /** Returns the application of the run or batch that writes to {@code output/id}. */
@@ -76,6 +78,20 @@ public final class SparkApplication implements AutoCloseable {
             context = RunLauncher.openContext(id, logs, conf);
         }
         return context;
+    }
+
+    /** Executors write a table's rows beside the run, so an output directory that they cannot see is rejected before the table is read. */
+    private JavaSparkContext contextForTables() {
+        JavaSparkContext started = context();
+        if (output.isPresent() && !outputIsShared) {
+            try {
+                SharedDirectory.require(started, "output directory", new Path(output.get()), hadoop);
+                outputIsShared = true;
+            } catch (IOException | IllegalArgumentException e) {
+                // The plan of the run reports a directory that cannot be written.
+            }
+        }
+        return started;
     }
 
     /** An output directory that cannot be used has no logs; the plan of the run reports what is wrong with it. */

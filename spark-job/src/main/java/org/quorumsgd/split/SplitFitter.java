@@ -34,6 +34,7 @@ public final class SplitFitter {
     private final SplitColumns columns;
     private final Optional<SplitRule> earlier;
     private final List<String> warnings = new ArrayList<>();
+    private boolean presumesDistinctRows;
 
     /**
      * @param indices the columns that are only the index of a data frame
@@ -63,6 +64,14 @@ public final class SplitFitter {
      * @throws InvalidInputException if the rows cannot be split as asked
      */
     public TableSplit fit(List<String> hashed, Predicate<List<String>> canHash) {
+        return confirmed(presumed(hashed, canHash));
+    }
+
+    /**
+     * Does the same as {@link #fit}, but presumes for a random split that the rows are distinct, which saves a scan. The caller must have the
+     * result {@link #confirmed} unless a {@link PositionSketch} of its own scan shows that they are.
+     */
+    public TableSplit presumed(List<String> hashed, Predicate<List<String>> canHash) {
         Optional<SplitRule> inherited = earlier.filter(rule -> canInherit(rule, canHash));
         SplitBy by = inherited.map(SplitRule::by).orElse(columns.by());
         List<String> names =
@@ -166,6 +175,16 @@ public final class SplitFitter {
             return after(inherited.get(), inherited.get().numbered() ? own.withCopiesNumbered() : own);
         }
         inherited.ifPresent(rule -> leaks("it held out no rows"));
+        presumesDistinctRows = true;
+        return own;
+    }
+
+    /** Counts the distinct rows if {@link #presumed} has not, and returns the split that suits them. */
+    public TableSplit confirmed(TableSplit presumed) {
+        if (!presumesDistinctRows) {
+            return presumed;
+        }
+        SplitRule asked = presumed.rule();
         Row counts = TaskErrors.unwrapped(
                 () -> table.select(Positions.of(table.schema(), asked).as("position"))
                         .agg(
@@ -183,7 +202,7 @@ public final class SplitFitter {
                     + asked.columns().get(0) + ", whose values repeat (expected one for each row; "
                     + Keys.DATA_ENTITY_COLUMN.name() + " keeps rows together)");
         }
-        return isMostlyCopies ? own.withCopiesNumbered() : own;
+        return isMostlyCopies ? split(asked.withCopiesNumbered()) : presumed;
     }
 
     private SplitRule inOrder(SplitRule asked, TableSplit open, Optional<SplitRule> inherited) {

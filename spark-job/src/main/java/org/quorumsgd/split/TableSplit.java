@@ -69,6 +69,11 @@ public record TableSplit(
         return List.of(table.columns()).contains(TIME) ? col(TIME) : lit(Double.NaN);
     }
 
+    /** Returns the position that {@link #assigned} has added. It is NaN for another table, and null if the row lacks what the rule needs. */
+    public static Column position(Dataset<Row> table) {
+        return List.of(table.columns()).contains(POSITION) ? col(POSITION) : lit(Double.NaN);
+    }
+
     /** A test file need not have the time column. */
     private Dataset<Row> timed(Dataset<Row> table) {
         return time.map(TimeColumn::name)

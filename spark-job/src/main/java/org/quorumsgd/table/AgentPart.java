@@ -14,7 +14,7 @@ import org.quorumsgd.data.io.HadoopFiles;
 import org.quorumsgd.run.Part;
 
 /**
- * What one agent got.
+ * One piece of an agent's rows.
  *
  * @param files where it is
  * @param moments of the first values of the training rows, which begin with label and weight
@@ -22,10 +22,10 @@ import org.quorumsgd.run.Part;
  * @param checksum see {@link TableScan#checksum()}
  * @param sha256 of all its records, in their order
  */
-record AgentPart(DealtTable.Part files, Moments moments, LabelScaling labels, long checksum, String sha256)
+record AgentPart(DealtTable.Piece files, Moments moments, LabelScaling labels, long checksum, String sha256)
         implements Serializable {
     /**
-     * Writes one agent's rows, which come in their order.
+     * Writes the rows, which come in their order.
      *
      * @param numbers of how many values the moments are taken
      * @param labels is empty, and takes in the training rows
@@ -76,7 +76,7 @@ record AgentPart(DealtTable.Part files, Moments moments, LabelScaling labels, lo
             }
         }
         return new AgentPart(
-                new DealtTable.Part(names[0], names[1], names[2], training),
+                new DealtTable.Piece(names[0], names[1], names[2], training),
                 moments,
                 labels,
                 checksum,

@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.ObjLongConsumer;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.util.ArrayData;
 import org.apache.spark.unsafe.Platform;
@@ -126,6 +127,15 @@ final class ColumnScan implements Serializable {
     /** Returns whether {@link #counts} has all texts. If not, which of them it has depends on the order of the rows. */
     boolean isComplete() {
         return complete;
+    }
+
+    /** Returns whether the scan of one partition has counted a text that it was given. It counts all rows of a text or none. */
+    boolean hasCounted(UTF8String text) {
+        return texts.containsKey(text);
+    }
+
+    void forEachText(ObjLongConsumer<UTF8String> withRows) {
+        texts.forEach((text, count) -> withRows.accept(text, count[0]));
     }
 
     /** Returns the number of training rows of each text, in the order of the texts. */

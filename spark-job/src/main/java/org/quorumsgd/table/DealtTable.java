@@ -1,6 +1,7 @@
 package org.quorumsgd.table;
 
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.apache.hadoop.fs.Path;
 import org.quorumsgd.config.Assignment;
@@ -14,6 +15,7 @@ import org.quorumsgd.data.DistinctRows;
 import org.quorumsgd.data.Examples;
 import org.quorumsgd.data.image.AgentImages;
 import org.quorumsgd.data.io.HadoopFiles;
+import org.quorumsgd.features.Column;
 import org.quorumsgd.features.Input;
 import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.random.Purpose;
@@ -44,9 +46,25 @@ public record DealtTable(
         Shuffle shuffle,
         RandomStreams streams)
         implements DealtExamples {
-    /** Names of an agent's files. */
-    public record Part(String training, String validation, String test, long trainingRows)
+    /** The names of the files that one task has written. */
+    public record Piece(String training, String validation, String test, long trainingRows)
             implements java.io.Serializable {}
+
+    /** An agent's rows. */
+    public record Part(List<Piece> pieces) implements java.io.Serializable {
+        /** Gives piece i to agent i mod p, so that a row's agent does not depend on the number of pieces. */
+        static List<Part> of(List<Piece> all, int agents) {
+            return IntStream.range(0, agents)
+                    .mapToObj(agent -> new Part(IntStream.iterate(agent, i -> i < all.size(), i -> i + agents)
+                            .mapToObj(all::get)
+                            .toList()))
+                    .toList();
+        }
+
+        long trainingRows() {
+            return pieces.stream().mapToLong(Piece::trainingRows).sum();
+        }
+    }
 
     public DealtTable {
         parts = List.copyOf(parts);
@@ -87,9 +105,11 @@ public record DealtTable(
         return parts.stream().mapToLong(Part::trainingRows).sum();
     }
 
-    /** Returns the same rows for another run. */
+    /** Returns the same rows for the agents of a run. Their records hold the indices of categories, so the vocabularies are not sent again. */
     public DealtTable with(Configuration run) {
-        return of(files, directory, preprocessing, header, weighted, meanWeight, parts, run);
+        Preprocessing unnamed = preprocessing.with(
+                preprocessing.columns().stream().map(Column::withoutCategories).toList());
+        return of(files, directory, unnamed, header, weighted, meanWeight, parts, run);
     }
 
     /** Returns the length of the records in the files; see {@link RecordFile}. */
@@ -109,18 +129,18 @@ public record DealtTable(
 
     @Override
     public AgentExamples read(int agent, int probeSize) {
-        RecordFile own = file(parts.get(agent).training());
+        RecordFile own = file(agent, Piece::training);
         int first = agent - agent % shared;
         Examples training = rows(IntStream.range(first, first + shared)
-                .mapToObj(part -> part == agent ? own : file(parts.get(part).training()))
+                .mapToObj(part -> part == agent ? own : file(part, Piece::training))
                 .toList());
         int part = (int) Math.min(training.size(), ((long) probeSize + parts.size() - 1) / parts.size());
         return new AgentExamples(
                 training,
                 rows(List.of(own)),
                 training.select(DistinctRows.of(streams.stream(Purpose.PROBE, agent, 0), training.size(), part)),
-                rows(List.of(file(parts.get(agent).validation()))),
-                rows(List.of(file(parts.get(agent).test()))),
+                rows(List.of(file(agent, Piece::validation))),
+                rows(List.of(file(agent, Piece::test))),
                 new BatchSampler(
                         training.size(),
                         batchSizes.get(agent),
@@ -133,7 +153,11 @@ public record DealtTable(
         return TableRows.of(preprocessing, header, meanWeight, held);
     }
 
-    private RecordFile file(String name) {
-        return RecordFile.copyOf(files.file(new Path(directory, name)), length(preprocessing, header));
+    private RecordFile file(int agent, Function<Piece, String> name) {
+        return RecordFile.copyOf(
+                parts.get(agent).pieces().stream()
+                        .map(piece -> files.file(new Path(directory, name.apply(piece))))
+                        .toList(),
+                length(preprocessing, header));
     }
 }

@@ -1,5 +1,7 @@
 package org.quorumsgd.table;
 
+import com.esotericsoftware.kryo.DefaultSerializer;
+import com.esotericsoftware.kryo.serializers.JavaSerializer;
 import java.io.Serializable;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -13,6 +15,7 @@ import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.features.Transform;
 
 /** Turns training rows into the bytes that agents keep: little-endian floats of the {@link RecordHeader} and the row's record. */
+@DefaultSerializer(JavaSerializer.class) // Kryo cannot read unmodifiable lists
 final class RecordCoder implements Serializable {
     private static final long serialVersionUID = 1L;
 

@@ -4,12 +4,13 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.data.io.DataFile;
 import org.quorumsgd.data.io.MappedFile;
 
 /**
- * A local copy of a file of records of floats. Where their lengths vary, each is preceded by its number of floats.
+ * A local copy of files of records of floats, one after another. Where their lengths vary, each is preceded by its number of floats.
  *
  * @param length the floats in each record, or {@link #VARYING}
  * @param positions where each record begins if their lengths vary
@@ -17,9 +18,15 @@ import org.quorumsgd.data.io.MappedFile;
 record RecordFile(MappedFile records, int length, @Nullable MappedFile positions, int size) {
     static final int VARYING = 0;
 
-    static RecordFile copyOf(DataFile file, int length) {
-        try (InputStream in = file.open()) {
-            MappedFile records = MappedFile.of(in::transferTo);
+    static RecordFile copyOf(List<? extends DataFile> files, int length) {
+        try {
+            MappedFile records = MappedFile.of(out -> {
+                for (DataFile file : files) {
+                    try (InputStream in = file.open()) {
+                        in.transferTo(out);
+                    }
+                }
+            });
             if (length == VARYING) {
                 MappedFile positions = MappedFile.of(out -> writePositions(records, new DataOutputStream(out)));
                 return new RecordFile(records, length, positions, Math.toIntExact(positions.length() / Long.BYTES));

@@ -54,8 +54,9 @@ record RowHash(long key, SelectedColumns columns, boolean numbered, List<Integer
     /** Appends a column that numbers the copies of each row from 1, in the order of time. Otherwise they are alike, so their order cannot matter. */
     static Dataset<Row> withCopyNumbers(Dataset<Row> selected) {
         String time = selected.columns()[SelectedColumns.TIME];
+        String position = selected.columns()[SelectedColumns.POSITION];
         Column[] others = Arrays.stream(selected.columns())
-                .filter(name -> !name.equals(time))
+                .filter(name -> !name.equals(time) && !name.equals(position))
                 .map(functions::col)
                 .toArray(Column[]::new);
         return selected.withColumn(

@@ -92,7 +92,8 @@ record SelectedColumns(Roles roles, boolean labelIsText, String split, List<Feat
     static final int WEIGHT = 1;
     static final int SPLIT = 2;
     static final int TIME = 3;
-    static final int FIRST_FEATURE = 4;
+    static final int POSITION = 4;
+    static final int FIRST_FEATURE = 5;
 
     private static final UserDefinedFunction COMPOSED = udf(
             (UDF1<String, @Nullable String>) text -> text == null ? null : ComposedText.of(text), DataTypes.StringType);
@@ -265,6 +266,7 @@ record SelectedColumns(Roles roles, boolean labelIsText, String split, List<Feat
         columns.add(weight);
         columns.add(TableSplit.part(table));
         columns.add(TableSplit.time(table));
+        columns.add(TableSplit.position(table));
         for (Feature feature : features) {
             columns.add(column(table.schema(), feature));
         }

@@ -6,10 +6,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 import org.jspecify.annotations.Nullable;
+import org.quorumsgd.config.Behaviour;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.Detection;
 import org.quorumsgd.config.InvalidInputException;
@@ -44,6 +46,9 @@ public final class TableData {
             Keys.MODEL_TWEEDIE_POWER,
             Keys.SELECTION_THRESHOLD,
             Keys.SELECTION_THRESHOLD_METRIC);
+
+    private static final int ROWS_OF_A_PIECE = 100_000;
+    private static final int MOST_PIECES = 2048;
 
     private final Configuration configuration;
     private final TableSource source;
@@ -88,7 +93,7 @@ public final class TableData {
                 ? new ColumnFitter(
                                 source.columns(),
                                 source.scan(),
-                                new Vocabularies(source.rows(), source.scan(), source.hash(), source.rowSplit()))
+                                source.statistics().vocabularies())
                         .columns(earlier)
                 : StandardColumns.withCategoriesOf(earlier, StandardColumns.of(source.columns(), source.scan()));
         Roles roles = source.columns().roles();
@@ -231,14 +236,17 @@ public final class TableData {
     public Dealt deal(SparkSession session, HadoopFiles files, String directory) {
         RecordHeader header = task().header();
         int summed = header.length() + (source.columns().binned() ? 0 : preprocessing.numbers());
-        List<AgentPart> parts = dealer(preprocessing, task().classWeights())
-                .deal(
-                        source.rows(session),
-                        configuration.value(Keys.AGENTS),
-                        summed,
-                        DealtTable.length(preprocessing, header),
-                        files,
-                        directory);
+        int agents = configuration.value(Keys.AGENTS);
+        List<AgentPart> parts;
+        try (TableDealer dealer = dealer(session, preprocessing, task().classWeights())) {
+            parts = dealer.deal(
+                    source.rows(session),
+                    agents * piecesPerAgent(agents),
+                    summed,
+                    DealtTable.length(preprocessing, header),
+                    files,
+                    directory);
+        }
         if (parts.stream().mapToLong(AgentPart::checksum).sum() != source.scan().checksum()) {
             throw TableDealer.changedSource();
         }
@@ -257,19 +265,31 @@ public final class TableData {
                 header,
                 task().isWeighted(),
                 moments.mean(RecordHeader.WEIGHT),
-                parts.stream().map(AgentPart::files).toList(),
+                DealtTable.Part.of(parts.stream().map(AgentPart::files).toList(), agents),
                 configuration);
         return new Dealt(table, AgentPart.sha256(sha256.toString().getBytes(StandardCharsets.US_ASCII)));
     }
 
     /**
+     * Returns how many tasks sort and write an agent's rows, so that a few agents do not leave the other task slots idle. It decides the order of
+     * the rows, and so must not depend on the cluster.
+     */
+    private int piecesPerAgent(int agents) {
+        if (!isBinned(configuration) || !configuration.behaviour().isAtLeast(Behaviour.V3)) {
+            return 1;
+        }
+        long rows = trainingRows() + validationRows() + testRows();
+        return (int) Math.max(1, Math.min(MOST_PIECES, rows / ROWS_OF_A_PIECE) / agents);
+    }
+
+    /**
      * Returns the test rows: the labels, as the name of a class or as numbers, the record and the weight. Each partition holds the rows of one agent, in
-     * their order.
+     * the order of their hashes.
      *
      * @param saved the preprocessing of a finished run
      */
     public Dataset<Row> test(SparkSession session, Preprocessing saved) {
-        return dealer(preprocessing.with(saved.columns()), List.of())
+        return dealer(session, preprocessing.with(saved.columns()), List.of())
                 .test(source.rows(session), configuration.value(Keys.AGENTS), preprocessing.task());
     }
 
@@ -282,9 +302,10 @@ public final class TableData {
                         .toList();
     }
 
-    private TableDealer dealer(Preprocessing by, List<Double> classWeights) {
+    private TableDealer dealer(SparkSession session, Preprocessing by, List<Double> classWeights) {
         return new TableDealer(
-                new RecordCoder(source.columns(), task().header(), by, classWeights),
+                JavaSparkContext.fromSparkContext(session.sparkContext())
+                        .broadcast(new RecordCoder(source.columns(), task().header(), by, classWeights)),
                 source.hash(),
                 source.rowSplit(),
                 configuration.value(Keys.DATA_DETECTION) == Detection.FULL);

@@ -6,6 +6,7 @@ import java.util.Iterator;
 import java.util.List;
 import org.apache.spark.TaskContext;
 import org.apache.spark.api.java.function.MapFunction;
+import org.apache.spark.broadcast.Broadcast;
 import org.apache.spark.rdd.RDD;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Encoders;
@@ -27,11 +28,12 @@ import org.quorumsgd.task.Task;
 /**
  * Sends every row to its agent, by its hash, and has the agents' rows written in the order of their hashes: one shuffle of the table.
  *
+ * @param coder holds the vocabularies, which each executor receives and indexes once
  * @param sortsCopies whether copies of a row in several splits are put in the order of the splits, which only the SHA-256 shows. Runs of
  *     earlier releases have recorded that of the order in which the copies came.
  */
-record TableDealer(RecordCoder coder, RowHash hash, RowSplit split, boolean sortsCopies)
-        implements java.io.Serializable {
+record TableDealer(Broadcast<RecordCoder> coder, RowHash hash, RowSplit split, boolean sortsCopies)
+        implements java.io.Serializable, AutoCloseable {
     static final int HASH = 0;
     static final int PART = 1;
     static final int RECORD = 2;
@@ -48,33 +50,33 @@ record TableDealer(RecordCoder coder, RowHash hash, RowSplit split, boolean sort
     }
 
     /**
-     * Writes each agent's rows; see {@link AgentPart#write}.
+     * Writes the rows in pieces, whose number is a multiple of the agents. Piece i belongs to agent i mod p; see {@link AgentPart#write}.
      *
      * @param directory that all machines see
      */
     List<AgentPart> deal(
-            Dataset<Row> selected, int agents, int numbers, int length, HadoopFiles files, String directory) {
-        return inTurn(selected, agents)
+            Dataset<Row> selected, int pieces, int numbers, int length, HadoopFiles files, String directory) {
+        return inTurn(selected, pieces)
                 .queryExecution()
                 .toRdd()
                 .toJavaRDD()
                 .mapPartitionsWithIndex(
-                        (agent, rows) -> List.of(AgentPart.write(
+                        (piece, rows) -> List.of(AgentPart.write(
                                         rows,
                                         numbers,
-                                        coder.labelScaling(),
+                                        coder.value().labelScaling(),
                                         length,
                                         files,
                                         directory,
-                                        "agent-" + agent + "-"
+                                        "piece-" + piece + "-"
                                                 + TaskContext.get().taskAttemptId()))
                                 .iterator(),
                         true)
                 .collect();
     }
 
-    /** The same order in each agent's partition as in its files. */
-    private Dataset<Row> inTurn(Dataset<Row> selected, int agents) {
+    /** Partitions the rows by their hash, and sorts each partition by it. */
+    private Dataset<Row> inTurn(Dataset<Row> selected, int partitions) {
         RDD<InternalRow> records = selected.queryExecution()
                 .toRdd()
                 .toJavaRDD()
@@ -84,13 +86,13 @@ record TableDealer(RecordCoder coder, RowHash hash, RowSplit split, boolean sort
                 .mapPartitions(this::records)
                 .rdd();
         return SparkLine.table(selected.sparkSession(), records, DEALT)
-                .repartition(agents, functions.col("hash"))
+                .repartition(partitions, functions.col("hash"))
                 .sortWithinPartitions("hash", sortsCopies ? new String[] {"record", "part"} : new String[] {"record"});
     }
 
     /** See {@link TableData#test}. */
     Dataset<Row> test(Dataset<Row> selected, int agents, Task task) {
-        DataType number = coder.header().precise() ? DataTypes.DoubleType : DataTypes.FloatType;
+        DataType number = coder.value().header().precise() ? DataTypes.DoubleType : DataTypes.FloatType;
         StructType schema = new StructType();
         for (String label : TableData.testLabels(task)) {
             schema = schema.add(label, task.classes().isEmpty() ? number : DataTypes.StringType);
@@ -98,7 +100,7 @@ record TableDealer(RecordCoder coder, RowHash hash, RowSplit split, boolean sort
         schema = schema.add(TableData.NUMBERS, DataTypes.createArrayType(DataTypes.FloatType, false))
                 .add(TableData.WEIGHT, DataTypes.FloatType);
         List<String> names = new ArrayList<>(task.classes());
-        RecordHeader header = coder.header();
+        RecordHeader header = coder.value().header();
         return inTurn(selected, agents)
                 .filter(functions.col("part").equalTo(Part.TEST.ordinal()))
                 .map((MapFunction<Row, Row>) row -> decoded(row.getAs(RECORD), header, names), Encoders.row(schema));
@@ -118,6 +120,7 @@ record TableDealer(RecordCoder coder, RowHash hash, RowSplit split, boolean sort
     }
 
     private Iterator<InternalRow> records(Iterator<InternalRow> rows) {
+        RecordCoder here = coder.value();
         return new Iterator<>() {
             @Override
             public boolean hasNext() {
@@ -129,8 +132,13 @@ record TableDealer(RecordCoder coder, RowHash hash, RowSplit split, boolean sort
                 InternalRow row = rows.next();
                 long at = hash.of(row);
                 return new GenericInternalRow(
-                        new Object[] {at, split.of(row, at).ordinal(), coder.bytes(row)});
+                        new Object[] {at, split.of(row, at).ordinal(), here.bytes(row)});
             }
         };
+    }
+
+    @Override
+    public void close() {
+        coder.destroy();
     }
 }

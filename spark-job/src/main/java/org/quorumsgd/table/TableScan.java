@@ -3,28 +3,25 @@ package org.quorumsgd.table;
 import java.io.Serializable;
 import java.util.Arrays;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
-import org.apache.spark.sql.Dataset;
-import org.apache.spark.sql.Row;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.unsafe.types.UTF8String;
 import org.quorumsgd.random.RandomStreams;
-import org.quorumsgd.reading.TaskErrors;
 import org.quorumsgd.run.Part;
+import org.quorumsgd.split.PositionSketch;
 import org.quorumsgd.task.LabelRange;
 
-/** The statistics pass over a table. The scans of its partitions are combined by {@link #plus} in any order. */
+/** The statistics of a table, from a {@link StatisticsPass}. Those of its partitions are combined by {@link #plus} in any order. */
 final class TableScan implements Serializable {
     private static final long serialVersionUID = 1L;
 
     /** The largest number of classes, and of the categories that are one-hot encoded. */
     static final int MOST_CATEGORIES = 1000;
 
-    /** The table preset counts a column with more different texts than this in a pass of its own, which shuffles them. */
+    /** The table preset counts a column with more different texts than this by a shuffle; see {@link Vocabularies}. */
     private static final int MOST_COUNTED = 50_000;
 
     private static final int FEWEST_NAMES = 20;
@@ -36,6 +33,11 @@ final class TableScan implements Serializable {
 
     private final ColumnScan[] columns;
     private final RowSample sample = new RowSample();
+    private final PositionSketch positions = new PositionSketch();
+
+    /** The entries of {@link #labels} by the value in a row, while one partition is read. */
+    private final transient Map<Object, long[]> classes = new HashMap<>();
+
     private long withoutLabel;
     private long badWeights;
     private long weightless;
@@ -45,72 +47,48 @@ final class TableScan implements Serializable {
     private long checksum;
     private String unknownSplit = "";
 
-    private TableScan(SelectedColumns selected) {
+    TableScan(SelectedColumns selected) {
         labelsOutOfRange = new long[selected.labels().size()];
         columns = selected.features().stream()
                 .map(feature -> new ColumnScan(feature.kind(), selected.binned() ? MOST_COUNTED : MOST_CATEGORIES))
                 .toArray(ColumnScan[]::new);
     }
 
-    /**
-     * Reads a table once.
-     *
-     * @param labelled whether the label's values are counted, as classes are
-     * @param range the labels that are valid
-     */
-    static TableScan of(
-            Dataset<Row> selected,
-            SelectedColumns columns,
-            boolean labelled,
-            LabelRange range,
-            RowHash hash,
-            RowSplit split) {
-        return TaskErrors.unwrapped(() -> selected.queryExecution()
-                .toRdd()
-                .toJavaRDD()
-                .mapPartitions((Iterator<InternalRow> part) ->
-                        List.of(of(part, columns, labelled, range, hash, split)).iterator())
-                .treeAggregate(new TableScan(columns), TableScan::plus, TableScan::plus));
-    }
-
-    private static TableScan of(
-            Iterator<InternalRow> rows,
-            SelectedColumns columns,
-            boolean labelled,
-            LabelRange range,
-            RowHash hash,
-            RowSplit split) {
-        TableScan scan = new TableScan(columns);
-        Map<Object, long[]> classes = new HashMap<>();
-        while (rows.hasNext()) {
-            InternalRow row = rows.next();
-            if (row.isNullAt(SelectedColumns.LABEL)) {
-                boolean skipped = columns.roles().skipsWeightless()
-                        && !row.isNullAt(SelectedColumns.WEIGHT)
-                        && row.getFloat(SelectedColumns.WEIGHT) == 0;
-                scan.skipped += skipped ? 1 : 0;
-                scan.withoutLabel += skipped ? 0 : 1;
-                continue;
-            }
-            long rowHash = hash.of(row);
-            Part part = split.of(row, rowHash);
-            boolean training = part == Part.TRAINING;
-            scan.count(row, part, columns, range);
-            scan.checksum += checksum(rowHash, part.ordinal());
-            if (labelled) {
-                countClass(row, columns, part, classes);
-            }
-            for (int i = 0; i < scan.columns.length; i++) {
-                if (!row.isNullAt(SelectedColumns.FIRST_FEATURE + i)) {
-                    scan.columns[i].add(row, SelectedColumns.FIRST_FEATURE + i, training);
+    /** Takes in a row of {@link SelectedColumns#select}. Its texts that there is no room to count go to {@code uncounted}. */
+    void add(InternalRow row, StatisticsPass pass, TextCounts uncounted) {
+        SelectedColumns selected = pass.columns();
+        positions.add(row, SelectedColumns.POSITION);
+        if (row.isNullAt(SelectedColumns.LABEL)) {
+            boolean isSkipped = selected.roles().skipsWeightless()
+                    && !row.isNullAt(SelectedColumns.WEIGHT)
+                    && row.getFloat(SelectedColumns.WEIGHT) == 0;
+            skipped += isSkipped ? 1 : 0;
+            withoutLabel += isSkipped ? 0 : 1;
+            return;
+        }
+        long rowHash = pass.hash().of(row);
+        Part part = pass.split().of(row, rowHash);
+        boolean training = part == Part.TRAINING;
+        count(row, part, selected, pass.range());
+        checksum += checksum(rowHash, part.ordinal());
+        if (pass.countsClasses()) {
+            countClass(selected.label(row), part);
+        }
+        for (int i = 0; i < columns.length; i++) {
+            int place = SelectedColumns.FIRST_FEATURE + i;
+            if (!row.isNullAt(place)) {
+                columns[i].add(row, place, training);
+                if (!columns[i].isComplete()
+                        && training
+                        && selected.binned()
+                        && !columns[i].hasCounted(row.getUTF8String(place))) {
+                    uncounted.add(i, row.getUTF8String(place), 1);
                 }
             }
-            if (training && columns.binned() && scan.sample.wants(rowHash)) {
-                scan.sample.add(rowHash, row, columns);
-            }
         }
-        classes.forEach((label, count) -> scan.label(LabelName.of(label), count));
-        return scan;
+        if (training && selected.binned() && sample.wants(rowHash)) {
+            sample.add(rowHash, row, selected);
+        }
     }
 
     /** Returns a row's term of {@link #checksum()}. */
@@ -137,11 +115,10 @@ final class TableScan implements Serializable {
         }
     }
 
-    private static void countClass(InternalRow row, SelectedColumns columns, Part part, Map<Object, long[]> classes) {
-        Object label = columns.label(row);
+    private void countClass(Object label, Part part) {
         long[] count = classes.get(label);
         if (count == null && classes.size() <= MOST_CATEGORIES) {
-            count = new long[Part.values().length];
+            count = labels.computeIfAbsent(LabelName.of(label), name -> new long[Part.values().length]);
             classes.put(label instanceof UTF8String text ? text.copy() : label, count);
         }
         if (count != null) {
@@ -156,7 +133,7 @@ final class TableScan implements Serializable {
         }
     }
 
-    private TableScan plus(TableScan other) {
+    TableScan plus(TableScan other) {
         for (int i = 0; i < counts.length; i++) {
             counts[i] += other.counts[i];
         }
@@ -165,6 +142,7 @@ final class TableScan implements Serializable {
             columns[i].add(other.columns[i]);
         }
         sample.add(other.sample);
+        positions.add(other.positions);
         withoutLabel += other.withoutLabel;
         badWeights += other.badWeights;
         weightless += other.weightless;
@@ -267,6 +245,10 @@ final class TableScan implements Serializable {
 
     ColumnScan column(int feature) {
         return columns[feature];
+    }
+
+    PositionSketch positions() {
+        return positions;
     }
 
     RowSample sample() {

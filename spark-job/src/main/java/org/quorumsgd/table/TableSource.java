@@ -39,7 +39,7 @@ record TableSource(
         TableSplit split,
         Dataset<Row> rows,
         RowHash hash,
-        TableScan scan,
+        StatisticsPass.Result statistics,
         List<String> strays,
         long strayRows) {
     private static final int MOST_NAMED = 5;
@@ -59,7 +59,7 @@ record TableSource(
         List<String> features =
                 columns.features().stream().map(SelectedColumns.Feature::name).toList();
         List<String> always = List.of(columns.label(), columns.weight());
-        TableSplit split = fitter.fit(
+        TableSplit split = fitter.presumed(
                 Stream.concat(always.stream(), features.stream()).toList(),
                 earlier -> earlier.size() > always.size()
                         && earlier.subList(0, always.size()).equals(always)
@@ -75,12 +75,19 @@ record TableSource(
         TrainingLoss loss = configuration.value(Keys.MODEL_LOSS);
         LabelRange range = TableTask.range(configuration);
         Dataset<Row> rows = select(columns, split, table, reader.openTest(session));
-        TableScan scan = TableScan.of(rows, columns, loss.isOfClasses(), range, hash, new RowSplit(split.rule()));
-        TableSource source = new TableSource(reader, columns, split, rows, hash, scan, List.of(), 0);
-        new TableChecks(columns, scan, loss, range).run();
+        StatisticsPass.Result first =
+                new StatisticsPass(columns, loss.isOfClasses(), range, hash, new RowSplit(split.rule())).over(rows);
+        TableSplit confirmed = first.scan().positions().showsDistinctRows() ? split : fitter.confirmed(split);
+        TableSource source = new TableSource(reader, columns, confirmed, rows, hash, first, List.of(), 0);
+        if (!confirmed.equals(split)) {
+            source = source.again(
+                    select(columns, confirmed, table, reader.openTest(session)), hash, List.of(), configuration);
+        }
+        new TableChecks(columns, source.scan(), loss, range).run();
         // Copies have one hash, which would give them all to one agent.
-        if (columns.binned() && scan.isMostlyCopies()) {
-            source = source.again(RowHash.withCopyNumbers(rows), hash.withCopiesNumbered(), List.of(), configuration);
+        if (columns.binned() && source.scan().isMostlyCopies()) {
+            source = source.again(
+                    RowHash.withCopyNumbers(source.rows), hash.withCopiesNumbered(), List.of(), configuration);
         }
         return configuration.behaviour().isAtLeast(Behaviour.V2) ? source.withoutStrays(configuration) : source;
     }
@@ -94,14 +101,16 @@ record TableSource(
 
     private TableSource again(Dataset<Row> others, RowHash by, List<String> without, Configuration configuration) {
         boolean ofClasses = configuration.value(Keys.MODEL_LOSS).isOfClasses();
-        TableScan next = TableScan.of(others, columns, ofClasses, TableTask.range(configuration), by, rowSplit());
-        long lost = without.isEmpty() ? 0 : scan.count(Part.TEST) - next.count(Part.TEST);
+        StatisticsPass.Result next =
+                new StatisticsPass(columns, ofClasses, TableTask.range(configuration), by, rowSplit()).over(others);
+        long lost =
+                without.isEmpty() ? 0 : scan().count(Part.TEST) - next.scan().count(Part.TEST);
         return new TableSource(reader, columns, split, others, by, next, without, lost);
     }
 
     /** A label that only test rows have is no class, because the test rows must not shape the model. */
     private TableSource withoutStrays(Configuration configuration) {
-        List<String> found = scan.labelsOnlyInTest();
+        List<String> found = scan().labelsOnlyInTest();
         if (found.isEmpty()) {
             return this;
         }
@@ -113,11 +122,12 @@ record TableSource(
                     + " also trains on the test rows, and a decision threshold needs 2 classes)");
         }
         TableSource rest = again(without(rows, found), hash, found, configuration);
-        if (rest.scan.count(Part.TEST) == 0) {
+        if (rest.scan().count(Part.TEST) == 0) {
             throw InvalidInputException.of("Invalid label " + columns.label() + " of the test rows: " + some(found)
-                    + " (expected the classes of the training rows: " + some(rest.scan.labels()) + ")");
+                    + " (expected the classes of the training rows: "
+                    + some(rest.scan().labels()) + ")");
         }
-        new TableChecks(columns, rest.scan, configuration.value(Keys.MODEL_LOSS), LabelRange.ANY).run();
+        new TableChecks(columns, rest.scan(), configuration.value(Keys.MODEL_LOSS), LabelRange.ANY).run();
         return rest;
     }
 
@@ -135,6 +145,10 @@ record TableSource(
     private static String some(List<String> labels) {
         return PlainLine.of(String.join(", ", labels.subList(0, Math.min(MOST_NAMED, labels.size())))
                 + (labels.size() > MOST_NAMED ? " and " + (labels.size() - MOST_NAMED) + " more" : ""));
+    }
+
+    TableScan scan() {
+        return statistics.scan();
     }
 
     RowSplit rowSplit() {

@@ -30,15 +30,15 @@ public final class TableSession {
         return OF_COMMAND::remove;
     }
 
-    /** Reads in the running context or in that of the command. If there is neither, a context is started for this call alone. */
+    /** Reads in the context of the command, or else in the running one. If there is neither, a context is started for this call alone. */
     public static <T> T with(Function<SparkSession, T> read) {
-        Option<SparkContext> running = SparkContext$.MODULE$.getActive();
-        if (running.isDefined()) {
-            return read.apply(sessionOf(running.get()));
-        }
         Supplier<JavaSparkContext> command = OF_COMMAND.get();
         if (command != null) {
             return read.apply(sessionOf(command.get().sc()));
+        }
+        Option<SparkContext> running = SparkContext$.MODULE$.getActive();
+        if (running.isDefined()) {
+            return read.apply(sessionOf(running.get()));
         }
         SparkConf conf = SparkDefaults.forTables(new SparkConf())
                 .setIfMissing("spark.master", "local[*]")

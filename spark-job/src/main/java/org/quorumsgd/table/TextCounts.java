@@ -1,0 +1,62 @@
+package org.quorumsgd.table;
+
+import java.io.Serializable;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.apache.spark.sql.catalyst.InternalRow;
+import org.apache.spark.sql.catalyst.expressions.GenericInternalRow;
+import org.apache.spark.sql.types.DataTypes;
+import org.apache.spark.sql.types.StructType;
+import org.apache.spark.unsafe.types.UTF8String;
+
+/** A list of texts, each with the index of its feature column and a number of rows. It is packed into bytes, which any serializer copies quickly. */
+final class TextCounts implements Serializable {
+    private static final long serialVersionUID = 1L;
+
+    static final StructType SCHEMA = new StructType()
+            .add("feature", DataTypes.IntegerType)
+            .add("text", DataTypes.StringType)
+            .add("rows", DataTypes.LongType);
+
+    private static final int HEADER_BYTES = Integer.BYTES + Long.BYTES + Integer.BYTES;
+
+    private byte[] bytes = new byte[0];
+    private int length;
+
+    void add(int feature, UTF8String text, long rows) {
+        int end = length + HEADER_BYTES + text.numBytes();
+        if (end > bytes.length) {
+            bytes = Arrays.copyOf(bytes, end + end / 4);
+        }
+        text.writeTo(ByteBuffer.wrap(bytes)
+                .position(length)
+                .putInt(feature)
+                .putLong(rows)
+                .putInt(text.numBytes()));
+        length = end;
+    }
+
+    int bytes() {
+        return length;
+    }
+
+    /** Returns the entries as rows of {@link #SCHEMA}. */
+    List<InternalRow> rows() {
+        List<InternalRow> rows = new ArrayList<>();
+        ByteBuffer in = ByteBuffer.wrap(bytes, 0, length);
+        while (in.hasRemaining()) {
+            int feature = in.getInt();
+            long count = in.getLong();
+            byte[] text = new byte[in.getInt()];
+            in.get(text);
+            rows.add(row(feature, UTF8String.fromBytes(text), count));
+        }
+        return rows;
+    }
+
+    static InternalRow row(int feature, UTF8String text, long rows) {
+        return new GenericInternalRow(new Object[] {feature, text, rows});
+    }
+}

@@ -19,6 +19,15 @@ final class TableSettings {
     /** An ensemble is trained only as far as its members together stay within so many examples. */
     private static final double ENSEMBLE_EXAMPLES = 6e6;
 
+    /** A network sees no more examples than this, unless that is less than two passes. */
+    private static final double MOST_EXAMPLES = 2.2e6;
+
+    /** On a cluster each round is a Spark job. */
+    private static final int MOST_ROUNDS = 100;
+
+    /** So many steps take about ten times as long as that job. */
+    private static final int LONG_ROUND = 200;
+
     private static final double RATE = 0.01;
     private static final int FEWEST_STEPS = 500;
     private static final int MOST_EVALUATIONS = 30;
@@ -34,12 +43,14 @@ final class TableSettings {
     private final TableSize size;
     private final int agents;
     private final double rows;
+    private final boolean hasFewRounds;
 
     private TableSettings(Map<Key<?>, Object> stated, TableSize size) {
         this.values = new HashMap<>(stated);
         this.size = size;
         this.agents = value(Keys.AGENTS);
         this.rows = size.trainingRows();
+        this.hasFewRounds = Behaviour.of(value(Keys.BEHAVIOUR)).isAtLeast(Behaviour.V3);
     }
 
     /** Returns the stated values and the chosen ones. */
@@ -63,7 +74,7 @@ final class TableSettings {
     private void chooseGroups() {
         boolean own = COUPLING.stream().anyMatch(values::containsKey);
         boolean oneGroup = own && value(Keys.ALGORITHM) != Algorithm.NONE;
-        int most = oneGroup ? 1 : own ? agents : affordableGroups();
+        int most = oneGroup ? 1 : own ? agents : affordableGroups(rows);
         int groups = choose(
                 Keys.GROUPS,
                 IntStream.rangeClosed(1, Math.min(most, agents))
@@ -82,13 +93,13 @@ final class TableSettings {
     }
 
     /** Returns how often a network of its own should see each row: less often the more rows there are. */
-    private double passes() {
+    private static double passes(double rows) {
         return Math.max(
                 FEWEST_STEPS * 128 / Math.max(rows, 128), Math.max(2, Math.min(60, 60 * Math.sqrt(5000 / rows))));
     }
 
-    private int affordableGroups() {
-        return (int) Math.max(1, Math.min(MOST_GROUPS, ENSEMBLE_EXAMPLES / (passes() * rows)));
+    static int affordableGroups(double rows) {
+        return (int) Math.max(1, Math.min(MOST_GROUPS, ENSEMBLE_EXAMPLES / (passes(rows) * rows)));
     }
 
     private void chooseLength() {
@@ -97,21 +108,50 @@ final class TableSettings {
                 128 * StrictMath.cbrt(Math.max(1, rows / 10_000)), Math.min(rows / 50, size.features() / 256.0));
         choose(Keys.BATCH_SIZE, Math.max(groupSize() > 1 && rows < 100_000 ? 64 : 128, Integer.highestOneBit((int)
                 Math.min(1 << 14, joint / Math.sqrt(groupSize())))));
-        // More than two agents share the work of up to twice as many passes.
-        double work = Math.max(value(Keys.GROUPS) / 2.0, Math.max(1, affordableGroups() / 2.0))
-                * Math.max(1, Math.min(2, Math.sqrt(agents / 2.0)));
-        Optional<Integer> rounds = value(Keys.ROUNDS);
-        if (rounds.isEmpty()) {
-            choose(Keys.EPOCHS, Math.round(passes()) * Math.round(2 * work) / 2.0);
+        if (value(Keys.ROUNDS).isEmpty()) {
+            choose(Keys.EPOCHS, hasFewRounds ? plannedEpochs() : formerEpochs());
         }
         double steps = value(Keys.EPOCHS) * rows / examplesPerStep();
         if (!isAsynchronous()) {
-            choose(Keys.COUPLING_PERIOD, (int) Math.max(1, Math.min(1 << 20, Math.round(steps / plannedRounds()))));
+            double period = hasFewRounds ? Math.ceil(steps / plannedRounds(steps)) : Math.round(steps / formerRounds());
+            choose(Keys.COUPLING_PERIOD, (int) Math.max(1, Math.min(1 << 20, period)));
+        }
+        if (hasFewRounds && value(Keys.COUPLING_PERIOD) > 5 * LONG_ROUND) {
+            // The usual intervals would put most of a long run at stake.
+            choose(Keys.LINEAGE_CUT_EVERY_ROUNDS, 2);
+            choose(Keys.CHECKPOINT_EVERY_ROUNDS, 10);
         }
     }
 
-    /** Uncoupled agents meet only to be evaluated. Coupled ones must exchange the more often the more they are. */
-    private double plannedRounds() {
+    /** More than two agents share the work of a quarter more passes than two, which gives each member of a full ensemble all of its own. */
+    private double plannedEpochs() {
+        double passes = Math.rint(Math.min(passes(rows), Math.max(2, MOST_EXAMPLES / rows)));
+        double ofMany = passes * Math.max(1.25, networks());
+        return agents > 2 ? ofMany : Math.ceil(ofMany / 1.25);
+    }
+
+    private int networks() {
+        return Math.max(value(Keys.GROUPS), affordableGroups(rows));
+    }
+
+    /** Uncoupled agents meet only to be evaluated. A pair needs few exchanges, and a larger group all that it can get. */
+    private double plannedRounds(double steps) {
+        double evaluations = Math.min(MOST_ROUNDS, evaluations(value(Keys.EPOCHS)));
+        if (groupSize() == 1) {
+            return evaluations;
+        }
+        return value(Keys.ALGORITHM) == Algorithm.LOCAL_SGD && groupSize() == 2
+                ? Math.min(MOST_ROUNDS, Math.max(Math.max(20, evaluations), Math.floor(steps / LONG_ROUND)))
+                : MOST_ROUNDS;
+    }
+
+    private double formerEpochs() {
+        return Math.round(passes(rows))
+                * Math.round(Math.max(2, networks()) * Math.max(1, Math.min(2, Math.sqrt(agents / 2.0))))
+                / 2.0;
+    }
+
+    private double formerRounds() {
         return groupSize() == 1 ? 120 : groupSize() <= 4 ? 300 : 600;
     }
 
@@ -149,12 +189,17 @@ final class TableSettings {
         }
     }
 
+    /** Evaluating a row costs about a third of training on it, and is to add a tenth to the run. */
+    private double evaluations(double epochs) {
+        if (rows < 100_000) {
+            return rows < TINY ? 4 * MOST_EVALUATIONS : MOST_EVALUATIONS;
+        }
+        double affordable = 0.3 * epochs * rows / Math.max(1, size.validationRows() * value(Keys.GROUPS));
+        return Math.max(5, Math.min(MOST_EVALUATIONS, Math.floor(affordable)));
+    }
+
     private void chooseEvaluation() {
-        // Evaluating a row costs about a third of training on it, and is to add a tenth to the run.
-        double affordable = 0.3 * epochs() * rows / Math.max(1, size.validationRows() * value(Keys.GROUPS));
-        double evaluations =
-                Math.max(5, Math.min(MOST_EVALUATIONS, rows < 100_000 ? MOST_EVALUATIONS : Math.floor(affordable)));
-        choose(Keys.EVALUATION_EVERY_EPOCHS, rounded(epochs() / (rows < TINY ? 4 * evaluations : evaluations)));
+        choose(Keys.EVALUATION_EVERY_EPOCHS, rounded(epochs() / evaluations(epochs())));
         // The size of a table that has not been read yet says nothing about its validation rows.
         boolean validates = value(Keys.DATA_VALIDATION_FRACTION) > 0
                 || value(Keys.DATA_SPLIT_COLUMN).isPresent();

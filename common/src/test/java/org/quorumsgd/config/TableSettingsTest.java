@@ -18,15 +18,41 @@ final class TableSettingsTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 40, 900, 20_000, 210_000, 640_000, 1_000_000_000})
-    void anyNumberOfAgentsGetsValidSettingsAndAtMostTwiceThePassesOfTwo(long rows) {
+    void anyNumberOfAgentsGetsValidSettingsAndAtMostAQuarterMorePassesThanTwoInAHundredRounds(long rows) {
         double ofTwo = chosen("agents = 2", rows).value(Keys.EPOCHS);
         for (int agents : new int[] {1, 2, 3, 4, 7, 8, 11, 12, 32, 64, 500}) {
             Configuration chosen = chosen("agents = " + agents, rows);
             assertThat(chosen.warnings()).isEmpty();
-            assertThat(chosen.value(Keys.EPOCHS)).as("%d agents", agents).isLessThanOrEqualTo(2 * ofTwo);
+            assertThat(chosen.value(Keys.EPOCHS)).as("%d agents", agents).isLessThanOrEqualTo(1.25 * ofTwo);
+            assertThat(rounds(chosen, rows)).as("%d agents", agents).isLessThanOrEqualTo(100);
             assertThat(ConfigurationLoader.fromText(chosen.render(), "manifest", List.of()))
                     .isEqualTo(chosen);
         }
+    }
+
+    private static double rounds(Configuration chosen, long rows) {
+        return chosen.value(Keys.EPOCHS)
+                * rows
+                / chosen.value(Keys.AGENTS)
+                / chosen.value(Keys.BATCH_SIZE)
+                / chosen.value(Keys.COUPLING_PERIOD);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {40, 900, 20_000, 210_000})
+    void uncoupledAgentsHaveNoMoreRoundsThanEvaluations(long rows) {
+        Configuration chosen = chosen("agents = 2", rows);
+
+        assertThat(chosen.value(Keys.GROUPS)).isEqualTo(2);
+        assertThat(rounds(chosen, rows))
+                .isLessThanOrEqualTo(Math.rint(chosen.value(Keys.EPOCHS) / chosen.value(Keys.EVALUATION_EVERY_EPOCHS)));
+    }
+
+    @Test
+    void aRunWithVeryLongRoundsStillWritesCheckpoints() {
+        Configuration chosen = chosen("agents = 4", 1_000_000_000);
+
+        assertThat(rounds(chosen, 1_000_000_000)).isGreaterThan(5.0 * chosen.value(Keys.CHECKPOINT_EVERY_ROUNDS));
     }
 
     @Test

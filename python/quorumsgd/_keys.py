@@ -163,7 +163,7 @@ class Keywords(TypedDict, total=False):
 
 KEYS = (
     Key("seed", "seed", int, 1, False, "Seed of all random numbers; the same seed gives reproducible results. Allowed: a whole number >= -2^63 and < 2^63."),
-    Key("agents", "agents", int, 4, False, "Number p of agents, the replicas of the model that are trained together. Unit: agents. Allowed: a whole number >= 1 and < 2^31."),
+    Key("agents", "agents", int, 4, False, "Number p of agents, the replicas of the model that are trained together. If it is not set, the table preset chooses it from the task slots, rows and memory instead of using the default. Unit: agents. Allowed: a whole number >= 1 and < 2^31."),
     Key("groups", "groups", int, None, True, "Number of groups, a divisor of agents. Agent i is coupled only within group i mod groups, and the delivered model averages the groups' predictions. Unit: groups. Allowed: a whole number >= 1 and < 2^31."),
     Key("algorithm", "algorithm", str, None, True, "How agents are coupled. They are pulled towards their mean (qsgd), a filtered mean (easgd) or the better agents (sd-qsgd), or are not coupled (none). local-sgd, lookahead, slowmo, bmuf and diloco use an outer optimiser. The others are asynchronous; see docs/algorithms.md. Allowed: one of qsgd, easgd, sd-qsgd, none, local-sgd, lookahead, slowmo, bmuf, diloco, downpour, mdownpour, agn, adag, dynsgd, staleness-aware, worst-case, worst-case-decay, gem, dasgd."),
     Key("clock", "clock", str, "none", False, "Synchronous training (none), or asynchronous training with a parameter server. The order of updates is then simulated (virtual, the default of asynchronous algorithms) or measured and recorded (real). Allowed: one of none, virtual, real."),

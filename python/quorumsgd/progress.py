@@ -52,9 +52,15 @@ class ProgressBar:
         self._notebook = _in_notebook()
         on_main_thread = threading.current_thread() is threading.main_thread()
         self.shown = on_main_thread and (self._notebook or sys.stderr.isatty()) if show is None else show
+        self._silent = show is False
         self._start = time.monotonic()
         self._display: Any = None
         self._width = 0
+
+    def note(self, line: str) -> None:
+        """Prints a line above the bar, or in its place if the output is a file."""
+        if not self._silent:
+            print("\r" + line.ljust(self._width) if self._width else line, file=sys.stderr, flush=True)
 
     def draw(self, progress: Progress, finished: bool = False) -> None:
         if not self.shown:
@@ -104,7 +110,10 @@ def _wait(fit: Any, bar: ProgressBar) -> None:
     next_draw = 0.0
     while True:
         with interrupts.postponed():
-            if fit.isDone():
+            done = fit.isDone()
+            while note := fit.nextNote():
+                bar.note(note)
+            if done:
                 return
             if bar.shown and time.monotonic() >= next_draw:
                 bar.draw(_progress(fit))

@@ -128,6 +128,11 @@ public final class Configuration implements Serializable {
         return of(given, TableSize.UNKNOWN);
     }
 
+    /** Returns whether the user has given the key. */
+    public boolean states(Key<?> key) {
+        return stated.containsKey(key);
+    }
+
     /** Returns the keys whose values the table preset chooses, because the user has not given them. */
     public List<Key<?>> chosenKeys() {
         return chosen;

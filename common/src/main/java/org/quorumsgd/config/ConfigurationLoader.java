@@ -93,6 +93,15 @@ public final class ConfigurationLoader {
         });
     }
 
+    /**
+     * Reads the overrides of a configuration that is not known yet. Each is checked by itself, but not against the others.
+     *
+     * @throws InvalidInputException with every problem found
+     */
+    public static Configuration fromOverrides(List<String> overrides) {
+        return Nesting.limited("--set", () -> new ConfigurationLoader("--set").loadOne(Optional.empty(), overrides));
+    }
+
     /** Nothing when the file cannot be read or parsed, which then is a problem. */
     Optional<Config> parse(Path file) {
         return parse(file, included -> {});

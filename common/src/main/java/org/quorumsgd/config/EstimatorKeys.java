@@ -2,6 +2,7 @@ package org.quorumsgd.config;
 
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -45,6 +46,12 @@ public final class EstimatorKeys {
 
     private static final Set<Key<?>> AUTOMATIC = automaticKeys();
 
+    private static final Map<Key<?>, String> NOTES = Map.of(
+            Keys.OUTPUT_DIR,
+            " By default a temporary one is used and deleted.",
+            Keys.AGENTS,
+            " If it is not set, the table preset chooses it from the task slots, rows and memory instead of using the default.");
+
     private EstimatorKeys() {}
 
     /** Returns the keys in the order of their declaration. */
@@ -68,8 +75,7 @@ public final class EstimatorKeys {
 
     /** Returns a key's meaning, unit and allowed values. */
     public static String help(Key<?> key) {
-        String text =
-                key == Keys.OUTPUT_DIR ? key.text() + " By default a temporary one is used and deleted." : key.text();
+        String text = key.text() + NOTES.getOrDefault(key, "");
         return text + (key.unit().isEmpty() ? "" : " Unit: " + key.unit() + ".") + " Allowed: " + key.expected() + ".";
     }
 

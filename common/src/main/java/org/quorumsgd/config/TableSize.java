@@ -8,4 +8,9 @@ package org.quorumsgd.config;
 public record TableSize(long trainingRows, long validationRows, int features) {
     /** Stands in for a table that has not been read yet, so that a configuration can be checked without its data. */
     static final TableSize UNKNOWN = new TableSize(10_000, 2_500, 500);
+
+    /** Returns how many networks the ensemble of a table with so many training rows has at most. */
+    public static int mostGroups(long trainingRows) {
+        return TableSettings.affordableGroups((double) trainingRows);
+    }
 }

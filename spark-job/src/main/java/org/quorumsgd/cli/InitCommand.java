@@ -14,8 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.driver.ExitCode;
 import org.quorumsgd.init.FirstConfiguration;
-import org.quorumsgd.score.Table;
-import org.quorumsgd.session.RunLauncher;
+import org.quorumsgd.preflight.ChosenAgents;
 import org.quorumsgd.session.SparkApplication;
 import org.quorumsgd.session.TrainingTime;
 import picocli.CommandLine.Command;
@@ -58,8 +57,8 @@ final class InitCommand implements Callable<Integer> {
     }
 
     private int write() throws IOException {
-        boolean isPath = isPath();
-        Path to = file != null ? file : Path.of(name() + ".conf");
+        DataArgument source = new DataArgument(data, Optional.ofNullable(label), options);
+        Path to = file != null ? file : Path.of(source.name() + ".conf");
         if (Files.exists(to)) {
             throw existing(to);
         }
@@ -67,14 +66,14 @@ final class InitCommand implements Callable<Integer> {
         if (directory == null || !Files.isDirectory(directory)) {
             throw InvalidInputException.of("Invalid --to: " + to + " (expected a file in an existing directory)");
         }
-        FirstConfiguration first = FirstConfiguration.of(
-                name(), isPath ? absolute() : data, isPath, Optional.ofNullable(label), options, RunLauncher.hadoop());
+        FirstConfiguration first = source.inspect();
         try {
             Files.writeString(to, first.text(), StandardCharsets.UTF_8, StandardOpenOption.CREATE_NEW);
         } catch (FileAlreadyExistsException e) {
             throw existing(to);
         }
         first.remarks().forEach(System.out::println);
+        first.agents().map(ChosenAgents::text).ifPresent(System.out::println);
         first.images().map(TrainingTime::of).ifPresent(System.out::println);
         System.out.println("Wrote " + to + "; next: bin/quorum train " + to);
         return ExitCode.DONE.code;
@@ -83,30 +82,5 @@ final class InitCommand implements Callable<Integer> {
     private static InvalidInputException existing(Path file) {
         return InvalidInputException.of(
                 "Invalid --to: " + file + " exists (expected a new file; nothing has been overwritten)");
-    }
-
-    private boolean isQuery() {
-        return data.matches("(?is)\\s*(select|with|from|table|values)\\s.*");
-    }
-
-    private boolean isPath() {
-        return !isQuery() && (new Table(data).isPath() || Files.exists(Path.of(data)));
-    }
-
-    /** The configuration may be used from another directory. */
-    private String absolute() {
-        return data.matches("[A-Za-z][\\w+.-]*:/.*")
-                ? data
-                : Path.of(data).toAbsolutePath().toString();
-    }
-
-    private String name() {
-        if (isQuery()) {
-            return "table";
-        }
-        String last =
-                data.replaceAll("/[^/]*[*?].*$|/+$", "").replaceAll(".*/", "").replaceAll("[^\\p{L}\\p{N}_.-]+", "-");
-        return last.replaceAll("\\.(gz|bz2|zst)$", "")
-                .replaceAll("(?i)\\.(csv|tsv|txt|data|json|jsonl|ndjson|parquet|orc|avro|xlsx)$", "");
     }
 }

@@ -58,7 +58,9 @@ final class ShipCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         ParseResult parsed = Quorum.commandLine().parseArgs(command.toArray(String[]::new));
         Map<String, Set<Path>> filesByName = new LinkedHashMap<>();
-        if (parsed.hasSubcommand() && CONFIGURED.contains(command.get(0))) {
+        if (parsed.hasSubcommand()
+                && CONFIGURED.contains(command.get(0))
+                && !parsed.subcommand().hasMatchedOption(TrainCommand.LABEL)) {
             filesByName = configurations(parsed.subcommand());
         }
         Set<Path> files = new LinkedHashSet<>();

@@ -1,15 +1,26 @@
 package org.quorumsgd.cli;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.Configuration;
+import org.quorumsgd.config.ConfigurationLoader;
+import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.driver.ExitCode;
+import org.quorumsgd.files.RunDirectory;
+import org.quorumsgd.init.FirstConfiguration;
+import org.quorumsgd.preflight.ChosenAgents;
+import org.quorumsgd.reading.SharedSurveys;
+import org.quorumsgd.reading.TableFormats;
 import org.quorumsgd.session.PlannedRun;
 import org.quorumsgd.session.Replay;
 import org.quorumsgd.session.RunConsole;
@@ -19,17 +30,35 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code quorum train CONF}: one training run. */
+/** {@code quorum train CONF} or {@code quorum train DATA --label COLUMN}: one training run. */
 @Command(
         name = "train",
-        description = "Trains the model that a configuration describes and writes a run directory.",
+        description =
+                "Trains the model that a configuration describes, or with --label one on data, and writes a run directory.",
+        customSynopsis = {"quorum train CONF [OPTION...]", "       quorum train DATA --label=COLUMN [OPTION...]"},
         mixinStandardHelpOptions = true)
 final class TrainCommand implements Callable<Integer> {
+    static final String LABEL = "--label";
+
     @Mixin
     private ConfigurationOptions configurationOptions = new ConfigurationOptions();
 
     @Mixin
     private RunOptions runOptions = new RunOptions();
+
+    @Option(
+            names = LABEL,
+            paramLabel = "COLUMN",
+            description =
+                    "The column to predict. The argument is then DATA, as for init, and is trained on with the configuration that init would write.")
+    private @Nullable String label;
+
+    @Option(
+            names = "--option",
+            paramLabel = "NAME=VALUE",
+            description =
+                    "With --label, an option of Spark's reader, such as encoding=windows-1252; may be given several times.")
+    private List<String> options = new ArrayList<>();
 
     @Option(
             names = Replay.OPTION,
@@ -43,11 +72,15 @@ final class TrainCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         Instant start = Instant.now();
-        Configuration configuration = configurationOptions.file().load();
+        Optional<DataArgument> data = data();
+        Configuration given = data.map(this::overrides).orElseGet(this::file);
         org.apache.hadoop.conf.Configuration hadoop = RunLauncher.hadoop();
-        String id = runOptions.id(configuration, start);
-        try (SparkApplication application = SparkApplication.ofTraining(id, hadoop, runOptions.output(configuration))) {
-            PlannedRun run = plan(configuration, hadoop, id);
+        String id = runOptions.id(given, start);
+        String output = runOptions.output(given);
+        try (SparkApplication application = SparkApplication.ofTraining(id, hadoop, output);
+                SharedSurveys surveys = new SharedSurveys()) {
+            PlannedRun run =
+                    plan(data.isPresent() ? inferred(data.get(), given, hadoop, id) : given, hadoop, output, id);
             if (run.isComplete()) {
                 RunLauncher.finish(run);
                 console.println("Run " + run.id() + " is done; nothing to resume");
@@ -58,17 +91,76 @@ final class TrainCommand implements Callable<Integer> {
         }
     }
 
-    private PlannedRun plan(Configuration configuration, org.apache.hadoop.conf.Configuration hadoop, String id)
+    private Optional<DataArgument> data() {
+        String argument = configurationOptions.file().file();
+        if (label == null && !options.isEmpty()) {
+            throw InvalidInputException.of("Invalid --option: " + options.get(0)
+                    + " (expected none without --label; a configuration has data.options)");
+        }
+        if (label != null && argument.endsWith(".conf") && new File(argument).isFile()) {
+            throw InvalidInputException.of("Invalid --label: " + label + " (expected none with the configuration "
+                    + argument + ", which has data.label-column)");
+        }
+        return Optional.ofNullable(label).map(column -> new DataArgument(argument, Optional.of(column), options));
+    }
+
+    private Configuration file() {
+        String argument = configurationOptions.file().file();
+        try {
+            return configurationOptions.file().load();
+        } catch (InvalidInputException e) {
+            boolean isData = new File(argument).isDirectory()
+                    || (TableFormats.byName(argument).isPresent() && !argument.matches(".*\\.(json|txt)"));
+            throw isData
+                    ? InvalidInputException.of("Invalid configuration file: " + argument
+                            + " (expected HOCON; to train on data, add --label COLUMN)")
+                    : e;
+        }
+    }
+
+    /** Returns what is known before the data are read, which includes the run's name and output directory. */
+    private Configuration overrides(DataArgument data) {
+        return ConfigurationLoader.fromOverrides(Stream.concat(
+                        Stream.of(Keys.NAME.name() + "=\"" + data.runName() + "\""),
+                        configurationOptions.file().overrides().stream())
+                .toList());
+    }
+
+    /** Returns what {@code init} would write. A resumed run keeps what it began with, whatever the cluster is now. */
+    private Configuration inferred(
+            DataArgument data, Configuration given, org.apache.hadoop.conf.Configuration hadoop, String id)
+            throws IOException {
+        String output = runOptions.output(given);
+        Problems problems = new Problems();
+        runOptions.check(problems);
+        if (!runOptions.resume()) {
+            RunDirectory.check(hadoop, output, id, problems);
+        }
+        problems.throwIfAny();
+        String text = runOptions.resume() && RunDirectory.exists(hadoop, output, id)
+                ? PlannedRun.recorded(hadoop, output, id).render() + "\n" + data.source()
+                : inspect(data, given);
+        return ConfigurationLoader.fromText(
+                text,
+                "the configuration for " + data.name(),
+                configurationOptions.file().overrides());
+    }
+
+    private String inspect(DataArgument data, Configuration given) {
+        FirstConfiguration first = data.inspect();
+        first.remarks().forEach(console::println);
+        if (!given.states(Keys.AGENTS)) {
+            first.agents().map(ChosenAgents::text).ifPresent(console::println);
+        }
+        return first.text();
+    }
+
+    private PlannedRun plan(
+            Configuration configuration, org.apache.hadoop.conf.Configuration hadoop, String output, String id)
             throws IOException {
         Problems problems = new Problems();
         runOptions.check(problems);
         return PlannedRun.check(
-                configuration,
-                hadoop,
-                runOptions.output(configuration),
-                id,
-                runOptions.resume(),
-                Optional.ofNullable(replay),
-                problems);
+                configuration, hadoop, output, id, runOptions.resume(), Optional.ofNullable(replay), problems);
     }
 }

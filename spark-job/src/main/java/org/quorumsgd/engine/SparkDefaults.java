@@ -31,7 +31,7 @@ public final class SparkDefaults {
     public static final String OPTIMIZES_LATE =
             "-XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000"
                     + " -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000"
-                    + " -XX:CompileCommand=quiet -XX:CompileCommand=CompileThresholdScaling,org.quorumsgd.cpu.*::*,0.1";
+                    + " -XX:CompileCommand=quiet -XX:CompileCommand=CompileThresholdScaling,org.quorumsgd.*::*,0.1";
 
     /** Above this share of the heap, by default 45 %, each new vector makes G1 mark all of it; slices may fill 57 %. */
     private static final String MARKS_LATE = "-XX:InitiatingHeapOccupancyPercent=80 -XX:-G1UseAdaptiveIHOP";
@@ -84,7 +84,8 @@ public final class SparkDefaults {
         KEEPS_MEMORY.forEach(
                 (variable, value) -> defaults.put("spark.executorEnv." + variable, said(environment, variable, value)));
         // A vector of more than half a region of G1 makes it mark the whole heap, in every round.
-        String options = "-XX:G1HeapRegionSize=32m " + MARKS_LATE + " " + OPTIMIZES_LATE;
+        // Huge pages save most of the page faults of a growing heap.
+        String options = "-XX:G1HeapRegionSize=32m -XX:+UseTransparentHugePages " + MARKS_LATE + " " + OPTIMIZES_LATE;
         if (ModuleFinder.ofSystem().find(Sums.MODULE).isPresent()) {
             options += " " + Sums.JVM_OPTION;
         }

@@ -8,7 +8,6 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.spark.SparkConf;
-import org.apache.spark.SparkContext;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.Keys;
@@ -16,23 +15,27 @@ import org.quorumsgd.config.PlainLine;
 import org.quorumsgd.data.image.DataSettings;
 import org.quorumsgd.data.image.ImageSurvey;
 import org.quorumsgd.data.io.HadoopFiles;
+import org.quorumsgd.preflight.ChosenAgents;
+import org.quorumsgd.preflight.ClusterSize;
 import org.quorumsgd.workload.TableSession;
 
 /**
  * The configuration that {@code init} writes for a table or for images, with its reasons as comments.
  *
  * @param remarks what the terminal should show, one line each
+ * @param agents the number of agents in the text, if the data are a table
  * @param images the choices behind the text, if the data are images
  */
-public record FirstConfiguration(String text, List<String> remarks, Optional<ImageRecipe> images) {
+public record FirstConfiguration(
+        String text, List<String> remarks, Optional<ChosenAgents> agents, Optional<ImageRecipe> images) {
 
     private static final String USAGE =
             "# Train with bin/quorum train FILE, or try it first with bin/quorum check FILE. All keys: conf/reference.conf";
 
-    /** On one machine, a table with at least this many rows gets one agent for each core. */
+    /** A table with at least this many rows holds out a smaller share for validation. */
     private static final long LARGE_TABLE = 200_000;
 
-    private static final int AGENTS_OF_SMALL_TABLE = 8;
+    private static final double TEST_FRACTION = 0.2;
 
     /**
      * Looks at the data.
@@ -49,9 +52,9 @@ public record FirstConfiguration(String text, List<String> remarks, Optional<Ima
             Optional<String> label,
             List<String> options,
             org.apache.hadoop.conf.Configuration hadoop) {
-        String place = (isPath ? Keys.DATA_PATH : Keys.DATA_TABLE).name() + " = " + quoted(data);
+
         if (isPath && options.isEmpty()) {
-            String source = place + "\n" + labelColumn(label);
+            String source = source(data, isPath, label, options);
             Optional<ImageSurvey> survey =
                     ImageSurvey.ifImages(DataSettings.of(configuration(source)), HadoopFiles.of(hadoop));
             if (survey.isPresent()) {
@@ -63,35 +66,28 @@ public record FirstConfiguration(String text, List<String> remarks, Optional<Ima
                         "name = " + quoted(survey.get().dataSet().name()),
                         recipe.training(),
                         source + imageColumn(survey.get().imageColumn()) + recipe.data());
-                return new FirstConfiguration(text, recipe.remarks(), Optional.of(recipe));
+                return new FirstConfiguration(text, recipe.remarks(), Optional.empty(), Optional.of(recipe));
             }
         }
-        String source = options.isEmpty() ? place : place + "\n" + option(options);
+        String source = source(data, isPath, Optional.empty(), options).strip();
         return TableSession.with(session -> {
             FirstLook look = FirstLook.at(session, table(source), label);
+            long trainingRows = Math.round(look.rows() * (1 - TEST_FRACTION) * (1 - validationFraction(look)));
+            ChosenAgents agents =
+                    ChosenAgents.of(ClusterSize.of(session.sparkContext()), trainingRows, look.parameters());
             return new FirstConfiguration(
-                    text(name, source, look, executors(session.sparkContext())), remarks(look), Optional.empty());
+                    text(name, source, look, agents), remarks(look), Optional.of(agents), Optional.empty());
         });
     }
 
-    /** Returns the number of executors that a cluster has granted or was asked for, and 0 in local mode. */
-    private static int executors(SparkContext context) {
-        if (context.isLocal()) {
-            return 0;
-        }
-        int running = context.statusTracker().getExecutorInfos().length - 1; // one of them is the driver
-        return Math.max(running, asked(context.getConf()));
+    /** Returns the lines that name the data and the label; see {@link #of}. */
+    public static String source(String data, boolean isPath, Optional<String> label, List<String> options) {
+        return (isPath ? Keys.DATA_PATH : Keys.DATA_TABLE).name() + " = " + quoted(data) + "\n"
+                + (options.isEmpty() ? "" : option(options) + "\n") + labelColumn(label);
     }
 
-    /** Returns the number of executors that a configuration asks for. */
-    static int asked(SparkConf conf) {
-        int asked = conf.getInt("spark.executor.instances", 0);
-        if (conf.getBoolean("spark.dynamicAllocation.enabled", false)) {
-            for (String setting : List.of("minExecutors", "initialExecutors")) {
-                asked = Math.max(asked, conf.getInt("spark.dynamicAllocation." + setting, 0));
-            }
-        }
-        return asked;
+    private static double validationFraction(FirstLook look) {
+        return look.rows() >= LARGE_TABLE ? 0.1 : 0.2;
     }
 
     private static List<String> remarks(FirstLook look) {
@@ -144,18 +140,14 @@ public record FirstConfiguration(String text, List<String> remarks, Optional<Ima
                 .orElse("");
     }
 
-    private static String text(String name, String source, FirstLook look, int executors) {
+    private static String text(String name, String source, FirstLook look, ChosenAgents agents) {
         List<String> lines = new ArrayList<>();
         lines.add(String.format(
                 Locale.ROOT, "# Predicts %s from a table of %,d rows.", PlainLine.of(look.label()), look.rows()));
         lines.add(USAGE);
         lines.add("name = " + quoted(name));
-        boolean isLarge = look.rows() >= LARGE_TABLE;
-        int local = isLarge ? Runtime.getRuntime().availableProcessors() : AGENTS_OF_SMALL_TABLE;
-        if (executors > 0) {
-            lines.add("# One agent for each executor of the cluster, and at least 2.");
-        }
-        lines.add("agents = " + Math.max(2, executors > 0 ? executors : local));
+        lines.add("# " + agents.text());
+        lines.add("agents = " + agents.count());
         lines.add("");
         lines.add(
                 "# The batch size, the learning rate and the length of the run follow from the data; check prints them.");
@@ -186,14 +178,14 @@ public record FirstConfiguration(String text, List<String> remarks, Optional<Ima
         } else {
             lines.add(
                     "# A hash of each row holds out one in five for the test, and a part of the others for validation.");
-            lines.add("data.test-fraction = 0.2");
+            lines.add("data.test-fraction = " + TEST_FRACTION);
         }
         likelyTime(look).ifPresent(column -> {
             lines.add("# To predict later rows, test on the newest ones, and then train once more on all rows:");
             lines.add("# data.time-column = " + quoted(column));
             lines.add("# selection.refit = true");
         });
-        lines.add("data.validation-fraction = " + (isLarge ? 0.1 : 0.2));
+        lines.add("data.validation-fraction = " + validationFraction(look));
         return String.join("\n", lines) + "\n";
     }
 

@@ -38,6 +38,7 @@ import org.quorumsgd.reading.UnclearColumn;
  * @param notes how the table is read
  * @param warnings what the user should check
  * @param rows the number of rows that have a label
+ * @param parameters an estimate of the model's size
  */
 public record FirstLook(
         String label,
@@ -49,7 +50,8 @@ public record FirstLook(
         Map<String, String> leftOut,
         List<String> notes,
         List<String> warnings,
-        long rows) {
+        long rows,
+        long parameters) {
     private static final List<String> USUAL_LABELS =
             List.of("label", "target", "class", "y", "outcome", "response", "churn", "income", "price");
 
@@ -123,7 +125,8 @@ public record FirstLook(
                 leftOut,
                 notes,
                 warnings(labels, features),
-                rows);
+                rows,
+                features.stream().mapToLong(SampledColumn::parameters).sum());
     }
 
     public TrainingLoss loss() {

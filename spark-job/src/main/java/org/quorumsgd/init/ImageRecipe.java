@@ -12,6 +12,7 @@ import org.quorumsgd.data.image.ImageShape;
 import org.quorumsgd.data.image.ImageSurvey;
 import org.quorumsgd.network.Architecture;
 import org.quorumsgd.network.Presets;
+import org.quorumsgd.preflight.ClusterSize;
 import org.quorumsgd.workload.ImageWorkload;
 import org.quorumsgd.workload.NoiseWorkload;
 
@@ -40,7 +41,7 @@ public record ImageRecipe(ImageSurvey survey, ImageShape shape, int agents) {
         boolean isLocal = spark.get("spark.master", "local").matches("local(\\[.*)?");
         int wanted = isLocal
                 ? Math.min(MOST_LOCAL_AGENTS, Runtime.getRuntime().availableProcessors())
-                : FirstConfiguration.asked(spark);
+                : ClusterSize.askedExecutors(spark);
         int agents = survey.dataSet().train().size() < LARGE_DATA_SET ? 2 : Math.max(2, wanted);
         ImageRecipe detailed = new ImageRecipe(survey, shape(survey, 64), agents);
         return detailed.affordableEpochs() >= ENOUGH_EPOCHS

@@ -47,7 +47,7 @@ final class Leaks {
         List<@Nullable Object> isMissing = new ArrayList<>();
         feature.values().forEach(value -> isMissing.add(value == null));
         return predicts(feature.values(), label)
-                || predicts(isMissing, label)
+                || (isMissing.contains(true) && predicts(isMissing, label))
                 || (feature.type() != ColumnType.TEXT && sorts(feature, label));
     }
 
@@ -57,11 +57,14 @@ final class Leaks {
         for (int row = 0; row < values.size(); row++) {
             groups.computeIfAbsent(values.get(row), value -> new ArrayList<>())
                     .add(label.values().get(row));
+            if (3 * groups.size() > values.size()) {
+                return false;
+            }
         }
         long errors = groups.values().stream().mapToLong(Leaks::minority).sum();
         List<@Nullable Object> shared = new ArrayList<>();
         groups.values().stream().filter(group -> group.size() > 1).forEach(shared::addAll);
-        return 3 * groups.size() <= values.size() && isRare(errors, minority(shared));
+        return isRare(errors, minority(shared));
     }
 
     /** Whether the rows, sorted by a number, are sorted by the label or fall into one run for each class. */
@@ -86,8 +89,8 @@ final class Leaks {
         long classes = new HashSet<>(labels).size();
         long surplus = label.type() == ColumnType.TEXT ? rises + falls - (classes - 1) : Math.min(rises, falls);
         return 2 * order.size() > x.length
-                && classes <= feature.distinct()
-                && isRare(surplus, minority(labels) - (label.type() == ColumnType.TEXT ? classes : 0));
+                && isRare(surplus, minority(labels) - (label.type() == ColumnType.TEXT ? classes : 0))
+                && classes <= feature.distinct();
     }
 
     private static List<String> pairs(SampledColumn label, List<SampledColumn> columns) {

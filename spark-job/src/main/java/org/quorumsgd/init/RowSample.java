@@ -8,7 +8,6 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
@@ -39,10 +38,35 @@ final class RowSample implements Serializable {
     private final long[] present;
     private final Set<Object> labels = new HashSet<>();
 
-    /** Each row ends with its hash. */
-    private final List<@Nullable Object[]> sample = new ArrayList<>();
+    private final List<Sampled> sample = new ArrayList<>();
 
     private long threshold = Long.MAX_VALUE;
+
+    /** A row. Its numbers are not boxed, which makes it several times faster to send; a missing one is NaN. */
+    private static final class Sampled implements Serializable {
+        private static final long serialVersionUID = 1L;
+
+        private final long hash;
+        private final double[] numbers;
+        private final @Nullable String[] texts;
+
+        Sampled(InternalRow row, boolean[] isText) {
+            hash = row.getLong(isText.length);
+            numbers = new double[isText.length];
+            texts = new String[isText.length];
+            for (int i = 0; i < isText.length; i++) {
+                numbers[i] = isText[i] || row.isNullAt(i) ? Double.NaN : row.getDouble(i) + 0.0;
+                if (isText[i] && !row.isNullAt(i)) {
+                    texts[i] = row.getUTF8String(i).substring(0, LONGEST_TEXT).toString();
+                }
+            }
+        }
+
+        @Nullable
+        Object value(int column) {
+            return Double.isNaN(numbers[column]) ? texts[column] : (Object) numbers[column];
+        }
+    }
 
     private RowSample(int columns) {
         capacity = Math.max(FEWEST_ROWS, Math.min(MOST_ROWS, MOST_CELLS / columns));
@@ -93,18 +117,8 @@ final class RowSample implements Serializable {
         if (labels.size() <= MOST_CLASSES) {
             labels.add(isText[0] ? row.getUTF8String(0).toString() : (Object) (row.getDouble(0) + 0.0));
         }
-        long hash = row.getLong(present.length);
-        if (hash < threshold) {
-            @Nullable Object[] values = new Object[present.length + 1];
-            for (int i = 0; i < present.length; i++) {
-                if (!row.isNullAt(i)) {
-                    values[i] = isText[i]
-                            ? row.getUTF8String(i).substring(0, LONGEST_TEXT).toString()
-                            : (Object) (row.getDouble(i) + 0.0);
-                }
-            }
-            values[present.length] = hash;
-            sample.add(values);
+        if (row.getLong(present.length) < threshold) {
+            sample.add(new Sampled(row, isText));
             if (sample.size() >= 2 * capacity) {
                 trimmed();
             }
@@ -112,16 +126,12 @@ final class RowSample implements Serializable {
     }
 
     private RowSample trimmed() {
-        sample.sort(Comparator.comparingLong(this::hash));
+        sample.sort(Comparator.comparingLong(row -> row.hash));
         if (sample.size() > capacity) {
             sample.subList(capacity, sample.size()).clear();
-            threshold = hash(sample.get(capacity - 1));
+            threshold = sample.get(capacity - 1).hash;
         }
         return this;
-    }
-
-    private long hash(@Nullable Object[] row) {
-        return (Long) Objects.requireNonNull(row[present.length]);
     }
 
     private RowSample plus(RowSample other) {
@@ -143,7 +153,7 @@ final class RowSample implements Serializable {
 
     List<@Nullable Object> column(int index) {
         List<@Nullable Object> values = new ArrayList<>();
-        sample.forEach(row -> values.add(row[index]));
+        sample.forEach(row -> values.add(row.value(index)));
         return values;
     }
 }

@@ -1,10 +1,13 @@
 package org.quorumsgd.init;
 
+import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.spark.sql.types.StructField;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +29,9 @@ record SampledColumn(StructField field, List<@Nullable Object> values, long pres
 
     /** Fewer rows than this can all differ by chance. */
     private static final int FEWEST_ROWS = 20;
+
+    private static final int WIDTH = 128;
+    private static final int EMBEDDING_WIDTH = 16;
 
     String name() {
         return field.name();
@@ -52,6 +58,9 @@ record SampledColumn(StructField field, List<@Nullable Object> values, long pres
 
     /** Whether every row says train, validation or test, and some say train and some not. */
     boolean isSplit() {
+        if (type() != ColumnType.TEXT) {
+            return false;
+        }
         long training = filled().filter(value ->
                         value.toString().strip().toLowerCase(Locale.ROOT).startsWith("train"))
                 .count();
@@ -80,6 +89,24 @@ record SampledColumn(StructField field, List<@Nullable Object> values, long pres
                 && filled().anyMatch(value -> value.toString().contains("."))
                 && filled().map(Object::toString)
                         .allMatch(text -> MissingValues.isUsual(text) || text.matches("-?[\\d,]*\\.?\\d+"));
+    }
+
+    /**
+     * Estimates the parameters that the table preset gives the column, before its vocabulary is known. The categories that the sample has missed
+     * are estimated from those that it has once and twice (Chao's estimator).
+     */
+    long parameters() {
+        if (type() != ColumnType.TEXT) {
+            double numbers =
+                    type() == ColumnType.OTHER ? (Double) filled().findAny().orElse(1.0) : 1;
+            return (long) numbers * WIDTH * (numbers > 256 ? 1 : 17);
+        }
+        Collection<Long> counts = filled().collect(Collectors.groupingBy(value -> value, Collectors.counting()))
+                .values();
+        long once = Collections.frequency(counts, 1L);
+        long categories =
+                Math.min(present / 3, counts.size() + once * once / (2L * Collections.frequency(counts, 2L) + 2));
+        return categories <= 1024 ? categories * WIDTH : Math.min(categories, 1 << 22) * EMBEDDING_WIDTH;
     }
 
     /** Returns why a model cannot learn from the column, if there is a reason. */

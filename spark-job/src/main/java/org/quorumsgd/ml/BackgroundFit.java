@@ -1,9 +1,12 @@
 package org.quorumsgd.ml;
 
 import java.util.Objects;
+import java.util.Queue;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
+import java.util.function.Consumer;
 import org.apache.spark.SparkContext;
 import org.apache.spark.ml.Estimator;
 import org.apache.spark.scheduler.SparkListener;
@@ -14,6 +17,7 @@ import org.quorumsgd.event.RoundCompleted;
 import org.quorumsgd.event.RunStarted;
 import org.quorumsgd.run.RoundsTable;
 import org.quorumsgd.session.Listening;
+import org.slf4j.LoggerFactory;
 
 /**
  * A fit on a thread of its own, which the Python estimators poll for their progress bar and cancel on Ctrl-C. It is public only for
@@ -24,6 +28,7 @@ public final class BackgroundFit {
 
     private final FutureTask<Object> task;
     private final Thread thread;
+    private final Queue<String> notes = new ConcurrentLinkedQueue<>();
     private volatile String runId = "";
     private volatile long plannedRounds;
     private volatile @Nullable RoundCompleted lastRound;
@@ -58,6 +63,17 @@ public final class BackgroundFit {
         if (fit != null) {
             fit.runId = runId;
         }
+    }
+
+    /** Returns where a fit that this thread starts reports its choices: to Python, or else to the log. */
+    static Consumer<String> notes() {
+        BackgroundFit fit = OF_THREAD.get();
+        return fit == null ? LoggerFactory.getLogger(BackgroundFit.class)::info : fit.notes::add;
+    }
+
+    /** Returns the next line for the user, or null if there is none yet. */
+    public @Nullable String nextNote() {
+        return notes.poll();
     }
 
     private void record(SparkListenerEvent event) {

@@ -7,12 +7,16 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CancellationException;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.hadoop.fs.Path;
+import org.apache.spark.SparkContext;
 import org.apache.spark.ml.PredictorParams;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.quorumsgd.config.Backend;
+import org.quorumsgd.config.Behaviour;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.InvalidInputException;
@@ -23,9 +27,12 @@ import org.quorumsgd.config.ModelPreset;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.config.TrainingLoss;
 import org.quorumsgd.driver.ExitCode;
+import org.quorumsgd.preflight.ChosenAgents;
+import org.quorumsgd.preflight.ClusterSize;
 import org.quorumsgd.reading.TaskErrors;
 import org.quorumsgd.session.GuestTraining;
 import org.quorumsgd.session.PlannedRun;
+import org.quorumsgd.workload.Workload;
 
 /** One fit of an estimator. It trains as {@code quorum train} does, on a view of the rows that only this fit sees. */
 final class EstimatorFit {
@@ -39,6 +46,7 @@ final class EstimatorFit {
     private final String view;
     private final org.apache.hadoop.conf.Configuration hadoop;
     private final Path temporary;
+    private final Consumer<String> notes = BackgroundFit.notes();
 
     private EstimatorFit(PredictorParams estimator, Dataset<?> rows, boolean classes) {
         this.estimator = estimator;
@@ -82,7 +90,8 @@ final class EstimatorFit {
                     && TaskErrors.unwrapped(() -> table.select().takeAsList(FEWEST_TO_SPLIT))
                                     .size()
                             < FEWEST_TO_SPLIT;
-            return fit.train(training, fit.configuration(tiny));
+            return fit.train(
+                    training, () -> fit.withAgents(tiny, rows.sparkSession().sparkContext()));
         });
     }
 
@@ -98,7 +107,30 @@ final class EstimatorFit {
         });
     }
 
-    private Configuration configuration(boolean tiny) {
+    /** Chooses the number of agents, unless the estimator sets it, or sets something that was meant for the general default. */
+    private Configuration withAgents(boolean tiny, SparkContext context) {
+        Configuration given = configuration(tiny);
+        if (text(Keys.AGENTS).isPresent()
+                || !given.behaviour().isAtLeast(Behaviour.V3)
+                || !given.chosenKeys().contains(Keys.ALGORITHM)) {
+            return given;
+        }
+        Workload table = Workload.prepare(given, hadoop); // the run reuses its statistics pass
+        ClusterSize cluster = ClusterSize.of(context);
+        ChosenAgents agents = text(Keys.GROUPS).isPresent()
+                ? ChosenAgents.of(cluster, table.examplesPerEpoch(), table.parameters(), given.value(Keys.GROUPS))
+                : ChosenAgents.of(cluster, table.examplesPerEpoch(), table.parameters());
+        try {
+            Configuration chosen = configuration(tiny, Keys.AGENTS.name() + "=" + agents.count());
+            Workload.prepare(chosen, hadoop);
+            notes.accept(agents.text());
+            return chosen;
+        } catch (InvalidInputException e) { // such as a list with a value for each agent
+            return given;
+        }
+    }
+
+    private Configuration configuration(boolean tiny, String... chosen) {
         List<String> keys = new ArrayList<>(List.of(
                 Keys.DATA_FORMAT.name() + "=table",
                 Keys.DATA_TABLE.name() + "=" + view,
@@ -119,6 +151,7 @@ final class EstimatorFit {
         if (initialRun().isPresent()) {
             keys.add(Keys.START_FROM.name() + "=" + initialPath());
         }
+        keys.addAll(List.of(chosen));
         keys.addAll(KeyParams.assignments(estimator));
         return ConfigurationLoader.fromText("", estimator.uid(), keys);
     }
@@ -160,19 +193,23 @@ final class EstimatorFit {
         try {
             List<String> start = initialRun().map(run -> Keys.START_FROM.name() + "=" + initialPath()).stream()
                     .toList();
-            return train(training, images.write(rows, directory.toString(), hadoop, start));
+            Configuration written = images.write(rows, directory.toString(), hadoop, start);
+            return train(training, () -> written);
         } finally {
             directory.getFileSystem(hadoop).delete(directory, true);
         }
     }
 
-    private TrainedRun train(GuestTraining training, Configuration configuration) throws IOException {
-        Path output = text(Keys.OUTPUT_DIR).isPresent() ? new Path(configuration.value(Keys.OUTPUT_DIR)) : temporary;
+    /** @param plan is called once the initial model, which it may read, has been written */
+    private TrainedRun train(GuestTraining training, Supplier<Configuration> plan) throws IOException {
         try {
             Optional<TrainedRun> initial = initialRun();
             if (initial.isPresent()) {
                 initial.get().write(initialPath().toString(), hadoop);
             }
+            Configuration configuration = plan.get();
+            Path output =
+                    text(Keys.OUTPUT_DIR).isPresent() ? new Path(configuration.value(Keys.OUTPUT_DIR)) : temporary;
             PlannedRun run = PlannedRun.check(
                     configuration, hadoop, output.toString(), id, false, Optional.empty(), new Problems());
             complete(training, run);

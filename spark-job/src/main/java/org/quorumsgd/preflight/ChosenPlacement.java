@@ -62,6 +62,10 @@ public record ChosenPlacement(Place place, String reason, boolean possible) impl
             return new ChosenPlacement(Place.SHARDS, "the driver has too little memory for them", true);
         }
         long bytes = (long) Float.BYTES * experiment.workload().parameters() * experiment.agents();
+        long limit = conf.getSizeAsBytes("spark.driver.maxResultSize", "0");
+        if (limit > 0 && experiment.bytesOfAnAgent() * experiment.agents() > limit) {
+            return new ChosenPlacement(Place.SHARDS, "they exceed spark.driver.maxResultSize", true);
+        }
         return bytes < LARGE_ROUND
                 ? anySize
                 : new ChosenPlacement(

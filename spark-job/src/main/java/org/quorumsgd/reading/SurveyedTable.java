@@ -13,6 +13,7 @@ import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
+import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
@@ -68,7 +69,12 @@ public final class SurveyedTable {
             }
         }
         if (!unknown.isEmpty()) {
-            List<Row> first = TaskErrors.unwrapped(() -> select(rows, unknown).takeAsList(PEEKED_ROWS));
+            // Spark takes a second to prepare its first conversion to external rows.
+            InternalRow[] first = TaskErrors.unwrapped(() -> select(rows, unknown)
+                    .limit(PEEKED_ROWS)
+                    .queryExecution()
+                    .executedPlan()
+                    .executeCollect());
             IntStream.range(0, unknown.size())
                     .filter(i -> mayNeedSurvey(first, i))
                     .mapToObj(unknown::get)
@@ -77,9 +83,11 @@ public final class SurveyedTable {
         return texts.isEmpty() ? Map.of() : ColumnSurvey.of(select(rows, texts), options);
     }
 
-    private boolean mayNeedSurvey(List<Row> rows, int column) {
+    private boolean mayNeedSurvey(InternalRow[] rows, int column) {
         ColumnSurvey survey = new ColumnSurvey();
-        rows.stream().filter(row -> !row.isNullAt(column)).forEach(row -> survey.add(row.getString(column), options));
+        Arrays.stream(rows)
+                .filter(row -> !row.isNullAt(column))
+                .forEach(row -> survey.add(row.getString(column), options));
         return survey.mayBeCodes()
                 || survey.fits(WrittenForm.BOOLEAN)
                 || Arrays.stream(WrittenForm.values())

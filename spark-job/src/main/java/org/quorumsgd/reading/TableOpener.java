@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
@@ -144,11 +145,15 @@ public final class TableOpener {
         String format = format(configuration, place);
         ReadRequest request =
                 new ReadRequest(session, place, new ReaderOptions(options(configuration, format)), trained, isBasic());
-        return survey(
+        Supplier<SurveyedTable> survey = () -> survey(
                 key,
                 request,
                 isPath ? Optional.of(format) : Optional.empty(),
                 name -> typesAllColumns() || isUsed(name));
+        return typesAllColumns()
+                ? SharedSurveys.of(
+                        List.of(key, place, format, options(configuration, format), trained, isBasic()), survey)
+                : survey.get();
     }
 
     private static SurveyedTable survey(

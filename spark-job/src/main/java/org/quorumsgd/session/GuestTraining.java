@@ -35,7 +35,7 @@ import scala.Tuple2;
  * Training inside the Spark application of a caller, such as the program that calls {@code fit}.
  *
  * <p>It runs on a thread and in a SQL session of its own. The thread inherits the caller's job group, tags and scheduler pool, and
- * nothing that it changes is seen by the caller. Training stops if the caller's thread is interrupted or its jobs are cancelled.
+ * nothing that it changes is seen by the caller, except for {@link UnlimitedResults}. Training stops if the caller's thread is interrupted or its jobs are cancelled.
  */
 public final class GuestTraining {
     private static final Logger LOG = LoggerFactory.getLogger(GuestTraining.class);
@@ -93,7 +93,8 @@ public final class GuestTraining {
             // Code in a task reads SQL settings from the local properties of its job.
             training.settings.forEach(training.context::setLocalProperty);
             training.context.addJobTag(training.tag);
-            try (StandInJob job = new StandInJob(training.context, training::stop)) {
+            try (StandInJob job = new StandInJob(training.context, training::stop);
+                    UnlimitedResults unlimited = new UnlimitedResults(caller.sparkContext())) {
                 return work.in(training);
             }
         });

@@ -89,6 +89,12 @@ public record PlannedRun(
         return new PlannedRun(experiment, hadoop, output, id, resumed, replayed, TO_THE_END, placement);
     }
 
+    /** Returns the configuration that an existing run has recorded. */
+    public static Configuration recorded(org.apache.hadoop.conf.Configuration hadoop, String output, String id)
+            throws IOException {
+        return ResumePoint.configuration(RunDirectory.open(hadoop, output, id).manifest());
+    }
+
     /** A run that has come to its end has dropped its checkpoints: nothing is left to go on from. */
     private static void checkLength(Manifest manifest, Experiment experiment, Problems problems)
             throws JsonProcessingException {

@@ -13,9 +13,11 @@ import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.spark.JobExecutionStatus;
+import org.apache.spark.SparkConf;
 import org.apache.spark.SparkStatusTracker;
 import org.apache.spark.ml.feature.VectorAssembler;
 import org.apache.spark.sql.Dataset;
@@ -70,6 +72,7 @@ final class CallersSessionTest {
     private static List<Object> state() {
         return List.of(
                 spark.conf().getAll(),
+                spark.sparkContext().getConf().toDebugString(),
                 Map.copyOf(spark.sparkContext().getLocalProperties()),
                 SparkSession.getActiveSession(),
                 spark.sparkContext().getCheckpointDir(),
@@ -96,6 +99,44 @@ final class CallersSessionTest {
 
         assertThatThrownBy(() -> classifier().fit(rows.where("label = 0"))).isInstanceOf(InvalidInputException.class);
         assertThat(state()).isEqualTo(before);
+    }
+
+    @Test
+    void theDefaultLimitOfResultsIsLiftedDuringAFitAndAGivenOneIsMetBySharding() {
+        String limit = "spark.driver.maxResultSize";
+        SparkConf conf = spark.sparkContext().conf();
+        String afterAnotherFit = GuestTraining.run(spark, outer -> {
+            GuestTraining.run(spark, inner -> "");
+            return conf.get(limit);
+        });
+        assertThat(afterAnotherFit).isEqualTo("0");
+        assertThat(conf.contains(limit)).isFalse();
+
+        conf.set(limit, "1m").setMaster("local[1,2]"); // a master that retries tasks does not pack its agents
+        try {
+            QuorumClassifier large = new QuorumClassifier()
+                    .option("model.preset", "table")
+                    .option("model.hidden", List.of(300, 300))
+                    .option("agents", 4)
+                    .option("groups", 1)
+                    .option("rounds", 2);
+            assertThat(large.fit(rows(spark)).summary().rounds()).isEqualTo(2);
+            assertThatThrownBy(() -> large.option("placement", "spread").fit(rows(spark)))
+                    .hasMessageContaining(limit);
+        } finally {
+            conf.remove(limit).setMaster("local[1]");
+        }
+    }
+
+    @Test
+    void aFitChoosesItsAgentsUnlessItsSettingsWereMeantForFour() {
+        Function<QuorumClassifier, Integer> agents = classifier ->
+                classifier.option("rounds", 1).fit(rows(spark)).summary().agents();
+
+        assertThat(agents.apply(new QuorumClassifier())).isEqualTo(8);
+        assertThat(agents.apply(new QuorumClassifier().option("behaviour", 2))).isEqualTo(4);
+        assertThat(agents.apply(new QuorumClassifier().option("batch-sizes", List.of(4, 4, 8, 8))))
+                .isEqualTo(4);
     }
 
     @Test

@@ -168,7 +168,7 @@ final class ColumnsAndLabelsTest {
     }
 
     @Test
-    void threeRowsAreEnoughForFourAgents() {
+    void threeRowsAreEnoughForMoreAgents() {
         Dataset<Row> three = rows.limit(3).selectExpr("scores features", "churn label");
 
         assertThat(new QuorumClassifier()

@@ -18,6 +18,10 @@ import org.apache.spark.ml.linalg.Vector;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
+import org.apache.spark.sql.api.java.UDF1;
+import org.apache.spark.sql.functions;
+import org.apache.spark.sql.types.DataTypes;
+import org.apache.spark.util.LongAccumulator;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -261,5 +265,48 @@ final class TableDataTest {
         float[] features = new float[preparation.features()];
         preparation.layout().writer(new InputBatch(features, Map.of())).write(row, 0);
         return IntStream.range(0, features.length).mapToObj(i -> features[i]).toList();
+    }
+
+    /** A category needs three rows. Each of 2 partitions has more ids than its scan counts, and 7 have that only together. */
+    @Test
+    void aLargeTableIsReadTwiceWhateverItsIdsAndGivesTheSameRowsInAnyPartitions() {
+        int rows = 210_000;
+        LongAccumulator read = session.sparkContext().longAccumulator();
+        session.udf()
+                .register(
+                        "counted",
+                        functions
+                                .udf(
+                                        (UDF1<Long, Long>) id -> {
+                                            read.add(1L);
+                                            return id;
+                                        },
+                                        DataTypes.LongType)
+                                .asNondeterministic());
+        List<String> hashes = new ArrayList<>();
+        for (int partitions : new int[] {2, 7}) {
+            read.reset();
+            session.sql(
+                            "SELECT i x, i % 2 churn, concat('a', i % 70000) a, concat('b', i % 100000) b FROM (SELECT counted(id) i FROM range(0, "
+                                    + rows + ", 1, " + partitions + "))")
+                    .createOrReplaceTempView("ids");
+            TableData data = TableData.open(
+                    session,
+                    configuration(
+                            "model.preset = table, agents = 1, data { table = ids, features = [a, b, x], test-fraction = 0, validation-fraction = 1e-12 }"));
+            TableData.Dealt dealt = data.deal(
+                    session,
+                    HadoopFiles.ofClassPath(),
+                    directory.resolve("rows" + partitions).toString());
+
+            assertThat(read.value() / rows).isEqualTo(2);
+            assertThat(data.preprocessing().columns())
+                    .extracting(column -> column.categories().size())
+                    .containsExactly(70_000, 10_000, 0);
+            assertThat(dealt.table().parts().get(0).pieces()).hasSize(2);
+            assertThat(dealt.table().read(0, 1).training().size()).isEqualTo(rows);
+            hashes.add(dealt.sha256());
+        }
+        assertThat(hashes.get(1)).isEqualTo(hashes.get(0));
     }
 }

@@ -34,7 +34,15 @@ public final class TableCommands {
         return (System.nanoTime() - begin) * 1e-9;
     }
 
-    /** Returns how many of those seconds {@code train} took the last time. */
+    /** Returns the seconds of {@code train DATA --label}. */
+    public double trainAtOnce(String label, String master) {
+        long begin = System.nanoTime();
+        run = new WholeCommand(launcher, "train", table, List.of("--label", label, "--master", master))
+                .run(List.of(), line -> {});
+        return (System.nanoTime() - begin) * 1e-9;
+    }
+
+    /** Returns how many seconds of {@link #train()} the command {@code train} took the last time. */
     public double trainSeconds() {
         return trainSeconds;
     }

@@ -48,10 +48,10 @@ public record TablePeers(Launcher launcher) {
     /** The seconds from the start of Python to a model, and that model's test log loss. */
     public record Fit(double seconds, double loss) {}
 
-    public Fit fitXgboost(Path table) {
+    public Fit fitXgboost(Path table, String label, String master) {
         long begin = System.nanoTime();
         double[] found = new double[2];
-        run(command("xgboost_spark.py", "fit", table.toString()), line -> {
+        run(command("xgboost_spark.py", "fit", table.toString(), label, master), line -> {
             if (line.equals("fitted")) {
                 found[0] = (System.nanoTime() - begin) * 1e-9;
             } else if (line.matches("\\d+\\.\\d+")) {
@@ -66,7 +66,7 @@ public record TablePeers(Launcher launcher) {
         String out = launcher.scratch().resolve("xgboost-scores").toString();
         return new ContenderProcess(
                 "xgboost.spark",
-                command("xgboost_spark.py", "transform", table.toString(), out),
+                command("xgboost_spark.py", "transform", table.toString(), "label", "local[2]", out),
                 UNSET,
                 log("xgboost-session"));
     }

@@ -52,7 +52,7 @@ public final class BenchCommand implements AddedCommand {
             split = ",",
             description =
                     "These comparisons, of: training, convolutions, long-rounds, round, small-round, driver, memory, start, evaluation,"
-                            + " machine, simulation, score, tables, million-rows, ten-million-rows, exchange, small-runs, checkout. Default: all, the last with --against;"
+                            + " machine, simulation, score, tables, time-to-model, million-rows, ten-million-rows, exchange, small-runs, checkout. Default: all, the last with --against;"
                             + " --quick leaves out convolutions, long-rounds, memory, and those from evaluation to small-runs.")
     private List<String> only = List.of();
 

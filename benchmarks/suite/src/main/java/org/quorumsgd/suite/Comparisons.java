@@ -49,6 +49,7 @@ public record Comparisons(
             "simulation",
             "score",
             "tables",
+            "time-to-model",
             "million-rows",
             "ten-million-rows",
             "exchange",
@@ -64,6 +65,7 @@ public record Comparisons(
             "simulation",
             "score",
             "tables",
+            "time-to-model",
             "million-rows",
             "ten-million-rows",
             "exchange",
@@ -92,6 +94,7 @@ public record Comparisons(
             case "simulation" -> new SimulationComparison(launcher, quick).of(repetitions(3, 7));
             case "score" -> new ScoringComparison(launcher, quick).of(repetitions(3, 7));
             case "tables" -> new TableComparison(launcher).of(repetitions(1, 3));
+            case "time-to-model" -> new LargeTableComparison(launcher).toModel(overrides, repetitions(1, 3));
             case "million-rows" -> new LargeTableComparison(launcher).withPeers(repetitions(1, 3));
             case "ten-million-rows" -> new LargeTableComparison(launcher).ofSizes(repetitions(1, 1));
             case "exchange" -> new ExchangeComparison(launcher).of(repetitions(1, 3));
@@ -239,7 +242,7 @@ public record Comparisons(
         if (name.equals("convolutions") && !launcher.hasPytorch()) {
             return "no PyTorch for python3 or for the Python in PYSPARK_PYTHON, or no sources";
         }
-        if (name.endsWith("million-rows")) {
+        if (name.endsWith("million-rows") || name.equals("time-to-model")) {
             return new TablePeers(launcher).obstacle();
         }
         boolean types = List.of("start", "evaluation", "simulation", "small-runs", "checkout")

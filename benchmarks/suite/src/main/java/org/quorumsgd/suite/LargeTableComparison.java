@@ -13,12 +13,17 @@ import org.quorumsgd.bench.Launcher;
 import org.quorumsgd.bench.TableCommands;
 import org.quorumsgd.bench.TablePeers;
 import org.quorumsgd.bench.Target;
+import org.quorumsgd.config.Configuration;
+import org.quorumsgd.config.ConfigurationLoader;
+import org.quorumsgd.config.Keys;
 import org.quorumsgd.contender.Contender;
 
 /** The table preset on a large synthetic table, beside xgboost.spark and a plain PyTorch loop. */
 record LargeTableComparison(Launcher launcher) {
     private static final int MILLION = 1_000_000;
     private static final int CORES = 2;
+    private static final String LOCAL = "local[2]";
+    private static final String EXECUTORS = "local-cluster[2,1,3000]";
     private static final String PER_CORE = "rows/s per core";
 
     /**
@@ -33,6 +38,42 @@ record LargeTableComparison(Launcher launcher) {
         public double run(int amount) {
             return value.getAsDouble();
         }
+    }
+
+    /** Times the one command against XGBoost on the same master. {@code data.path} and {@code data.label-column} name another table. */
+    Comparison toModel(List<String> overrides, int repetitions) {
+        Configuration given = ConfigurationLoader.fromOverrides(overrides);
+        TablePeers peers = new TablePeers(launcher);
+        Path table = given.value(Keys.DATA_PATH)
+                .map(path -> Path.of(path).toAbsolutePath())
+                .orElseGet(() -> peers.table(MILLION));
+        String label = given.value(Keys.DATA_LABEL_COLUMN);
+        Lineup lineup = new Lineup();
+        for (String master : List.of(EXECUTORS, LOCAL)) {
+            String where = master.equals(LOCAL) ? ", local mode" : ", executors";
+            TableCommands commands = new TableCommands(launcher, table);
+            AtomicReference<TablePeers.Fit> trees = new AtomicReference<>(new TablePeers.Fit(0, 0));
+            Entrant train = enter(lineup, "train" + where, "s", () -> commands.trainAtOnce(label, master));
+            Entrant fit = enter(
+                    lineup,
+                    "xgboost.spark" + where,
+                    "s",
+                    () -> trees.updateAndGet(last -> peers.fitXgboost(table, label, master))
+                            .seconds());
+            Entrant loss = enter(
+                    lineup,
+                    "test log loss" + where,
+                    "",
+                    () -> Objects.requireNonNull(commands.summary().testLoss()));
+            Entrant treesLoss = enter(
+                    lineup,
+                    "xgboost.spark, test log loss" + where,
+                    "",
+                    () -> Objects.requireNonNull(trees.get()).loss());
+            lineup.ratio("to a model / xgboost.spark" + where, train, fit, Target.atMost(0.8));
+            lineup.ratio("test log loss / xgboost.spark" + where, loss, treesLoss, Target.atMost(1));
+        }
+        return lineup.as("time-to-model", "from the command to a model of " + table.getFileName(), repetitions);
     }
 
     Comparison withPeers(int repetitions) {
@@ -56,7 +97,8 @@ record LargeTableComparison(Launcher launcher) {
                 lineup,
                 "xgboost.spark, to a model",
                 "s",
-                () -> trees.updateAndGet(last -> peers.fitXgboost(table)).seconds());
+                () -> trees.updateAndGet(last -> peers.fitXgboost(table, "label", LOCAL))
+                        .seconds());
         Entrant loss = enter(
                 lineup,
                 "test log loss",
@@ -69,8 +111,7 @@ record LargeTableComparison(Launcher launcher) {
                 () -> Objects.requireNonNull(trees.get()).loss());
         List<String> arguments = ContenderKind.TRANSFORM.arguments(List.of("data.path=" + table));
         Entrant transform = lineup.enter(
-                new Entrant("transform", "s", 1, 1, () -> launcher.withVectors("transform", "local[2]", arguments)),
-                null);
+                new Entrant("transform", "s", 1, 1, () -> launcher.withVectors("transform", LOCAL, arguments)), null);
         Entrant treesTransform = lineup.enter(
                 new Entrant("xgboost.spark, transform", "s", 1, 1, () -> peers.xgboostSession(table)), null);
         Entrant score = enter(lineup, "score", "s", commands::score);

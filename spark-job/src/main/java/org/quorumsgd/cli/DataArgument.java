@@ -1,0 +1,60 @@
+package org.quorumsgd.cli;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.quorumsgd.init.FirstConfiguration;
+import org.quorumsgd.run.RunIds;
+import org.quorumsgd.score.Table;
+import org.quorumsgd.session.RunLauncher;
+
+/**
+ * The data that {@code init} or {@code train} is given on the command line.
+ *
+ * @param data a path, a table of Spark's catalog or a query
+ * @param options of the table's files, each {@code NAME=VALUE}
+ */
+record DataArgument(String data, Optional<String> label, List<String> options) {
+    /** Inspects the data. */
+    FirstConfiguration inspect() {
+        return FirstConfiguration.of(runName(), place(), isPath(), label, options, RunLauncher.hadoop());
+    }
+
+    /** Returns the lines of a configuration that name the data. */
+    String source() {
+        return FirstConfiguration.source(place(), isPath(), label, options);
+    }
+
+    /** Returns the {@link #name} with the characters and the length that a run's name may have. */
+    String runName() {
+        String safe = RunIds.safe(name());
+        return safe.substring(0, Math.min(64, safe.length()));
+    }
+
+    private boolean isQuery() {
+        return data.matches("(?is)\\s*(select|with|from|table|values)\\s.*");
+    }
+
+    private boolean isPath() {
+        return !isQuery() && (new Table(data).isPath() || Files.exists(Path.of(data)));
+    }
+
+    /** The configuration may be used from another directory. */
+    private String place() {
+        return !isPath() || data.matches("[A-Za-z][\\w+.-]*:/.*")
+                ? data
+                : Path.of(data).toAbsolutePath().toString();
+    }
+
+    /** Returns the name of the table or the file, without its ending. */
+    String name() {
+        if (isQuery()) {
+            return "table";
+        }
+        String last =
+                data.replaceAll("/[^/]*[*?].*$|/+$", "").replaceAll(".*/", "").replaceAll("[^\\p{L}\\p{N}_.-]+", "-");
+        return last.replaceAll("\\.(gz|bz2|zst)$", "")
+                .replaceAll("(?i)\\.(csv|tsv|txt|data|json|jsonl|ndjson|parquet|orc|avro|xlsx)$", "");
+    }
+}

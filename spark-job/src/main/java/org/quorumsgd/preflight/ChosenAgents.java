@@ -1,0 +1,61 @@
+package org.quorumsgd.preflight;
+
+import java.util.Comparator;
+import java.util.stream.Stream;
+import org.quorumsgd.config.TableSize;
+
+/**
+ * The number of agents with which {@code init} and {@code fit} train the table preset. docs/tables.md explains the rule.
+ *
+ * @param reason what decided it, in words
+ */
+public record ChosenAgents(int count, String reason) {
+    /** Training takes time in proportion to rows / p, and the driver's part of the rounds to p. They are about equal at p^2 = rows / this. */
+    private static final double ROWS_PER_SQUARE = 2500;
+
+    private static final int MOST = 256;
+
+    /** An agent's parameters and Adam's two moments in three generations, its gradient, and the copies that are sent and received. */
+    private static final int VECTORS = 14;
+
+    /** Chooses for an ensemble whose size follows from the rows. It is a power of two, which usual numbers of slots share evenly. */
+    public static ChosenAgents of(ClusterSize cluster, long trainingRows, long parameters) {
+        int fitting = fitting(cluster, parameters);
+        int groups = Integer.highestOneBit(Math.min(fitting, TableSize.mostGroups(trainingRows)));
+        return of(cluster, trainingRows, parameters, groups, cluster.hasGpus() ? 1 : groups);
+    }
+
+    /** Chooses a multiple of a given number of groups. */
+    public static ChosenAgents of(ClusterSize cluster, long trainingRows, long parameters, int groups) {
+        return of(cluster, trainingRows, parameters, groups, groups);
+    }
+
+    private static ChosenAgents of(ClusterSize cluster, long rows, long parameters, int groups, int multiple) {
+        int useful = (int) Math.max(Math.max(2, groups), Math.min(MOST, Math.sqrt(rows / ROWS_PER_SQUARE)));
+        ChosenAgents byRows = new ChosenAgents(useful, "because more would not be faster on a table of this size");
+        ChosenAgents byMemory = new ChosenAgents(fitting(cluster, parameters), "because no more fit into memory");
+        ChosenAgents byPlaces = cluster.hasGpus()
+                ? new ChosenAgents(cluster.executors(), "one for each GPU")
+                : new ChosenAgents(
+                        Math.max(2, cluster.slots()),
+                        "for " + cluster.slots() + (cluster.slots() == 1 ? " task slot" : " task slots"));
+        ChosenAgents least = Stream.of(byPlaces, byRows, byMemory)
+                .min(Comparator.comparingInt(ChosenAgents::count))
+                .orElseThrow();
+        int perGroup = Math.max(1, least.count / multiple);
+        return multiple > 1 && perGroup == 1
+                ? new ChosenAgents(multiple, "one for each member of the ensemble")
+                : new ChosenAgents(perGroup * multiple, least.reason);
+    }
+
+    /** Half of the heap is left to Spark, and in local mode to the driver's loop. */
+    private static int fitting(ClusterSize cluster, long parameters) {
+        double each = Math.floor(cluster.heapBytes() / 2 / ((double) VECTORS * Float.BYTES * parameters));
+        return (int) (Math.max(1, each) * cluster.executors());
+    }
+
+    /** Returns the line that reports the choice. */
+    public String text() {
+        return "Agents: " + count + ", " + reason + ". With agents = " + count + ", any cluster gives the same result.";
+    }
+}

@@ -1,0 +1,66 @@
+package org.quorumsgd.preflight;
+
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.spark.SparkConf;
+import org.apache.spark.SparkContext;
+import org.apache.spark.status.api.v1.ExecutorSummary;
+import org.quorumsgd.compat.Seqs;
+
+/**
+ * What an application has to train on: the executors that it has been granted, or those that it has asked for if they are more.
+ *
+ * @param executors 1 in local mode
+ * @param slots the tasks that all of them together run at a time
+ * @param hasGpus whether each executor has a GPU
+ * @param heapBytes the heap of one executor
+ */
+public record ClusterSize(int executors, int slots, boolean hasGpus, double heapBytes) {
+    private static final Pattern LOCAL_CLUSTER = Pattern.compile("local-cluster\\[\\s*(\\d+)\\s*,\\s*(\\d+)\\s*,.*");
+
+    public static ClusterSize of(SparkContext context) {
+        return of(
+                context.getConf(),
+                Seqs.list(context.statusStore().executorList(true)).stream()
+                        .filter(executor -> !executor.id().equals("driver"))
+                        .map(ExecutorSummary::maxTasks)
+                        .toList());
+    }
+
+    /** @param running the task slots of each executor that has started */
+    static ClusterSize of(SparkConf conf, List<Integer> running) {
+        GrantedMemory memory =
+                GrantedMemory.of(conf, (double) Runtime.getRuntime().maxMemory(), 1);
+        GrantedCompute compute = GrantedCompute.of(conf);
+        int each =
+                Math.max(1, running.stream().min(Integer::compare).orElseGet(() -> GrantedCompute.tasksAtATime(conf)));
+        if (memory.local()) {
+            return new ClusterSize(1, each, false, memory.heapBytes());
+        }
+        int asked = Math.max(askedExecutors(conf), askedCores(conf) / compute.cpusAnAgent() / each);
+        int slots = Math.max(
+                Math.max(1, asked) * each,
+                running.stream().mapToInt(Integer::intValue).sum());
+        return new ClusterSize(
+                Math.max(1, Math.max(asked, running.size())), slots, compute.gpus() > 0, memory.heapBytes());
+    }
+
+    /** Returns the number of executors that a configuration asks for at the start, or 0 if it names none. */
+    public static int askedExecutors(SparkConf conf) {
+        int asked = conf.getInt("spark.executor.instances", 0);
+        if (conf.getBoolean("spark.dynamicAllocation.enabled", false)) {
+            for (String setting : List.of("minExecutors", "initialExecutors")) {
+                asked = Math.max(asked, conf.getInt("spark.dynamicAllocation." + setting, 0));
+            }
+        }
+        return asked;
+    }
+
+    private static int askedCores(SparkConf conf) {
+        Matcher cluster = LOCAL_CLUSTER.matcher(conf.get("spark.master", ""));
+        return cluster.matches() && !conf.contains("spark.cores.max")
+                ? Integer.parseInt(cluster.group(1)) * Integer.parseInt(cluster.group(2))
+                : 0;
+    }
+}

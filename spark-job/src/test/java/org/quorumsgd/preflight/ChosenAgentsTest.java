@@ -1,0 +1,58 @@
+package org.quorumsgd.preflight;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.apache.spark.SparkConf;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class ChosenAgentsTest {
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            1  | 2   | false | 300        | 20000    | 8   | each member
+            64 | 512 | false | 300        | 20000    | 8   | each member
+            1  | 1   | false | 720000     | 100000   | 2   | 1 task slot
+            3  | 12  | false | 720000     | 100000   | 12  | 12 task slots
+            7  | 7   | false | 300000     | 100000   | 6   | 7 task slots
+            64 | 512 | false | 720000     | 100000   | 16  | would not be faster
+            64 | 512 | false | 1000000000 | 100000   | 256 | would not be faster
+            8  | 64  | false | 100000000  | 30000000 | 16  | memory
+            3  | 24  | true  | 720000     | 100000   | 3   | each GPU
+            1  | 8   | true  | 300        | 20000    | 1   | each GPU
+            """)
+    void theScarcestOfSlotsRowsAndMemoryDecides(
+            int executors, int slots, boolean gpus, long rows, long parameters, int agents, String reason) {
+        ChosenAgents chosen = ChosenAgents.of(new ClusterSize(executors, slots, gpus, 0x1p33), rows, parameters);
+
+        assertThat(chosen.count()).isEqualTo(agents);
+        assertThat(chosen.text()).contains(reason, "agents = " + agents);
+    }
+
+    @Test
+    void givenGroupsDivideTheAgents() {
+        assertThat(ChosenAgents.of(new ClusterSize(7, 14, false, 0x1p33), 10_000_000, 100_000, 4)
+                        .count())
+                .isEqualTo(12);
+    }
+
+    private static SparkConf on(String master) {
+        return new SparkConf(false).setMaster(master);
+    }
+
+    @Test
+    void slotsAreThoseOfTheExecutorsThatRunOrAreAskedFor() {
+        assertThat(ClusterSize.of(on("local[6]").set("spark.task.cpus", "2"), List.of())
+                        .slots())
+                .isEqualTo(3);
+        assertThat(ClusterSize.of(on("spark://master:7077"), List.of(4, 8)).slots())
+                .isEqualTo(12);
+        assertThat(ClusterSize.of(on("local-cluster[3,2,1024]"), List.of(2)).slots())
+                .isEqualTo(6);
+        assertThat(ClusterSize.of(
+                        on("yarn").set("spark.executor.instances", "10").set("spark.executor.resource.gpu.amount", "1"),
+                        List.of(4)))
+                .isEqualTo(new ClusterSize(10, 40, true, 0x1p30));
+    }
+}

@@ -113,7 +113,10 @@ final class TableSettings {
         }
         double steps = value(Keys.EPOCHS) * rows / examplesPerStep();
         if (!isAsynchronous()) {
-            double period = hasFewRounds ? Math.ceil(steps / plannedRounds(steps)) : Math.round(steps / formerRounds());
+            // A length that is given in rounds keeps its meaning.
+            double period = hasFewRounds && value(Keys.ROUNDS).isEmpty()
+                    ? Math.ceil(steps / plannedRounds(steps))
+                    : Math.round(steps / formerRounds());
             choose(Keys.COUPLING_PERIOD, (int) Math.max(1, Math.min(1 << 20, period)));
         }
         if (hasFewRounds && value(Keys.COUPLING_PERIOD) > 5 * LONG_ROUND) {

@@ -56,6 +56,13 @@ final class TableSettingsTest {
     }
 
     @Test
+    void aLengthInRoundsHasTheStepsThatItHadWithBehaviourTwo() {
+        assertThat(chosen("agents = 2, rounds = 300", 700_000).value(Keys.COUPLING_PERIOD))
+                .isEqualTo(chosen("agents = 2, rounds = 300, behaviour = 2", 700_000)
+                        .value(Keys.COUPLING_PERIOD));
+    }
+
+    @Test
     void aSmallTableGetsAnEnsembleAndALargeOneASingleModel() {
         assertThat(chosen("agents = 32", 5000).value(Keys.GROUPS)).isEqualTo(8);
         assertThat(chosen("agents = 32", 5_000_000).value(Keys.GROUPS)).isEqualTo(1);

@@ -15,6 +15,7 @@ import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.Problems;
+import org.quorumsgd.data.ComposedText;
 import org.quorumsgd.driver.ExitCode;
 import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.init.FirstConfiguration;
@@ -101,7 +102,14 @@ final class TrainCommand implements Callable<Integer> {
             throw InvalidInputException.of("Invalid --label: " + label + " (expected none with the configuration "
                     + argument + ", which has data.label-column)");
         }
-        return Optional.ofNullable(label).map(column -> new DataArgument(argument, Optional.of(column), options));
+        return Optional.ofNullable(label)
+                .map(column -> new DataArgument(argument, Optional.of(ComposedText.of(column)), readerOptions()));
+    }
+
+    private List<String> readerOptions() {
+        Configuration set =
+                ConfigurationLoader.fromOverrides(configurationOptions.file().overrides());
+        return set.states(Keys.DATA_OPTIONS) ? set.value(Keys.DATA_OPTIONS) : options;
     }
 
     private Configuration file() {

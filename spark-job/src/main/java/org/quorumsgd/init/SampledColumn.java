@@ -106,7 +106,11 @@ record SampledColumn(StructField field, List<@Nullable Object> values, long pres
         long once = Collections.frequency(counts, 1L);
         long categories =
                 Math.min(present / 3, counts.size() + once * once / (2L * Collections.frequency(counts, 2L) + 2));
-        return categories <= 1024 ? categories * WIDTH : Math.min(categories, 1 << 22) * EMBEDDING_WIDTH;
+        boolean isFreeText =
+                2 * filled().filter(text -> text.toString().contains(" ")).count() > filled().count();
+        return categories <= 1024
+                ? categories * WIDTH
+                : Math.min(categories, isFreeText ? 1 << 18 : 1 << 22) * EMBEDDING_WIDTH;
     }
 
     /** Returns why a model cannot learn from the column, if there is a reason. */

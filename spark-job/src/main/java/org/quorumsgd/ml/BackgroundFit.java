@@ -17,7 +17,6 @@ import org.quorumsgd.event.RoundCompleted;
 import org.quorumsgd.event.RunStarted;
 import org.quorumsgd.run.RoundsTable;
 import org.quorumsgd.session.Listening;
-import org.slf4j.LoggerFactory;
 
 /**
  * A fit on a thread of its own, which the Python estimators poll for their progress bar and cancel on Ctrl-C. It is public only for
@@ -65,10 +64,10 @@ public final class BackgroundFit {
         }
     }
 
-    /** Returns where a fit that this thread starts reports its choices: to Python, or else to the log. */
+    /** Returns where a fit that this thread starts reports its choices: to Python, or else to standard error. */
     static Consumer<String> notes() {
         BackgroundFit fit = OF_THREAD.get();
-        return fit == null ? LoggerFactory.getLogger(BackgroundFit.class)::info : fit.notes::add;
+        return fit == null ? System.err::println : fit.notes::add;
     }
 
     /** Returns the next line for the user, or null if there is none yet. */

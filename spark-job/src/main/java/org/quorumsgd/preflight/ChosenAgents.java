@@ -18,9 +18,13 @@ public record ChosenAgents(int count, String reason) {
     /** An agent's parameters and Adam's two moments in three generations, its gradient, and the copies that are sent and received. */
     private static final int VECTORS = 14;
 
+    /** What the driver holds for a group, with room to spare. A single group is sharded if the driver is too small. */
+    private static final int VECTORS_OF_A_GROUP = 32;
+
     /** Chooses for an ensemble whose size follows from the rows. It is a power of two, which usual numbers of slots share evenly. */
     public static ChosenAgents of(ClusterSize cluster, long trainingRows, long parameters) {
-        int fitting = fitting(cluster, parameters);
+        double inDriver = cluster.driverHeapBytes() / ((double) VECTORS_OF_A_GROUP * Float.BYTES * parameters);
+        int fitting = (int) Math.max(1, Math.min(inDriver, fitting(cluster, parameters)));
         int groups = Integer.highestOneBit(Math.min(fitting, TableSize.mostGroups(trainingRows)));
         return of(cluster, trainingRows, parameters, groups, cluster.hasGpus() ? 1 : groups);
     }

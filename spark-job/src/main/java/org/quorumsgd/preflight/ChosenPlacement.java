@@ -10,6 +10,7 @@ import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.DataFormat;
 import org.quorumsgd.config.DeadlineAction;
 import org.quorumsgd.config.Keys;
+import org.quorumsgd.config.ModelPreset;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.experiment.Experiment;
 import org.quorumsgd.workload.ByteSizes;
@@ -58,7 +59,10 @@ public record ChosenPlacement(Place place, String reason, boolean possible) impl
                 || !obstacleToShards(configuration).isEmpty()) {
             return anySize;
         }
-        if (MemoryPreflight.wholeVectorBytes(experiment) > Runtime.getRuntime().maxMemory()) {
+        // The agents of the table preset may have been chosen to fill the cluster, whatever the size of the driver.
+        double margin = configuration.value(Keys.MODEL_PRESET) == ModelPreset.TABLE ? 2 : 1;
+        if (margin * MemoryPreflight.wholeVectorBytes(experiment)
+                > Runtime.getRuntime().maxMemory()) {
             return new ChosenPlacement(Place.SHARDS, "the driver has too little memory for them", true);
         }
         long bytes = (long) Float.BYTES * experiment.workload().parameters() * experiment.agents();

@@ -16,7 +16,7 @@ import org.quorumsgd.compat.Seqs;
  * @param hasGpus whether each executor has a GPU
  * @param heapBytes the heap of one executor
  */
-public record ClusterSize(int executors, int slots, boolean hasGpus, double heapBytes) {
+public record ClusterSize(int executors, int slots, boolean hasGpus, double heapBytes, double driverHeapBytes) {
     private static final Pattern LOCAL_CLUSTER = Pattern.compile("local-cluster\\[\\s*(\\d+)\\s*,\\s*(\\d+)\\s*,.*");
 
     public static ClusterSize of(SparkContext context) {
@@ -36,14 +36,18 @@ public record ClusterSize(int executors, int slots, boolean hasGpus, double heap
         int each =
                 Math.max(1, running.stream().min(Integer::compare).orElseGet(() -> GrantedCompute.tasksAtATime(conf)));
         if (memory.local()) {
-            return new ClusterSize(1, each, false, memory.heapBytes());
+            return new ClusterSize(1, each, false, memory.heapBytes(), memory.driverHeapBytes());
         }
         int asked = Math.max(askedExecutors(conf), askedCores(conf) / compute.cpusAnAgent() / each);
         int slots = Math.max(
                 Math.max(1, asked) * each,
                 running.stream().mapToInt(Integer::intValue).sum());
         return new ClusterSize(
-                Math.max(1, Math.max(asked, running.size())), slots, compute.gpus() > 0, memory.heapBytes());
+                Math.max(1, Math.max(asked, running.size())),
+                slots,
+                compute.gpus() > 0,
+                memory.heapBytes(),
+                memory.driverHeapBytes());
     }
 
     /** Returns the number of executors that a configuration asks for at the start, or 0 if it names none. */

@@ -19,12 +19,14 @@ final class ChosenAgentsTest {
             64 | 512 | false | 720000     | 100000   | 16  | would not be faster
             64 | 512 | false | 1000000000 | 100000   | 256 | would not be faster
             8  | 64  | false | 100000000  | 30000000 | 16  | memory
+            4  | 4   | false | 30000      | 4000000  | 2   | each member
             3  | 24  | true  | 720000     | 100000   | 3   | each GPU
             1  | 8   | true  | 300        | 20000    | 1   | each GPU
             """)
     void theScarcestOfSlotsRowsAndMemoryDecides(
             int executors, int slots, boolean gpus, long rows, long parameters, int agents, String reason) {
-        ChosenAgents chosen = ChosenAgents.of(new ClusterSize(executors, slots, gpus, 0x1p33), rows, parameters);
+        ChosenAgents chosen =
+                ChosenAgents.of(new ClusterSize(executors, slots, gpus, 0x1p33, 0x1p30), rows, parameters);
 
         assertThat(chosen.count()).isEqualTo(agents);
         assertThat(chosen.text()).contains(reason, "agents = " + agents);
@@ -32,7 +34,7 @@ final class ChosenAgentsTest {
 
     @Test
     void givenGroupsDivideTheAgents() {
-        assertThat(ChosenAgents.of(new ClusterSize(7, 14, false, 0x1p33), 10_000_000, 100_000, 4)
+        assertThat(ChosenAgents.of(new ClusterSize(7, 14, false, 0x1p33, 0x1p30), 10_000_000, 100_000, 4)
                         .count())
                 .isEqualTo(12);
     }
@@ -53,6 +55,7 @@ final class ChosenAgentsTest {
         assertThat(ClusterSize.of(
                         on("yarn").set("spark.executor.instances", "10").set("spark.executor.resource.gpu.amount", "1"),
                         List.of(4)))
-                .isEqualTo(new ClusterSize(10, 40, true, 0x1p30));
+                .isEqualTo(new ClusterSize(
+                        10, 40, true, 0x1p30, (double) Runtime.getRuntime().maxMemory()));
     }
 }

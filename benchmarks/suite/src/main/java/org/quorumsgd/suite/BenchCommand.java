@@ -72,7 +72,7 @@ public final class BenchCommand implements AddedCommand {
             names = "--set",
             paramLabel = "path=value",
             description =
-                    "Another network or number of agents in training; default: boffi-cnn, batch 128, 2 agents, QSGD.")
+                    "Another network or number of agents in training; default: boffi-cnn, batch 128, 2 agents, QSGD. In time-to-model, data.path and data.label-column name another Parquet table.")
     private List<String> overrides = new ArrayList<>();
 
     @Option(

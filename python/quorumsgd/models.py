@@ -49,6 +49,7 @@ class _Model(Stage, JavaModel, RunResults):
         files = self.run_files()
         Path(directory).mkdir(parents=True)
         for name, content in files.items():
+            Path(directory, name).parent.mkdir(exist_ok=True)
             Path(directory, name).write_bytes(content)
 
     @property

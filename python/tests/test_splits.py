@@ -83,3 +83,40 @@ def test_a_preset_and_a_module_have_one_split(rows: DataFrame, tmp_path: Path, k
 def test_a_missing_time_column_gets_one_line(rows: DataFrame, make: Any) -> None:
     with pytest.raises(InvalidInputError, match=r"^Invalid [^\n]*the_day[^\n]*$"):
         make(time_column="the_day").fit(rows)
+
+
+STILL: dict[str, Any] = {"agents": 1, "model_preset": "table", "model_hidden": [32], "rounds": 1, "learning_rate": 1e-9}
+SMALL: dict[str, Any] = {"agents": 1, "model_preset": "table", "model_hidden": [32], "model_loss": "quantile"}
+
+
+def test_refitted_intervals_follow_a_drift_and_every_warm_start_takes_the_final_model(
+    spark: SparkSession, tmp_path: Path
+) -> None:
+    drifting = spark.sql("""
+        select id, id % 100 day, sin(id) x, sin(id) + if(id % 100 < 80, 0, 5) + randn(1) label
+        from range(0, 9000, 1, 1)""").cache()
+    past, fresh = drifting.where("id < 3000"), drifting.where("id >= 3000 and day >= 90")
+    keys: dict[str, Any] = {"features_col": ["x", "day"], "time_column": "day"}
+    model = QuorumRegressor(**keys, **SMALL, selection_refit=True, output_dir=tmp_path).fit(past)
+    (run,) = tmp_path.glob("[!.]*")
+
+    # 600 rows calibrate and 600 are fresh, so the standard error is 0.023.
+    covered = model.transform(fresh).where("label between prediction_q10 and prediction_q90").count() / fresh.count()
+    assert covered == pytest.approx(0.8, abs=0.11)
+    for start in ({"start_from": str(run)}, {"initial_model": model}):
+        warm = QuorumRegressor(**keys, **start, **STILL, selection_refit=True).fit(past)
+        assert mean_prediction(warm, fresh) == pytest.approx(5, abs=0.5)
+        assert warm.metrics["rmse"] > 3  # the first models have never seen the rise
+
+
+def test_a_warm_start_matches_labels_and_quantiles_by_name(spark: SparkSession) -> None:
+    table = spark.sql("select sin(id) x, sin(id) + cos(7 * id) a, 1000 - 50 * sin(id) b, id c from range(300)")
+    keys: dict[str, Any] = {"features_col": ["x"], "validation_fraction": 0}
+    first = QuorumRegressor(**keys, **SMALL, label_col=["a", "b"], epochs=30).fit(table)
+    warm = QuorumRegressor(
+        **keys, **(SMALL | STILL), label_col=["c", "b", "a"], model_quantiles=[0.5, 0.9], initial_model=first
+    ).fit(table)
+
+    for column in ("prediction_a_q90", "prediction_b_q90"):
+        before, after = (model.transform(table).toPandas()[column].to_numpy() for model in (first, warm))
+        assert after == pytest.approx(before, abs=1e-2)

@@ -120,11 +120,22 @@ public final class Configuration implements Serializable {
 
     /** Returns the configuration under another version, whose defaults replace those of this one. Call it before {@link #forTable}. */
     public Configuration withBehaviour(Behaviour behaviour) {
-        if (behaviour == behaviour()) {
-            return this;
-        }
+        return behaviour == behaviour() ? this : with(Keys.BEHAVIOUR, behaviour.number());
+    }
+
+    /** Returns whether {@code start.from} leaves it to a nightly batch to find the run. */
+    public boolean startsFromLastNight() {
+        return value(Keys.START_FROM).equals(Optional.of("last-night"));
+    }
+
+    /** Returns the configuration with another warm start, or with none. Call it before {@link #forTable}. */
+    public Configuration startingFrom(Optional<String> run) {
+        return with(Keys.START_FROM, run);
+    }
+
+    private <T> Configuration with(Key<T> key, T value) {
         Map<Key<?>, Object> given = new HashMap<>(stated);
-        given.put(Keys.BEHAVIOUR, behaviour.number());
+        given.put(key, value);
         return of(given, TableSize.UNKNOWN);
     }
 

@@ -28,6 +28,9 @@ final class TableSettings {
     /** So many steps take about ten times as long as that job. */
     private static final int LONG_ROUND = 200;
 
+    /** A warm start makes this share of the passes, and at least one for each group. */
+    private static final double WARM_SHARE = 0.375;
+
     private static final double RATE = 0.01;
     private static final int FEWEST_STEPS = 500;
     private static final int MOST_EVALUATIONS = 30;
@@ -130,7 +133,8 @@ final class TableSettings {
     private double plannedEpochs() {
         double passes = Math.rint(Math.min(passes(rows), Math.max(2, MOST_EXAMPLES / rows)));
         double ofMany = passes * Math.max(1.25, networks());
-        return agents > 2 ? ofMany : Math.ceil(ofMany / 1.25);
+        double cold = agents > 2 ? ofMany : Math.ceil(ofMany / 1.25);
+        return value(Keys.START_FROM).isPresent() ? Math.max(WARM_SHARE * cold, value(Keys.GROUPS)) : cold;
     }
 
     private int networks() {

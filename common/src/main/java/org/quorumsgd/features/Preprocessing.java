@@ -5,10 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.ToIntFunction;
-import java.util.stream.IntStream;
 import org.quorumsgd.config.TrainingLoss;
 import org.quorumsgd.task.Label;
-import org.quorumsgd.task.Regression;
 import org.quorumsgd.task.Task;
 
 /**
@@ -112,28 +110,6 @@ public record Preprocessing(TrainingLoss loss, Task task, List<Column> columns) 
     /** Works out the layout of records; keep it for many rows. */
     public RecordLayout layout() {
         return new RecordLayout(columns);
-    }
-
-    /** Returns whether the outputs of a network for the other preprocessing mean the same, so that a warm start can keep its scaling. */
-    public boolean sharesTargetUnitWith(Preprocessing other) {
-        return task.loss().link() == other.task.loss().link()
-                && (task.labels().size() == 1 && other.task.labels().size() == 1
-                        || labelNames().equals(other.labelNames()))
-                && offset().map(Transform.Offset::logarithm)
-                        .equals(other.offset().map(Transform.Offset::logarithm));
-    }
-
-    /** Returns the same with the scaling of another's labels and offset, which {@link #sharesTargetUnitWith shares its unit}. */
-    public Preprocessing scaledAs(Preprocessing other) {
-        if (!(task instanceof Regression regression)) {
-            return this;
-        }
-        Preprocessing scaled = with(regression.withLabels(IntStream.range(
-                        0, task.labels().size())
-                .mapToObj(j ->
-                        other.task.labels().get(j).named(task.labels().get(j).name()))
-                .toList()));
-        return other.offset().map(scaled::withOffset).orElse(scaled);
     }
 
     public String toJson() {

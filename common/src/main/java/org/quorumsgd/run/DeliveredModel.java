@@ -28,6 +28,12 @@ public record DeliveredModel(
     /** The name of the run, in a run's directory, that repeats it on all rows. */
     public static final String FINAL = "final";
 
+    /** The directory in a run that keeps its first model once the final one has taken its place. */
+    public static final String FIRST = "first";
+
+    /** The name of the run, in a run's directory, that finds the length and the calibration of the final training after a split by time. */
+    public static final String TUNING = "tuning";
+
     /** Describes the only model of a run. */
     public DeliveredModel(long round, double epoch, boolean best, int members, boolean stoppedEarly) {
         this(round, epoch, best, members, stoppedEarly, null);

@@ -90,7 +90,8 @@ public final class Nights {
                 : report.since(read(directory.parent(), batch, date.get()).forPage());
     }
 
-    private static Optional<LocalDate> date(String directory, String batch) {
+    /** Returns the date in the name of a directory, if it is one of this batch's nights. */
+    public static Optional<LocalDate> date(String directory, String batch) {
         if (!directory.startsWith(batch + "-")) {
             return Optional.empty();
         }

@@ -16,6 +16,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.quorumsgd.config.Batch;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.driver.ExitCode;
+import org.quorumsgd.run.RunStatus;
 import org.quorumsgd.session.PlannedRun;
 import org.quorumsgd.session.RunLauncher;
 import org.slf4j.Logger;
@@ -99,7 +100,13 @@ public final class BatchExecution {
             if (end == ExitCode.INTERRUPTED && !plan.hasBegun()) {
                 return BatchResult.pending(run);
             }
-            return BatchResult.read(run, plan.existingDirectory());
+            BatchResult result = BatchResult.read(run, plan.existingDirectory());
+            if (result.is(RunStatus.DONE) && end != ExitCode.DONE) {
+                return end == ExitCode.INTERRUPTED
+                        ? new BatchResult(run, RunStatus.INTERRUPTED, result.summary(), null)
+                        : BatchResult.failed(run, "its final training has diverged");
+            }
+            return result;
         } catch (InvalidInputException e) {
             return BatchResult.failed(run, String.join("; ", e.problems()));
         } catch (Exception e) { // Spark's exceptions are checked but not declared

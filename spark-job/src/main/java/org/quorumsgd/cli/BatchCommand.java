@@ -16,11 +16,11 @@ import org.quorumsgd.batch.BatchReport;
 import org.quorumsgd.batch.BatchResult;
 import org.quorumsgd.batch.ContestExecution;
 import org.quorumsgd.batch.FormerBehaviour;
+import org.quorumsgd.batch.LastNight;
 import org.quorumsgd.batch.NightsWriter;
 import org.quorumsgd.config.Batch;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
-import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.PlainLine;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.config.ProblemsByRun;
@@ -140,7 +140,7 @@ final class BatchCommand implements Callable<Integer> {
 
     /** What an earlier attempt at the batch has brought; nothing where it must be done (again). */
     private static Optional<BatchResult> result(Batch batch, Batch.Run run, PlannedRun plan) throws IOException {
-        if (!plan.resumed()) {
+        if (!plan.resumed() || (plan.isDone() && !plan.isComplete())) {
             return Optional.empty();
         }
         boolean competes =
@@ -221,9 +221,9 @@ final class BatchCommand implements Callable<Integer> {
         for (Batch.Run run : batch.runs()) {
             try {
                 if (outputIsGood) {
-                    plans.put(run, plan(run.label(), former.appliedTo(run.configuration()), runsOutput));
+                    plans.put(run, plan(run.label(), former.appliedTo(started(batch, run, output)), runsOutput));
                 } else {
-                    Experiment.prepare(run.configuration(), hadoop());
+                    Experiment.prepare(started(batch, run, output), hadoop());
                 }
             } catch (InvalidInputException e) {
                 byRun.addAll(run.label(), e);
@@ -245,11 +245,22 @@ final class BatchCommand implements Callable<Integer> {
         return plans;
     }
 
-    private PlannedRun plan(String label, Configuration configuration, String output) throws IOException {
-        if (configuration.value(Keys.SELECTION_REFIT)) {
-            throw InvalidInputException.of("Invalid " + Keys.SELECTION_REFIT.name()
-                    + ": true (expected false in a batch; train the winner with it)");
+    /** Resolves {@code start.from = last-night}. The batch keeps that word, so that a run has the same cell every night. */
+    private Configuration started(Batch batch, Batch.Run run, String output) throws IOException {
+        if (!run.configuration().startsFromLastNight() || options.night().isEmpty()) {
+            return run.configuration();
         }
+        Optional<String> from = new LastNight(
+                        hadoop(), output, options.name(batch), options.night().get())
+                .of(run.label());
+        if (from.isEmpty()) {
+            console.println(run.label() + " starts cold, because no earlier night has finished it");
+        }
+        return run.configuration().startingFrom(from);
+    }
+
+    private PlannedRun plan(String label, Configuration configuration, String output) throws IOException {
+
         return PlannedRun.check(
                         configuration, hadoop(), output, label, options.resume(), Optional.empty(), new Problems())
                 .ofBatch();

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.util.LinkedHashSet;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import org.quorumsgd.batch.ContestExecution;
@@ -84,7 +85,9 @@ final class CheckCommand implements Callable<Integer> {
         TextTable table = new TextTable("run", "parameters", "rounds");
         for (Batch.Run run : batch.runs()) {
             try {
-                Experiment experiment = Experiment.prepare(run.configuration(), hadoop);
+                Configuration given = run.configuration();
+                Experiment experiment = Experiment.prepare(
+                        given.startsFromLastNight() ? given.startingFrom(Optional.empty()) : given, hadoop);
                 announcements.addAll(RunLauncher.announcements(experiment));
                 verify(experiment);
                 Problems late = new Problems();

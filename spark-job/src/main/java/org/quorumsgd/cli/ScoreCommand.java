@@ -128,16 +128,18 @@ final class ScoreCommand implements Callable<Integer> {
             throw InvalidInputException.of("Invalid --max-unseen: " + maxUnseen + " (expected a share from 0 to 1)");
         }
         org.apache.hadoop.conf.Configuration hadoop = RunLauncher.hadoop();
-        SavedRun evaluated = SavedRun.open(run, hadoop, overrides);
+        SavedRun named = SavedRun.open(run, hadoop, overrides);
         // The final model has been trained on the run's test rows.
-        SavedRun saved = data == null ? evaluated : evaluated.finalRun(overrides);
-        if (!saved.directory().path().equals(evaluated.directory().path())) {
+        SavedRun saved = data == null ? named.firstRun(overrides) : named.finalRun(overrides);
+        if (data == null && saved.configuration().value(Keys.SELECTION_REFIT)) {
+            console.println("Scoring the test rows with the first model, because the final one was trained on them");
+        } else if (!saved.directory().path().equals(named.directory().path())) {
             console.println("Scoring with the model that was trained on all rows, in "
                     + saved.directory().path());
         }
         // Each reads its model first, so that a damaged run is reported before Spark starts.
         Scoring scoring = TrainedModule.isIn(saved) ? inPython(saved) : inJava(saved);
-        Path directory = new Path(evaluated.directory().path());
+        Path directory = new Path(named.directory().path());
         String beside = directory.getParent() == null
                 ? directory.toString()
                 : directory.getParent().toString();

@@ -91,6 +91,20 @@ public final class HadoopDirectory implements Directory {
                 .toList();
     }
 
+    /** Returns whether this has one of these names and lies in the directory of a run. */
+    public boolean isInRunAs(String... names) throws IOException {
+        return List.of(names).contains(name()) && parent().has(RunDirectory.MANIFEST);
+    }
+
+    /** Returns the names of the files in a subdirectory. */
+    List<String> files(String subdirectory) throws IOException {
+        return Arrays.stream(fileSystem.listStatus(inside(subdirectory)))
+                .filter(FileStatus::isFile)
+                .map(status -> status.getPath().getName())
+                .sorted()
+                .toList();
+    }
+
     /** Writes or replaces a whole file; a reader never finds a part of it. Makes the directory where it is not there. */
     public void write(String file, RunDirectory.Content content) throws IOException {
         AtomicFile.write(fileSystem, fileSystem.makeQualified(inside(file)), content);

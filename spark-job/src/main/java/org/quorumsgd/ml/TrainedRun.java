@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.hadoop.conf.Configuration;
@@ -29,6 +30,7 @@ import org.quorumsgd.model.TrainedModel;
 import org.quorumsgd.reading.ColumnReading;
 import org.quorumsgd.reading.ColumnType;
 import org.quorumsgd.reading.TableReading;
+import org.quorumsgd.run.DeliveredModel;
 import org.quorumsgd.run.EvaluationReport;
 import org.quorumsgd.run.Summary;
 
@@ -49,6 +51,9 @@ record TrainedRun(
         implements Serializable {
     private static final String SUMMARY = "summary.json";
     private static final String ROUNDS = "rounds.csv";
+    private static final List<String> FIGURES = List.of(SUMMARY, ROUNDS, EvaluationReport.FILE, "report.html");
+    private static final Predicate<String> TO_CONTINUE =
+            name -> name.matches(".*\\.(json|safetensors)|model\\.(?!onnx).*");
     private static final String LABEL_TYPE = "label-type.txt";
     private static final Pattern NUMBER = Pattern.compile("-?(0|[1-9]\\d*)(\\.\\d+(E-?\\d+)?)?");
 
@@ -68,22 +73,33 @@ record TrainedRun(
                 filesOf(evaluated));
     }
 
-    /** Reads the files of a run. After a final training on all rows they are those of its model, with the figures of the first one. */
-    static Map<String, byte[]> filesOf(SavedRun evaluated) throws IOException {
-        Map<String, byte[]> files = filesIn(evaluated);
-        if (evaluated.configuration().value(Keys.SELECTION_REFIT)) {
-            files.keySet().retainAll(List.of(SUMMARY, ROUNDS, EvaluationReport.FILE));
-            filesIn(evaluated.finalRun(List.of())).forEach(files::putIfAbsent);
+    /**
+     * Reads the files of a run. After a final training on all rows they are those of its model, with the figures of the first one. The models
+     * that came before it are kept in folders, for a warm start.
+     */
+    static Map<String, byte[]> filesOf(SavedRun run) throws IOException {
+        SavedRun last = run.finalRun(List.of());
+        SavedRun first = run.firstRun(List.of());
+        Map<String, byte[]> files = filesIn(last, name -> true);
+        if (!first.directory().path().equals(last.directory().path())) {
+            files.putAll(filesIn(run, FIGURES::contains));
+            filesIn(first, TO_CONTINUE)
+                    .forEach((name, content) -> files.put(DeliveredModel.FIRST + "/" + name, content));
+        }
+        Optional<SavedRun> tuning = run.inner(DeliveredModel.TUNING, List.of());
+        if (tuning.isPresent()) {
+            filesIn(tuning.get(), TO_CONTINUE)
+                    .forEach((name, content) -> files.put(DeliveredModel.TUNING + "/" + name, content));
         }
         return files;
     }
 
-    private static Map<String, byte[]> filesIn(SavedRun saved) throws IOException {
+    private static Map<String, byte[]> filesIn(SavedRun saved, Predicate<String> wanted) throws IOException {
         Path path = new Path(saved.directory().path());
         FileSystem system = path.getFileSystem(saved.hadoop());
         Map<String, byte[]> files = new TreeMap<>();
         for (FileStatus file : system.listStatus(path)) {
-            if (file.isFile()) {
+            if (file.isFile() && wanted.test(file.getPath().getName())) {
                 try (InputStream in = system.open(file.getPath())) {
                     files.put(file.getPath().getName(), in.readAllBytes());
                 }

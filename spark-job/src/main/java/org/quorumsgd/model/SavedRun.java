@@ -29,6 +29,7 @@ import org.quorumsgd.run.Manifest;
 import org.quorumsgd.run.ModelCard;
 import org.quorumsgd.run.QuorumHash;
 import org.quorumsgd.run.RunStatus;
+import org.quorumsgd.run.SeenRows;
 import org.quorumsgd.run.SplitRule;
 import org.quorumsgd.task.CrossEntropy;
 import org.quorumsgd.task.NetworkLoss;
@@ -92,7 +93,8 @@ public record SavedRun(
      * @throws InvalidInputException if that training has not finished
      */
     public SavedRun finalRun(List<String> overrides) throws IOException {
-        if (!configuration.value(Keys.SELECTION_REFIT)) {
+
+        if (!configuration.value(Keys.SELECTION_REFIT) || directory.isInRunAs(DeliveredModel.FIRST)) {
             return this;
         }
         HadoopDirectory last = HadoopDirectory.of(hadoop, path(DeliveredModel.FINAL));
@@ -101,6 +103,25 @@ public record SavedRun(
             throw invalid(directory.path(), "its final training on all rows, which train --resume finishes");
         }
         return open(last.path(), hadoop, overrides);
+    }
+
+    /** Returns the run whose model the held-out figures describe. */
+    public SavedRun firstRun(List<String> overrides) throws IOException {
+        return inner(DeliveredModel.FIRST, overrides).orElse(this);
+    }
+
+    /** Returns the run of this name in the directory, if there is one. */
+    public Optional<SavedRun> inner(String name, List<String> overrides) throws IOException {
+        return directory.has(name + "/" + MANIFEST)
+                ? Optional.of(open(path(name), hadoop, overrides))
+                : Optional.empty();
+    }
+
+    /** Returns what the run has recorded of its rows. */
+    public SeenRows seenRows() throws IOException {
+        return directory.has(SeenRows.FILE)
+                ? SeenRows.fromJson(path(SeenRows.FILE), bytes(directory, SeenRows.FILE))
+                : SeenRows.UNKNOWN;
     }
 
     /** Returns how the run's table was read; nothing for images, and for runs of versions that did not record it. */

@@ -7,8 +7,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.features.Column;
+import org.quorumsgd.features.LabelMatch;
 import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.network.Architecture;
 
@@ -28,26 +30,36 @@ public final class TableStart {
      * @param later the preprocessing of the planned model
      */
     public static WarmStart of(
-            SavedRun run, Preprocessing earlier, PlannedModel planned, Preprocessing later, int groups)
+            SavedRun run, Preprocessing earlier, PlannedModel planned, Preprocessing later, Configuration configuration)
             throws IOException {
+        int groups = configuration.value(Keys.GROUPS);
+        LabelMatch labels = new LabelMatch(earlier, later, configuration.behaviour());
+        WarmStart.Outputs outputs =
+                new WarmStart.Outputs(labels.earlierOutputs(), labels.laterOutputs(), later.classes());
         TrainedModel model = run.model();
         Architecture from = run.description().orElse(null);
         Architecture to = planned.description().orElse(null);
-        List<String> notes = changes(earlier, later);
+        List<String> notes = changes(earlier, later, labels);
         if (from == null || to == null) {
             if (!FeatureWeights.keepsPlaces(earlier, later)) {
                 notes.add(
                         "the meaning of the inputs: columns or categories have changed their places, and the weights of a network from model.file cannot follow them");
             }
-            return WarmStart.of(model, planned.network(), later.classes(), groups)
+            return WarmStart.of(
+                            model,
+                            planned.network(),
+                            planned.network().blocks(),
+                            outputs,
+                            groups,
+                            WarmStart.unchanged(model))
                     .noting(notes);
         }
         FeatureWeights weights = new FeatureWeights(from, earlier, to, later);
-        return WarmStart.of(model, planned.network(), to.blocks(), later.classes(), groups, weights)
+        return WarmStart.of(model, planned.network(), to.blocks(), outputs, groups, weights)
                 .noting(notes);
     }
 
-    private static List<String> changes(Preprocessing earlier, Preprocessing later) {
+    private static List<String> changes(Preprocessing earlier, Preprocessing later, LabelMatch labels) {
         List<String> notes = new ArrayList<>();
         Map<String, Column> known = new LinkedHashMap<>();
         earlier.columns().forEach(column -> known.put(column.name(), column));
@@ -66,7 +78,9 @@ public final class TableStart {
         }
         note(notes, "columns that the run does not know", added);
         note(notes, "columns that are gone", List.copyOf(known.keySet()));
-        if (!later.sharesTargetUnitWith(earlier)) {
+        if (labels.sharesUnit()) {
+            note(notes, "labels that the run does not know", labels.newLabels());
+        } else {
             notes.add("the meaning of the output, because the run has " + Keys.MODEL_LOSS.name() + " = "
                     + earlier.loss().label());
         }

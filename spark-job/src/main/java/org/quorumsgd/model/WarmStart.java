@@ -18,7 +18,7 @@ import org.quorumsgd.vector.HeapVector;
 
 /**
  * The start of agents that continue from a finished run. Each array of their network is the run's array of the same name and length. In the
- * last layer each class gets the weights of the class of its name. Whatever the run lacks starts as it would without the run.
+ * last layer each output gets the weights of the output of its name. Whatever the run lacks starts as it would without the run.
  *
  * @param members the models to start from; the agents of group g start from member g mod k
  * @param groups the number of groups, of which agent i is in group i mod groups
@@ -31,8 +31,12 @@ public record WarmStart(List<Model> members, int groups, List<String> notes) imp
      * @param classes the names of the network's outputs; none if it predicts a number
      */
     public static WarmStart of(TrainedModel run, Network network, List<String> classes, int groups) {
+        return of(run, network, network.blocks(), classes, groups, unchanged(run));
+    }
+
+    static Source unchanged(TrainedModel run) {
         List<ParameterBlock> blocks = run.network().blocks();
-        return of(run, network, network.blocks(), classes, groups, (member, fresh) -> arrays(blocks, member));
+        return (member, fresh) -> arrays(blocks, member);
     }
 
     /** Gives the arrays of one of the run's members, under the names that they have in the new network. */
@@ -49,6 +53,19 @@ public record WarmStart(List<Model> members, int groups, List<String> notes) imp
             List<String> classes,
             int groups,
             Source source) {
+        return of(run, network, blocks, new Outputs(run.classes(), classes, classes), groups, source);
+    }
+
+    /** The names by which the outputs of the run and of the new network are matched, and the classes of the latter. */
+    record Outputs(List<String> earlier, List<String> later, List<String> classes) {}
+
+    static WarmStart of(
+            TrainedModel run,
+            Network network,
+            List<ParameterBlock> blocks,
+            Outputs outputs,
+            int groups,
+            Source source) {
         AgentState fresh = network.start(0);
         List<Model> saved = run.model().members(run.network().dimension());
         Set<String> notes = new LinkedHashSet<>();
@@ -59,16 +76,17 @@ public record WarmStart(List<Model> members, int groups, List<String> notes) imp
             float[] parameters = fresh.position().hostValues().clone();
             copy(
                     source.arrays(member.parameters().hostValues(), parameters),
-                    run.classes(),
+                    outputs.earlier(),
                     blocks,
-                    classes,
+                    outputs.later(),
                     parameters,
                     notes);
             float[] statistics = (sameStatistics ? member.statistics() : fresh.statistics()).hostValues();
             members.add(new Model(HeapVector.owning(parameters), HeapVector.owning(statistics)));
         }
-        List<String> added =
-                classes.stream().filter(name -> !run.classes().contains(name)).toList();
+        List<String> added = outputs.classes().stream()
+                .filter(name -> !run.classes().contains(name))
+                .toList();
         if (!added.isEmpty()) {
             notes.add("classes that the run does not know: " + String.join(", ", added));
         }

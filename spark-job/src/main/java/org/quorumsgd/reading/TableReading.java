@@ -109,7 +109,7 @@ public record TableReading(
     }
 
     /** Returns the reading of a column, whose name may differ in case. */
-    Optional<ColumnReading> of(String name) {
+    public Optional<ColumnReading> of(String name) {
         return columns.stream()
                 .filter(column -> column.name().equalsIgnoreCase(name))
                 .findFirst();

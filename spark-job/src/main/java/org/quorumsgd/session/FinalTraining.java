@@ -1,72 +1,203 @@
 package org.quorumsgd.session;
 
+import com.typesafe.config.ConfigUtil;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.quorumsgd.config.Behaviour;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.Problems;
+import org.quorumsgd.config.SplitBy;
+import org.quorumsgd.config.TrainingLoss;
+import org.quorumsgd.driver.ExitCode;
+import org.quorumsgd.files.FinalModelFiles;
 import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.model.SavedRun;
 import org.quorumsgd.run.DeliveredModel;
+import org.quorumsgd.run.Manifest;
 import org.quorumsgd.run.RunStatus;
 import org.quorumsgd.run.Summary;
 import org.quorumsgd.task.Classification;
 import org.quorumsgd.task.Regression;
 import org.quorumsgd.task.Task;
+import org.quorumsgd.workload.Workload;
 
-/** The training on all rows that {@code selection.refit} asks for. It is an ordinary run inside the first one's directory, and resumes like any. */
+/**
+ * The training on all rows that {@code selection.refit} asks for. It is an ordinary run inside the first one's directory, and resumes like any.
+ *
+ * <p>It has no validation rows, so it takes its length and calibration from the run before it. After a split by time, those of the first model
+ * reflect a drift that the final one learns. A tuning run then comes between them, which validates on a random part of all rows.
+ */
 final class FinalTraining {
-    private FinalTraining() {}
+    /** Does one run to its end. */
+    @FunctionalInterface
+    interface Launch {
+        ExitCode of(PlannedRun run) throws IOException;
+    }
+
+    private final PlannedRun first;
+    private final Configuration configuration;
+    private final RunDirectory directory;
+
+    /** @param first a run that is done */
+    FinalTraining(PlannedRun first) throws IOException {
+        this.first = first;
+        this.configuration = first.experiment().configuration();
+        this.directory = first.existingDirectory();
+    }
 
     /** Returns whether a run that is done still lacks its final training. */
     static boolean isDue(PlannedRun done) throws IOException {
-        if (!done.experiment().configuration().value(Keys.SELECTION_REFIT)) {
-            return false;
-        }
-        String directory = done.existingDirectory().path().toString();
-        return !RunDirectory.exists(done.hadoop(), directory, DeliveredModel.FINAL)
-                || RunDirectory.open(done.hadoop(), directory, DeliveredModel.FINAL)
-                                .manifest()
-                                .status()
-                        != RunStatus.DONE;
+        return done.experiment().configuration().value(Keys.SELECTION_REFIT)
+                && isDue(done.hadoop(), done.existingDirectory());
     }
 
-    /** Plans it with the first run's settings and schedules, up to the epoch of the model that this run delivered. */
-    static PlannedRun after(PlannedRun done) throws IOException {
-        RunDirectory directory = done.existingDirectory();
+    static boolean isDue(org.apache.hadoop.conf.Configuration hadoop, RunDirectory done) throws IOException {
+        Configuration recorded = ResumePoint.configuration(done.manifest());
+        return recorded.value(Keys.SELECTION_REFIT)
+                && !(recorded.behaviour().isAtLeast(Behaviour.V3)
+                        ? FinalModelFiles.areDelivered(done.files())
+                        : isDone(hadoop, done, DeliveredModel.FINAL));
+    }
+
+    /** Returns whether the model in a directory is only a step on the way to the one that its run delivers. */
+    static boolean isIntermediate(RunDirectory run) throws IOException {
+        Manifest manifest = run.manifest();
+        return manifest.behaviour().isAtLeast(Behaviour.V3)
+                && (isInner(run)
+                        || (manifest.status() == RunStatus.DONE
+                                && ResumePoint.configuration(manifest).value(Keys.SELECTION_REFIT)
+                                && !FinalModelFiles.areDelivered(run.files())));
+    }
+
+    /** Returns the id of a run among all of its application, several of which may have a final training. */
+    static String uniqueId(RunDirectory run, String id) throws IOException {
+        return isInner(run) ? run.path().getParent().getName() + "." + id : id;
+    }
+
+    static boolean isInner(RunDirectory run) throws IOException {
+        return run.files().isInRunAs(DeliveredModel.TUNING, DeliveredModel.FINAL);
+    }
+
+    private boolean deliversOneModel() {
+        return configuration.behaviour().isAtLeast(Behaviour.V3);
+    }
+
+    /** Does what is missing. */
+    ExitCode complete(Launch launch, RunConsole console) throws IOException {
+        if (needsTuning() && !isDone(DeliveredModel.TUNING)) {
+            console.println(
+                    "Tuning on a random split of all rows, for the length and calibration of the final training.");
+            ExitCode end = launch.of(tuning());
+            if (end != ExitCode.DONE) {
+                return end;
+            }
+        }
+        if (!isDone(DeliveredModel.FINAL)) {
+            console.println(
+                    "Final training on all rows. Its model scores new data, and has no validation or test figures.");
+            ExitCode end = launch.of(onAllRows(needsTuning() ? inner(DeliveredModel.TUNING) : directory));
+            if (end != ExitCode.DONE) {
+                return end;
+            }
+        }
+        if (deliversOneModel()) {
+            FinalModelFiles.deliver(directory.files());
+            RunLauncher.track(directory);
+            console.println("The run now has the final model. The figures above describe the first one, in "
+                    + DeliveredModel.FIRST + "/.");
+        }
+        return ExitCode.DONE;
+    }
+
+    private boolean needsTuning() {
+        Workload workload = first.experiment().workload();
+        boolean calibrates = configuration.value(Keys.MODEL_LOSS) == TrainingLoss.QUANTILE
+                || configuration.value(Keys.SELECTION_THRESHOLD_METRIC).isPresent();
+        return deliversOneModel()
+                && workload.hasValidationData()
+                && workload.split().orElseThrow().by() == SplitBy.TIME
+                && (configuration.selectsByValidation() || calibrates);
+    }
+
+    /** Without an identifier it hashes only what is learnt, so that a row stays on its side from night to night. */
+    private PlannedRun tuning() throws IOException {
+        SplitBy by = configuration.value(Keys.DATA_ID_COLUMN).isPresent() ? SplitBy.RANDOM : SplitBy.FEATURES;
+        // A small table needs a larger share to calibrate on.
+        double share = first.experiment().workload().examplesPerEpoch() < 5000 ? 0.2 : 0.1;
+        List<String> keys = new ArrayList<>(List.of(
+                Keys.DATA_SPLIT_BY.name() + "=" + by.label(),
+                Keys.DATA_TEST_FRACTION.name() + "=0",
+                Keys.DATA_VALIDATION_FRACTION.name() + "=" + share));
+        configuration.value(Keys.DATA_SPLIT_COLUMN).ifPresent(column -> {
+            keys.add(Keys.DATA_SPLIT_COLUMN.name() + "=null");
+            keys.add(Keys.DATA_FEATURES.name() + "=" + configuration.text(Keys.DATA_FEATURES) + "["
+                    + ConfigUtil.quoteString("!" + column) + "]");
+        });
+        Optional<String> from = configuration.value(Keys.START_FROM);
+        if (from.isPresent()) {
+            SavedRun.open(from.get(), first.hadoop(), List.of())
+                    .inner(DeliveredModel.TUNING, List.of())
+                    .ifPresent(earlier -> keys.add(
+                            Keys.START_FROM.name() + "=" + earlier.directory().path()));
+        }
+        return plan(DeliveredModel.TUNING, keys);
+    }
+
+    /** Plans it with the first run's settings and schedules, up to the epoch of the model that the validated run delivered. */
+    private PlannedRun onAllRows(RunDirectory validated) throws IOException {
         double epochs =
-                directory.summary().map(Summary::delivered).orElseThrow().epoch();
+                validated.summary().map(Summary::delivered).orElseThrow().epoch();
         List<String> keys = new ArrayList<>(List.of(
                 Keys.DATA_SPLIT_BY.name() + "=none",
                 Keys.EPOCHS.name() + "=" + epochs,
                 Keys.ROUNDS.name() + "=null",
-                Keys.SELECTION_REFIT.name() + "=false",
                 Keys.SELECTION_KEEP.name() + "=last",
                 Keys.SELECTION_METRIC.name() + "=loss",
                 Keys.SELECTION_MODELS.name() + "=1",
                 Keys.SELECTION_PATIENCE.name() + "=null",
                 Keys.SELECTION_THRESHOLD_METRIC.name() + "=null",
                 Keys.EVALUATION_EACH_AGENT.name() + "=false"));
-        Optional.ofNullable(SavedRun.open(directory.path().toString(), done.hadoop(), List.of())
+
+        Optional.ofNullable(SavedRun.open(validated.path().toString(), first.hadoop(), List.of())
+                        .firstRun(List.of())
                         .preparation())
-                .flatMap(first -> calibration(first.task()))
+                .flatMap(fitted -> calibration(fitted.task()))
                 .ifPresent(keys::add);
-        Configuration configuration =
-                ConfigurationLoader.fromText(done.experiment().configuration().render(), "the final training", keys);
+        return plan(DeliveredModel.FINAL, keys);
+    }
+
+    private PlannedRun plan(String name, List<String> keys) throws IOException {
+        keys.add(Keys.SELECTION_REFIT.name() + "=false");
         return PlannedRun.check(
-                configuration,
-                done.hadoop(),
+                ConfigurationLoader.fromText(configuration.render(), "the final training", keys),
+                first.hadoop(),
                 directory.path().toString(),
-                DeliveredModel.FINAL,
+                name,
                 true,
                 Optional.empty(),
                 new Problems());
     }
 
-    /** Returns the setting that keeps the first model's threshold or calibration, because no validation rows are left to fit them again. */
+    private boolean isDone(String name) throws IOException {
+        return isDone(first.hadoop(), directory, name);
+    }
+
+    private static boolean isDone(org.apache.hadoop.conf.Configuration hadoop, RunDirectory outer, String name)
+            throws IOException {
+        String path = outer.path().toString();
+        return RunDirectory.exists(hadoop, path, name)
+                && RunDirectory.open(hadoop, path, name).manifest().status() == RunStatus.DONE;
+    }
+
+    private RunDirectory inner(String name) throws IOException {
+        return RunDirectory.open(first.hadoop(), directory.path().toString(), name);
+    }
+
+    /** Returns the setting that keeps a model's threshold or calibration, because no validation rows are left to fit them again. */
     private static Optional<String> calibration(Task task) {
         if (task instanceof Regression regression) {
             return Optional.of(Keys.SELECTION_QUANTILE_SHIFTS.name() + "=" + regression.unscaledShifts());

@@ -176,7 +176,14 @@ public record PlannedRun(
 
     /** Returns whether nothing is left to do, not even a final training on all rows. */
     public boolean isComplete() throws IOException {
-        return isDone() && !FinalTraining.isDue(this);
+        return resumed && isComplete(hadoop, output, id);
+    }
+
+    /** Returns the same for any run that has begun. */
+    public static boolean isComplete(org.apache.hadoop.conf.Configuration hadoop, String output, String id)
+            throws IOException {
+        RunDirectory run = RunDirectory.open(hadoop, output, id);
+        return run.manifest().status() == RunStatus.DONE && !FinalTraining.isDue(hadoop, run);
     }
 
     /** Whether its directory is there, as the driver sees it. */

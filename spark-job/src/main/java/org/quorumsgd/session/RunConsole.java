@@ -9,8 +9,14 @@ import org.quorumsgd.config.Secrets;
 public final class RunConsole {
     private final @Nullable Consumer<String> out;
     private final boolean here;
+    private final boolean printsText;
 
     private RunConsole(@Nullable Consumer<String> out, boolean here) {
+        this(out, here, true);
+    }
+
+    private RunConsole(@Nullable Consumer<String> out, boolean here, boolean printsText) {
+        this.printsText = printsText;
         this.out = out;
         this.here = here;
     }
@@ -28,12 +34,16 @@ public final class RunConsole {
         return new RunConsole(null, true);
     }
 
+    RunConsole progressOnly() {
+        return new RunConsole(out, here, false);
+    }
+
     boolean isSilent() {
         return out == null;
     }
 
     void println(String text) {
-        if (out != null) {
+        if (out != null && printsText) {
             out.accept(Secrets.masked(text));
         }
     }

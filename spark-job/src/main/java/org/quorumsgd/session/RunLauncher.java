@@ -154,7 +154,14 @@ public record RunLauncher(JavaSparkContext context, Interruption interruption, R
     }
 
     static void track(RunDirectory ended) {
-        MlflowTracking.of(System.getenv()).ifPresent(mlflow -> mlflow.tryLog(ended.files()));
+        Optional<MlflowTracking> mlflow = MlflowTracking.of(System.getenv());
+        try {
+            if (mlflow.isPresent() && !FinalTraining.isIntermediate(ended)) {
+                mlflow.get().tryLog(ended.files());
+            }
+        } catch (IOException e) {
+            LOG.warn("{} is not logged to MLflow: {}", ended.path(), e.getMessage());
+        }
     }
 
     /** Does one run, from a look at its data to its last file, and then its final training on all rows if it has one. */
@@ -163,9 +170,26 @@ public record RunLauncher(JavaSparkContext context, Interruption interruption, R
         if (end != ExitCode.DONE || !FinalTraining.isDue(run)) {
             return end;
         }
-        console.println(
-                "Final training on all rows. Its model scores new data, and has no validation or test figures.");
-        return launchOne(FinalTraining.after(run), Instant.now());
+        return new FinalTraining(run).complete(inner -> launchInner(inner, run), console);
+    }
+
+    /** The figures of an inner run say nothing about new rows, so it shows only its size and the warnings that are new. */
+    private ExitCode launchInner(PlannedRun inner, PlannedRun outer) throws IOException {
+        List<String> known = warnings(outer.experiment());
+        warnings(inner.experiment()).stream()
+                .filter(warning -> !known.contains(warning))
+                .forEach(warning -> console.println("Warning: " + warning));
+        console.println(inner.experiment().sentence());
+        ExitCode end =
+                new RunLauncher(context, interruption, console.progressOnly(), scratch).launchOne(inner, Instant.now());
+        if (end != ExitCode.DONE) {
+            console.println(
+                    end == ExitCode.INTERRUPTED
+                            ? "Interrupted; --resume continues."
+                            : String.valueOf(
+                                    inner.existingDirectory().manifest().failure()));
+        }
+        return end;
     }
 
     private ExitCode launchOne(PlannedRun run, Instant start) throws IOException {

@@ -55,12 +55,13 @@ final class RunRecord {
             String id,
             ResumePoint from,
             Optional<Replay> replay,
-            RunConsole console) {
+            RunConsole console)
+            throws IOException {
         this.executors = new ExecutorReports(id, experiment, console);
         this.directory = directory;
         this.experiment = experiment;
         this.loaded = loaded;
-        this.events = new RunEvents(home, id);
+        this.events = new RunEvents(home, FinalTraining.uniqueId(directory, id));
         Configuration configuration = experiment.configuration();
         Map<String, String> versions = new LinkedHashMap<>(Versions.components());
         versions.putAll(experiment.workload().versions());

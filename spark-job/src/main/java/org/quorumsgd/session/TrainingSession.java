@@ -54,7 +54,8 @@ final class TrainingSession {
             RunDirectory directory,
             Checkpoints checkpoints,
             ResumePoint from,
-            RunConsole console) {
+            RunConsole console)
+            throws IOException {
         this.home = home;
         this.plan = plan;
         this.experiment = plan.experiment();
@@ -156,8 +157,8 @@ final class TrainingSession {
     }
 
     private JobLabels labels() {
-        return new JobLabels(
-                plan.id(), console.runName(configuration.value(Keys.NAME), plan.id()), experiment.plannedRounds());
+        String id = record.events().runId();
+        return new JobLabels(id, console.runName(configuration.value(Keys.NAME), id), experiment.plannedRounds());
     }
 
     private void forecast(Exchange exchange) throws IOException {

@@ -3,15 +3,23 @@ package org.quorumsgd.split;
 import com.clearspring.analytics.stream.cardinality.CardinalityMergeException;
 import com.clearspring.analytics.stream.cardinality.HyperLogLog;
 import java.io.Serializable;
+import java.util.List;
+import java.util.TreeSet;
 import org.apache.spark.sql.catalyst.InternalRow;
+import org.quorumsgd.run.SeenRows;
+import org.quorumsgd.run.SplitRule;
 
-/** Estimates how many rows have a {@link TableSplit#position position} of their own. Sketches can be combined in any order. */
+/** Estimates how many rows have a {@link TableSplit#position position} of their own, and keeps the extreme ones. Sketches can be combined in any order. */
 public final class PositionSketch implements Serializable {
     private static final long serialVersionUID = 1L;
+    private static final int SAMPLE = 256;
 
     /** The standard error is 1.6 %. */
     private final HyperLogLog distinct = new HyperLogLog(12);
 
+    private final TreeSet<Double> smallest = new TreeSet<>();
+    private double limit = Double.POSITIVE_INFINITY;
+    private double largest = Double.NEGATIVE_INFINITY;
     private long rows;
     private boolean hasMissing;
 
@@ -21,12 +29,30 @@ public final class PositionSketch implements Serializable {
             hasMissing = true;
         } else if (!Double.isNaN(row.getDouble(place))) {
             rows++;
+            keep(row.getDouble(place));
             distinct.offerHashed((long) (row.getDouble(place) * 0x1p53) << 11);
         }
     }
 
+    private void keep(double position) {
+        largest = Math.max(largest, position);
+        if (position < limit && smallest.add(position) && smallest.size() > SAMPLE) {
+            limit = smallest.last();
+            smallest.remove(limit);
+        }
+    }
+
+    /** Returns what a run with this rule records of the rows. A rule that draws no rows has given them no positions. */
+    public SeenRows seen(SplitRule rule) {
+        return Double.isFinite(rule.trainingEnd())
+                ? SeenRows.of(rule.hashesWholeRows() ? List.copyOf(smallest) : List.of(), largest)
+                : SeenRows.UNKNOWN;
+    }
+
     public void add(PositionSketch other) {
         rows += other.rows;
+        other.smallest.forEach(this::keep);
+        largest = Math.max(largest, other.largest);
         hasMissing |= other.hasMissing;
         try {
             distinct.addAll(other.distinct);

@@ -29,6 +29,10 @@ import org.quorumsgd.run.TimeColumn;
  * trained on is evaluated, and in a table that grows with time the new rows are trained on.
  */
 public final class SplitFitter {
+    /** How the warning begins that a warm start may be evaluated on rows which were trained on. */
+    public static final String NOT_INHERITED =
+            "The split of the run in " + Keys.START_FROM.name() + " is not inherited";
+
     private final Dataset<Row> table;
     private final Configuration configuration;
     private final SplitColumns columns;
@@ -155,7 +159,7 @@ public final class SplitFitter {
                 || (configuration.value(Keys.DATA_TEST_PATH).isPresent()
                         && configuration.value(Keys.DATA_VALIDATION_FRACTION) == 0);
         if (!isGiven && warnings.isEmpty()) {
-            warnings.add("The split of the run in " + Keys.START_FROM.name() + " is not inherited, because " + why
+            warnings.add(NOT_INHERITED + ", because " + why
                     + "; if the tables share rows, the validation and test figures are too good");
         }
         return false;

@@ -21,10 +21,12 @@ import org.quorumsgd.config.ModelPreset;
 import org.quorumsgd.data.io.HadoopFiles;
 import org.quorumsgd.features.Column;
 import org.quorumsgd.features.Input;
+import org.quorumsgd.features.LabelMatch;
 import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.features.Transform;
 import org.quorumsgd.reading.TableReading;
 import org.quorumsgd.run.Part;
+import org.quorumsgd.run.SeenRows;
 import org.quorumsgd.run.SplitRule;
 import org.quorumsgd.run.TimeColumn;
 import org.quorumsgd.task.NetworkLoss;
@@ -161,6 +163,10 @@ public final class TableData {
 
     public SplitRule split() {
         return source.split().rule();
+    }
+
+    public SeenRows seenRows() {
+        return source.scan().positions().seen(split());
     }
 
     public Optional<TimeColumn> time() {
@@ -313,8 +319,8 @@ public final class TableData {
 
     private Preprocessing scaled(LabelScaling labels, Moments moments) {
         Preprocessing scaled = labels.scaled(preprocessing);
-        if (earlier != null && earlier.sharesTargetUnitWith(scaled)) {
-            scaled = scaled.scaledAs(earlier);
+        if (earlier != null) {
+            scaled = new LabelMatch(earlier, scaled, configuration.behaviour()).scaled();
         }
         return configuration.value(Keys.DATA_STANDARDIZE)
                 ? scaled.with(StandardColumns.scaled(

@@ -16,6 +16,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.quorumsgd.config.Key;
 import org.quorumsgd.config.Keys;
+import org.quorumsgd.files.FinalModelFiles;
 import org.quorumsgd.files.HadoopDirectory;
 import org.quorumsgd.report.ConfigurationText;
 import org.quorumsgd.run.Column;
@@ -85,6 +86,9 @@ record MlflowRecord(HadoopDirectory directory, Manifest manifest) {
         Map<String, String> tags = new LinkedHashMap<>();
         tags.put(DIRECTORY_TAG, directory.path());
         tags.put("quorum.configuration_sha256", manifest.configurationSha256());
+        if (FinalModelFiles.areDelivered(directory)) {
+            tags.put("quorum.metrics_of", "the first model, before the final training on all rows");
+        }
         if (directory.isInBatch()) {
             String batch = directory.parent().name();
             tags.put("quorum.batch", batch);

@@ -76,27 +76,13 @@ public record ChosenNetwork(
     }
 
     /**
-     * Opens the run in {@code start.from}, if that is set.
-     *
-     * @throws InvalidInputException if that is no finished run
-     */
-    static Optional<SavedRun> earlierRun(Configuration configuration, org.apache.hadoop.conf.Configuration hadoop) {
-        try {
-            Optional<String> run = configuration.value(Keys.START_FROM);
-            return run.isEmpty() ? Optional.empty() : Optional.of(SavedRun.open(run.get(), hadoop, List.of()));
-        } catch (IOException e) {
-            throw unreadable(configuration, e);
-        }
-    }
-
-    /**
      * Returns the same model with agents that start from the run in {@code start.from}, if that is set. Arrays are matched by name.
      *
      * @param classes the names of the outputs; none if the model predicts a number
      * @throws InvalidInputException if that is no finished run
      */
     ChosenNetwork started(List<String> classes, org.apache.hadoop.conf.Configuration hadoop) {
-        Optional<SavedRun> run = earlierRun(configuration, hadoop);
+        Optional<SavedRun> run = EarlierRun.of(configuration, hadoop).map(EarlierRun::run);
         try {
             return run.isEmpty()
                     ? this
@@ -109,7 +95,7 @@ public record ChosenNetwork(
     /** Returns the same model with agents that start from a run on a table. Features are matched by column and category name. */
     ChosenNetwork started(SavedRun run, Preprocessing earlier, Preprocessing later) {
         try {
-            return with(TableStart.of(run, earlier, model, later, configuration.value(Keys.GROUPS)));
+            return with(TableStart.of(run, earlier, model, later, configuration));
         } catch (IOException e) {
             throw unreadable(configuration, e);
         }
@@ -119,7 +105,7 @@ public record ChosenNetwork(
         return new ChosenNetwork(configuration, inputs, loss, model, from);
     }
 
-    private static InvalidInputException unreadable(Configuration configuration, IOException e) {
+    static InvalidInputException unreadable(Configuration configuration, IOException e) {
         return InvalidInputException.of("Invalid " + Keys.START_FROM.name() + ": "
                 + configuration.value(Keys.START_FROM).orElseThrow() + " (expected the directory of a finished run: "
                 + e.getMessage() + ")");

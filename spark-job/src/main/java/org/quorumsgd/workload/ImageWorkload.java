@@ -27,7 +27,6 @@ import org.quorumsgd.data.io.HadoopFiles;
 import org.quorumsgd.learning.LearningProblem;
 import org.quorumsgd.model.ModelInput;
 import org.quorumsgd.model.ModelWriter;
-import org.quorumsgd.model.SavedRun;
 import org.quorumsgd.run.SplitRule;
 import org.quorumsgd.selection.SelectionFigure;
 import org.quorumsgd.task.Classification;
@@ -45,8 +44,7 @@ public record ImageWorkload(Configuration configuration, AgentImages images, Dat
     /** @throws InvalidInputException with every problem of data and model */
     public static ImageWorkload prepare(Configuration configuration, org.apache.hadoop.conf.Configuration hadoop) {
         ImageDataSet opened = ImageDataSets.openOnce(DataSettings.of(configuration), hadoop);
-        Optional<SplitRule> earlier =
-                ChosenNetwork.earlierRun(configuration, hadoop).flatMap(SavedRun::split);
+        Optional<SplitRule> earlier = EarlierRun.of(configuration, hadoop).flatMap(EarlierRun::split);
         ImageDataSet dataSet = new ImageSplit(configuration, earlier, HadoopFiles.of(hadoop)).applied(opened);
         return of(configuration, AgentImages.of(dataSet, configuration), hadoop);
     }

@@ -35,6 +35,7 @@ import org.quorumsgd.python.Scheduler;
 import org.quorumsgd.python.Trial;
 import org.quorumsgd.reading.TableReading;
 import org.quorumsgd.run.Manifest;
+import org.quorumsgd.run.SeenRows;
 import org.quorumsgd.run.SplitRule;
 import org.quorumsgd.schedule.Schedule;
 import org.quorumsgd.table.TableData;
@@ -52,6 +53,7 @@ record PythonWorkload(
         Trial trial,
         Scheduler scheduler,
         Map<String, String> earlierSha256,
+        EarlierRun.Leaks leaks,
         org.apache.hadoop.conf.Configuration hadoop)
         implements Workload {
     private static final PerCommand<List<Object>, ArrowTable> TABLES = new PerCommand<>();
@@ -66,9 +68,10 @@ record PythonWorkload(
     /** Counts the table's rows and tries the model, each once for all runs of a command. */
     static PythonWorkload prepare(Configuration given, org.apache.hadoop.conf.Configuration hadoop) {
         PythonCode code = PythonCode.read(given, hadoop);
-        Optional<SavedRun> earlier = ChosenNetwork.earlierRun(given, hadoop);
+        Optional<EarlierRun> from = EarlierRun.of(given, hadoop);
+        Optional<SavedRun> earlier = from.map(EarlierRun::run);
         Optional<TableReading> reading = earlier.flatMap(SavedRun::reading);
-        Optional<SplitRule> split = earlier.flatMap(SavedRun::split);
+        Optional<SplitRule> split = from.flatMap(EarlierRun::split);
         return TableSession.with(session -> {
             List<Object> look = List.of(TableData.lookOf(given), reading, split);
             ArrowTable table = TABLES.get(hadoop, look, keys -> new ArrowTable(session, given, reading, split));
@@ -98,6 +101,8 @@ record PythonWorkload(
                                             + run.card().file(),
                                     run.sha256(run.card().file())))
                             .orElse(Map.of()),
+                    from.map(run -> run.leaks(table.split(), SeenRows.UNKNOWN, table.notes()))
+                            .orElse(EarlierRun.Leaks.none(SeenRows.UNKNOWN)),
                     hadoop);
         });
     }
@@ -182,6 +187,7 @@ record PythonWorkload(
     @Override
     public List<String> warnings() {
         List<String> warnings = new ArrayList<>(table.notes());
+        warnings.addAll(leaks.warnings());
         if (!trial.findings().reproducible()) {
             warnings.add("The result is not reproducible, and a failure changes it: " + HIDDEN_STATE
                     + trial.findings().suspects());
@@ -263,6 +269,8 @@ record PythonWorkload(
         Map<String, ModelWriter> files = new LinkedHashMap<>();
         byte[] reading = table.reading().toJson().getBytes(StandardCharsets.UTF_8);
         byte[] split = table.split().toJson();
+        byte[] seen = leaks.seen().toJson();
+        files.put(SeenRows.FILE, (out, parameters, statistics) -> out.write(seen));
         files.put(SplitRule.FILE, (out, parameters, statistics) -> out.write(split));
         files.put(TableReading.NAME, (out, parameters, statistics) -> out.write(reading));
         files.putAll(trial.model().files());

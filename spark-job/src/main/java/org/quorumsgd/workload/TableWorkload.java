@@ -22,6 +22,7 @@ import org.quorumsgd.model.ModelWriter;
 import org.quorumsgd.model.SavedRun;
 import org.quorumsgd.reading.TableReading;
 import org.quorumsgd.run.Manifest;
+import org.quorumsgd.run.SeenRows;
 import org.quorumsgd.run.SplitRule;
 import org.quorumsgd.run.TimeColumn;
 import org.quorumsgd.selection.SelectionFigure;
@@ -38,6 +39,7 @@ record TableWorkload(
         TableData table,
         ChosenNetwork network,
         Map<String, String> earlierSha256,
+        EarlierRun.Leaks leaks,
         org.apache.hadoop.conf.Configuration hadoop)
         implements Workload {
     private static final PerCommand<List<Object>, TableData> LOOKS = new PerCommand<>();
@@ -45,9 +47,9 @@ record TableWorkload(
 
     /** Looks at the table, once for all runs of a command, in the Spark application that is there, or in one for the look alone. */
     static TableWorkload prepare(Configuration configuration, org.apache.hadoop.conf.Configuration hadoop) {
-        Optional<SavedRun> earlier = ChosenNetwork.earlierRun(configuration, hadoop);
-        Optional<TableReading> reading = earlier.flatMap(SavedRun::reading);
-        Optional<SplitRule> split = earlier.flatMap(SavedRun::split);
+        Optional<EarlierRun> earlier = EarlierRun.of(configuration, hadoop);
+        Optional<TableReading> reading = earlier.map(EarlierRun::run).flatMap(SavedRun::reading);
+        Optional<SplitRule> split = earlier.flatMap(EarlierRun::split);
         TableData look = LOOKS.get(
                 hadoop,
                 List.of(TableData.lookOf(configuration), reading, split),
@@ -73,7 +75,8 @@ record TableWorkload(
         SelectionFigure.check(
                 configuration.value(Keys.SELECTION_METRIC),
                 table.preprocessing().task());
-        SavedRun run = ChosenNetwork.earlierRun(configuration, hadoop).orElse(null);
+        Optional<EarlierRun> from = EarlierRun.of(configuration, hadoop);
+        SavedRun run = from.map(EarlierRun::run).orElse(null);
         Preprocessing earlier = run == null ? null : run.preparation();
         if (run == null || earlier == null) {
             return byArrays(configuration, table, hadoop);
@@ -92,6 +95,7 @@ record TableWorkload(
                 continued,
                 network.started(run, earlier, continued.preprocessing()),
                 Map.of(path, run.sha256(Preprocessing.FILE)),
+                from.orElseThrow().leaks(table.split(), table.seenRows(), table.warnings()),
                 hadoop);
     }
 
@@ -99,7 +103,13 @@ record TableWorkload(
     private static TableWorkload byArrays(
             Configuration configuration, TableData table, org.apache.hadoop.conf.Configuration hadoop) {
         ChosenNetwork network = ChosenNetwork.of(configuration, table.inputs(), table.loss(), hadoop);
-        return new TableWorkload(configuration, table, network.started(table.classes(), hadoop), Map.of(), hadoop);
+        return new TableWorkload(
+                configuration,
+                table,
+                network.started(table.classes(), hadoop),
+                Map.of(),
+                EarlierRun.Leaks.none(table.seenRows()),
+                hadoop);
     }
 
     /** Earlier versions copied whole arrays in a warm start, and their manifests do not name the earlier preprocessing. */
@@ -163,7 +173,8 @@ record TableWorkload(
 
     @Override
     public List<String> warnings() {
-        return Stream.concat(table.warnings().stream(), network.model().warnings().stream())
+        return Stream.of(table.warnings(), leaks.warnings(), network.model().warnings())
+                .flatMap(List::stream)
                 .toList();
     }
 
@@ -224,6 +235,8 @@ record TableWorkload(
         Map<String, ModelWriter> files = new LinkedHashMap<>();
         byte[] split = table.split().toJson();
         files.put(SplitRule.FILE, (out, parameters, statistics) -> out.write(split));
+        byte[] seen = leaks.seen().toJson();
+        files.put(SeenRows.FILE, (out, parameters, statistics) -> out.write(seen));
         files.put(TableReading.NAME, (out, parameters, statistics) -> out.write(reading));
         files.put(Preprocessing.FILE, (out, parameters, statistics) -> out.write(preparation));
         files.putAll(network.files(preprocessing, table.reading()));

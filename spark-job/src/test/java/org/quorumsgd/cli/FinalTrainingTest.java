@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.withinPercentage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.commons.io.FileUtils;
@@ -46,8 +48,19 @@ final class FinalTrainingTest {
                 .contains("the figures describe this model, not the one in final/")
                 .contains("400 training, 0 validation and 0 test rows");
         DeliveredModel evaluated = requireNonNull(first.summary().delivered());
+        DeliveredModel tuned = requireNonNull(
+                new RunFiles(directory.resolve("run/tuning")).summary().delivered());
         assertThat(evaluated.finalModel()).isEqualTo("final");
-        assertThat(last.manifest().configuration()).containsEntry("epochs", evaluated.epoch());
+        assertThat(last.manifest().configuration()).containsEntry("epochs", tuned.epoch());
+        for (String served : List.of("serving.onnx", "model.onnx", "quorum.safetensors", Preprocessing.FILE)) {
+            assertThat(first.bytes(served))
+                    .as(served)
+                    .isEqualTo(last.bytes(served))
+                    .isNotEqualTo(first.bytes("first/" + served));
+        }
+        assertThat(InProcess.run(score[0], score[1]).out())
+                .anyMatch(line -> line.matches(String.format(
+                        Locale.ROOT, " +loss +%.4f", first.summary().testLoss())));
         assertThat(last.summary().testLoss()).isNull();
         assertThat(InProcess.run(score).out())
                 .anyMatch(line -> line.contains("the model that was trained on all rows"));
@@ -64,11 +77,12 @@ final class FinalTrainingTest {
     @Test
     void itKeepsTheCalibrationOfQuantilesInTheUnitOfTheLabel() throws IOException {
         refit("model.loss = quantile, data.label-column = y");
-        Regression first = (Regression) task("run");
+
+        Regression first = (Regression) task("run/tuning");
         Regression last = (Regression) task("run/final");
 
         assertThat(last.labels().get(0).scale())
-                .isGreaterThan(1.2 * first.labels().get(0).scale());
+                .isNotCloseTo(first.labels().get(0).scale(), withinPercentage(1e-3));
         assertThat(last.unscaledShifts())
                 .hasSize(3)
                 .zipSatisfy(first.unscaledShifts(), (is, was) -> assertThat(is).isCloseTo(was, withinPercentage(1e-6)));
@@ -80,7 +94,7 @@ final class FinalTrainingTest {
 
         assertThat(((Classification) task("run/final")).threshold())
                 .isNotNull()
-                .isEqualTo(((Classification) task("run")).threshold());
+                .isEqualTo(((Classification) task("run/tuning")).threshold());
     }
 
     private void refit(String settings) throws IOException {

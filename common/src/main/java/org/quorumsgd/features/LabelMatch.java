@@ -1,0 +1,96 @@
+package org.quorumsgd.features;
+
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import org.quorumsgd.config.Behaviour;
+import org.quorumsgd.task.Label;
+import org.quorumsgd.task.Regression;
+
+/** Matches the outputs of a warm start with those of the earlier model: classes and labels by name, and quantiles by the nearest level. */
+public record LabelMatch(Preprocessing earlier, Preprocessing later, Behaviour behaviour) {
+    /** The first estimators recorded every label under this name. */
+    private static final String UNNAMED = "label";
+
+    /** Returns whether the outputs of both networks have the same unit. */
+    public boolean sharesUnit() {
+        return earlier.task().loss().link() == later.task().loss().link()
+                && earlier.offset()
+                        .map(Transform.Offset::logarithm)
+                        .equals(later.offset().map(Transform.Offset::logarithm))
+                && (byName() || areSingle() || earlier.labelNames().equals(later.labelNames()));
+    }
+
+    /** Before behaviour 3, the outputs of a regression were matched by their places. */
+    private boolean byName() {
+        return behaviour.isAtLeast(Behaviour.V3);
+    }
+
+    private boolean areSingle() {
+        return earlier.labelNames().size() == 1 && later.labelNames().size() == 1;
+    }
+
+    private Optional<Label> source(String label) {
+        boolean any = areSingle() && (!byName() || earlier.label().equals(UNNAMED));
+        return earlier.task().labels().stream()
+                .filter(known -> sharesUnit() && (any || known.name().equals(label)))
+                .findFirst();
+    }
+
+    /** Returns the labels that the earlier model does not predict. */
+    public List<String> newLabels() {
+        return later.labelNames().stream()
+                .filter(label -> source(label).isEmpty())
+                .toList();
+    }
+
+    /** Returns the later preprocessing with the earlier scaling of the labels that both have, and of the offset. */
+    public Preprocessing scaled() {
+        if (!(later.task() instanceof Regression task) || newLabels().equals(later.labelNames())) {
+            return later;
+        }
+        Preprocessing scaled = later.with(task.withLabels(task.labels().stream()
+                .map(label -> source(label.name()).orElse(label).named(label.name()))
+                .toList()));
+        return earlier.offset().map(scaled::withOffset).orElse(scaled);
+    }
+
+    /** Returns a name for each output of the earlier network, or none if outputs are matched by their places. */
+    public List<String> earlierOutputs() {
+        return byName() && earlier.classes().isEmpty()
+                ? earlier.labelNames().stream()
+                        .flatMap(label -> levels(earlier).stream().map(level -> name(label, level)))
+                        .toList()
+                : earlier.classes();
+    }
+
+    /** Returns for each later output the name of the earlier one that it continues, or another name if there is none. */
+    public List<String> laterOutputs() {
+        if (!byName() || !later.classes().isEmpty()) {
+            return later.classes();
+        }
+        return later.labelNames().stream()
+                .flatMap(label -> levels(later).stream()
+                        .map(level -> source(label)
+                                .map(known -> name(known.name(), nearest(level)))
+                                .orElse("")))
+                .toList();
+    }
+
+    private double nearest(double level) {
+        return Collections.min(levels(earlier), Comparator.comparingDouble(known -> Math.abs(known - level)));
+    }
+
+    /** A point prediction counts as the median. */
+    private static List<Double> levels(Preprocessing of) {
+        return of.task() instanceof Regression task
+                        && !task.ofLabel().quantiles().isEmpty()
+                ? task.ofLabel().quantiles()
+                : List.of(0.5);
+    }
+
+    private static String name(String label, double level) {
+        return level + " " + label;
+    }
+}

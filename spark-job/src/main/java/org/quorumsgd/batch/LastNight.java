@@ -1,0 +1,54 @@
+package org.quorumsgd.batch;
+
+import java.io.IOException;
+import java.time.LocalDate;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import org.apache.hadoop.fs.Path;
+import org.quorumsgd.config.Keys;
+import org.quorumsgd.files.HadoopDirectory;
+import org.quorumsgd.files.RunDirectory;
+import org.quorumsgd.nights.Nights;
+import org.quorumsgd.run.RunIds;
+import org.quorumsgd.session.PlannedRun;
+
+/**
+ * Finds the run that {@code start.from = last-night} stands for.
+ *
+ * @param output the directory of the batch's nights
+ * @param batch the name that they have in common
+ */
+public record LastNight(org.apache.hadoop.conf.Configuration hadoop, String output, String batch, LocalDate tonight) {
+    /** Returns the newest earlier run with this label that has delivered its model. A run that has begun keeps its start. */
+    public Optional<String> of(String label) throws IOException {
+        if (RunDirectory.exists(hadoop, directory(tonight), label)) {
+            return PlannedRun.recorded(hadoop, directory(tonight), label).value(Keys.START_FROM);
+        }
+        for (LocalDate night : earlierNights()) {
+            if (RunDirectory.exists(hadoop, directory(night), label)
+                    && PlannedRun.isComplete(hadoop, directory(night), label)) {
+                return Optional.of(RunDirectory.open(hadoop, directory(night), label)
+                        .files()
+                        .path());
+            }
+        }
+        return Optional.empty();
+    }
+
+    private List<LocalDate> earlierNights() throws IOException {
+        HadoopDirectory nights = HadoopDirectory.of(hadoop, output);
+        if (!nights.exists()) {
+            return List.of();
+        }
+        return nights.subdirectories().stream()
+                .flatMap(night -> Nights.date(night.name(), RunIds.safe(batch)).stream())
+                .filter(tonight::isAfter)
+                .sorted(Comparator.reverseOrder())
+                .toList();
+    }
+
+    private String directory(LocalDate night) {
+        return new Path(output, RunIds.ofNight(batch, night)).toString();
+    }
+}

@@ -41,6 +41,36 @@ public final class BinFitter {
     }
 
     /**
+     * Adds bins above those of an earlier model, for a number that has outgrown them, as a date does. With weights of 0 they change no prediction.
+     *
+     * @param fitted the same number, fitted to the sample
+     */
+    public static BinnedNumber extended(BinnedNumber earlier, BinnedNumber fitted, float[] sample) {
+        float[] known = earlier.edges();
+        float end = known.length == 0 ? Float.NEGATIVE_INFINITY : known[known.length - 1];
+        float[] sorted = finiteSorted(earlier.part(), sample);
+        if (sorted.length == 0 || quantile(sorted, 99, 100) <= end) {
+            return earlier;
+        }
+        float[] edges = Arrays.copyOf(known, known.length + fitted.edges().length);
+        int count = known.length;
+        for (float edge : fitted.edges()) {
+            if (edge > end) {
+                edges[count++] = edge;
+            }
+        }
+        return new BinnedNumber(
+                earlier.index(),
+                earlier.part(),
+                earlier.median(),
+                earlier.scale(),
+                Arrays.copyOf(edges, count),
+                known.length == 0 ? fitted.origin() : earlier.origin(),
+                earlier.points(),
+                earlier.gaps());
+    }
+
+    /**
      * Finds the values that are far more frequent than their neighbours, as list prices or tax allowances are. Such a value may mean
      * something that the values beside it do not. Chance makes a few of them in any column, so they count only if most rows have one.
      */

@@ -2,6 +2,7 @@ package org.quorumsgd.features;
 
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.IntUnaryOperator;
@@ -48,7 +49,8 @@ public final class FeatureSources {
                 int earlierFirst = IntStream.range(0, match)
                         .map(j -> count(earlier, j, earlierInput))
                         .sum();
-                int[] within = within(column, count, earlier.columns().get(match), count(earlier, match, earlierInput));
+                int[] within =
+                        within(input, column, count, earlier.columns().get(match), count(earlier, match, earlierInput));
                 for (int j = 0; j < count; j++) {
                     sources[first + j] = within[j] == NONE ? NONE : earlierFirst + within[j];
                 }
@@ -77,7 +79,7 @@ public final class FeatureSources {
         };
     }
 
-    private static int[] within(Column column, int count, Column earlier, int earlierCount) {
+    private static int[] within(String input, Column column, int count, Column earlier, int earlierCount) {
         Map<String, Integer> known = new HashMap<>();
         earlier.categories().forEach(category -> known.put(category, known.size()));
         IntUnaryOperator source;
@@ -95,13 +97,28 @@ public final class FeatureSources {
                             known.getOrDefault(
                                     column.categories().get(j - Transform.Lookup.FIRST), (int) Column.UNSEEN);
                     });
-        } else if (column.transform() instanceof Transform.Bins
+        } else if (column.transform() instanceof Transform.Bins bins
                 && column.kind() == earlier.kind()
                 && column.numbers() == earlier.numbers()) {
-            source = j -> j < earlierCount ? j : NONE;
+            int[] sources = input.equals(Input.DENSE)
+                    ? IntStream.range(0, earlierCount).toArray()
+                    : lookups(bins.binned(), ((Transform.Bins) earlier.transform()).binned());
+            source = j -> j < sources.length ? sources[j] : NONE;
         } else {
             source = j -> count == earlierCount ? j : NONE;
         }
         return IntStream.range(0, count).map(source).toArray();
+    }
+
+    /** Returns the sources of the sparse features of the numbers that both have, which come first. Each may have gained bins at its upper end. */
+    private static int[] lookups(List<BinnedNumber> later, List<BinnedNumber> earlier) {
+        IntStream.Builder sources = IntStream.builder();
+        int next = 0;
+        for (int i = 0; i < Math.min(later.size(), earlier.size()); i++) {
+            for (int j = 0; j < later.get(i).lookups(); j++) {
+                sources.add(j >= earlier.get(i).bins() && j < later.get(i).bins() ? NONE : next++);
+            }
+        }
+        return sources.build().toArray();
     }
 }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.stream.IntStream;
+import org.quorumsgd.config.Behaviour;
 import org.quorumsgd.features.BinFitter;
 import org.quorumsgd.features.BinnedNumber;
 import org.quorumsgd.features.CalendarPart;
@@ -31,8 +32,10 @@ final class ColumnFitter {
     private final TableScan scan;
     private final Vocabularies vocabularies;
     private final float[][][] sample;
+    private final boolean extendsBins;
 
-    ColumnFitter(SelectedColumns selected, TableScan scan, Vocabularies vocabularies) {
+    ColumnFitter(SelectedColumns selected, TableScan scan, Vocabularies vocabularies, Behaviour behaviour) {
+        this.extendsBins = behaviour.isAtLeast(Behaviour.V3);
         this.selected = selected;
         this.scan = scan;
         this.vocabularies = vocabularies;
@@ -166,6 +169,13 @@ final class ColumnFitter {
         }
         // Numbers that were constant before come last, so that the earlier features keep their places.
         List<BinnedNumber> all = new ArrayList<>(was.binned());
+        if (extendsBins && fitted.numbers() <= LONGEST_BINNED) {
+            all.replaceAll(known -> is.binned().stream()
+                    .filter(known::hasSourceOf)
+                    .findFirst()
+                    .map(number -> BinFitter.extended(known, number, sample[feature][known.index()]))
+                    .orElse(known));
+        }
         is.binned().stream()
                 .filter(number -> was.binned().stream().noneMatch(number::hasSourceOf))
                 .forEach(all::add);

@@ -95,7 +95,8 @@ public final class TableData {
                 ? new ColumnFitter(
                                 source.columns(),
                                 source.scan(),
-                                source.statistics().vocabularies())
+                                source.statistics().vocabularies(),
+                                configuration.behaviour())
                         .columns(earlier)
                 : StandardColumns.withCategoriesOf(earlier, StandardColumns.of(source.columns(), source.scan()));
         Roles roles = source.columns().roles();

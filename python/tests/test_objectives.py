@@ -8,6 +8,7 @@ import mlflow
 import numpy as np
 import pandas as pd
 import pytest
+from pyspark.ml.linalg import Vectors
 from test_torch_commands import quorum
 
 from quorumsgd import QuorumClassifier, QuorumRegressor, QuorumTorch, TrainingError
@@ -104,3 +105,28 @@ def test_a_python_model_of_a_release_resumes_and_scores(tmp_path, release):
     np.testing.assert_allclose(
         *(np.stack(each.prediction) for each in (pd.read_parquet(tmp_path / "scores"), expected)), rtol=1e-5
     )
+
+
+@pytest.mark.parametrize("loss", ["quantile", "absolute", "huber"])
+def test_outliers_leave_a_robust_loss_near_the_noise(rows, loss):
+    clean = rows.selectExpr("id", "x", "50 + 10 * x + randn(7) label").cache()
+    dirty = clean.selectExpr("x", "if(id < 20, 999999, label) label")
+    model = QuorumRegressor(features_col=["x"], model_loss=loss, **SMALL | {"epochs": 60}).fit(dirty)
+    # The noise alone gives 0.8, and a constant 8.
+    assert model.transform(clean).selectExpr("avg(abs(label - prediction))").first()[0] < 1.2
+
+
+@pytest.mark.parametrize("loss", ["squared", "quantile"])
+def test_an_offset_of_decades_in_seconds_keeps_its_digits(rows, loss, tmp_path, monkeypatch):
+    trips = rows.selectExpr("x", "1e9 + id * 613001.5 start").selectExpr("*", "start + 60 + 10 * x + randn(7) label")
+    keys = SMALL | {"epochs": 60, "model_loss": loss}
+    model = QuorumRegressor(features_col=["x"], offset_col="start", **keys).fit(trips)
+    predicted = assert_served_alike(model, trips, tmp_path, monkeypatch)
+    assert np.sqrt(np.mean((predicted.label - predicted.prediction) ** 2)) < 1.5
+    assert model.metrics["rmse"] < 1.5
+    assert model.metrics["r2"] == pytest.approx(1, abs=1e-9)  # of the label, not of what the offset leaves
+    assert model.predict(Vectors.dense(predicted.x[0], predicted.start[0])) == pytest.approx(
+        predicted.prediction[0], abs=1e-4
+    )
+    unknown = rows.limit(2).selectExpr("x", "if(id = 0, double('inf'), null) start")
+    assert assert_served_alike(model, unknown, tmp_path / "unknown", monkeypatch).prediction.isna().all()

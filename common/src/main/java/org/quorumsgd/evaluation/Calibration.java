@@ -18,6 +18,11 @@ import org.quorumsgd.metric.Ranking;
 import org.quorumsgd.task.Classification;
 import org.quorumsgd.task.Regression;
 import org.quorumsgd.task.Targets;
+import java.util.Optional;
+import java.util.Locale;
+import java.util.Comparator;
+import java.util.function.ToDoubleBiFunction;
+import org.quorumsgd.config.Behaviour;
 
 /** Fits what follows a trained network to held-out rows: the shifts of quantiles, and the decision threshold. */
 public final class Calibration {
@@ -36,18 +41,38 @@ public final class Calibration {
     }
 
     /**
-     * Shifts the output for each level q by the weighted q-quantile of its residuals on the validation rows, so that this share of them lies
-     * at or below it. That is conformalized quantile regression, one side at a time (Romano, Patterson and Cand&egrave;s 2019).
-     */
-    public static Regression ofQuantiles(Regression task, Agents agents, Model model) {
-        return shifted(task, agents, new Residuals(Split.VALIDATION, model, task, false));
-    }
+ * A task with calibrated quantiles.
+ *
+ * @param rows the effective number of rows behind them
+ */
+public record Quantiles(Regression task, long rows) {
+/** Returns a sentence if the rows are too few for one of the levels. */
+public Optional<String> warning() {
+return task.ofLabel().quantiles().stream()
+.max(Comparator.comparingLong(Distribution::fewestFor))
+.filter(level -> rows < Distribution.fewestFor(level))
+.map(level -> String.format(Locale.ROOT,
+"%,d validation rows%s are too few to calibrate the quantile %s, which needs %,d; intervals may cover less than they say",
+rows, task.isWeighted() ? " (in effect, given their weights)" : "", level, Distribution.fewestFor(level)));
+}
+}
+
+/**
+ * Shifts the output for each level by the {@link Distribution#conformalQuantile} of its residuals on the validation rows. That is conformalized
+ * quantile regression, one side at a time (Romano, Patterson and Cand&egrave;s 2019). Before the third behaviour version it takes the plain quantile.
+ */
+public static Quantiles ofQuantiles(Regression task, Agents agents, Model model, Behaviour behaviour) {
+List<Distribution> residuals = residuals(agents, new Residuals(Split.VALIDATION, model, task, false));
+return new Quantiles(
+shifted(task, residuals, behaviour.isAtLeast(Behaviour.V3) ? Distribution::conformalQuantile : Distribution::quantile),
+Math.round(residuals.get(0).effectiveSize()));
+}
 
     /** Returns the task whose shifts are the quantiles of a split's own targets, less their offsets. A task without quantiles stays. */
     static Regression ofConstant(Regression task, Agents agents, Split split, Model model) {
         return task.ofLabel().quantiles().isEmpty()
                 ? task
-                : shifted(task, agents, new Residuals(split, model, task, true));
+                : shifted(task, residuals(agents, new Residuals(split, model, task, true)), Distribution::quantile);
     }
 
     /** Returns the outputs of a network that always gives 0. */
@@ -59,18 +84,21 @@ public final class Calibration {
         return outputs;
     }
 
-    private static Regression shifted(Regression task, Agents agents, Residuals question) {
+    private static List<Distribution> residuals(Agents agents, Residuals question) {
         List<Distribution[]> answers =
                 agents.ask("quantiles of the residuals on the " + question.split.label() + " split", question);
-        List<Double> levels = task.ofLabel().quantiles();
-        return task.withShifts(IntStream.range(0, task.loss().outputs())
-                .mapToObj(output -> {
-                    Distribution all = new Distribution();
-                    answers.forEach(answer -> all.add(answer[output]));
-                    return all.quantile(levels.get(output % levels.size()));
-                })
-                .toList());
-    }
+        return IntStream.range(0, question.task.loss().outputs()).mapToObj(output -> {
+Distribution all = new Distribution();
+answers.forEach(answer -> all.add(answer[output]));
+return all;
+}).toList();
+}
+
+private static Regression shifted(Regression task, List<Distribution> residuals, ToDoubleBiFunction<Distribution, Double> quantile) {
+List<Double> levels = task.ofLabel().quantiles();
+return task.withShifts(IntStream.range(0, residuals.size())
+.mapToObj(output -> quantile.applyAsDouble(residuals.get(output), levels.get(output % levels.size()))).toList());
+}
 
     /** Asks for the distribution of target minus output, for each output. */
     private record Residuals(Split split, Model model, Regression task, boolean ofConstant)

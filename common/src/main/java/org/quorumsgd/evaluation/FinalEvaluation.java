@@ -73,7 +73,7 @@ public record FinalEvaluation(Task task, RandomStreams streams, int agents, int 
                     objective,
                     split,
                     model,
-                    batch -> evaluator.add(outputs(task, batch), new Targets(batch.targets(), batch.weights())));
+                    batch -> evaluator.add(outputs(task, batch), new Targets(batch.targets(), batch.weights(), batch.bases())));
             return evaluator.result();
         }
     }

@@ -59,7 +59,7 @@ final class NumberReport implements ReportSums {
 
     @Override
     public void add(Predictor.Batch batch) {
-        Targets targets = new Targets(batch.targets(), batch.weights());
+        Targets targets = new Targets(batch.targets(), batch.weights(), batch.bases());
         constant.add(baseline, constantOutputs(batch), targets);
         examples += batch.targets().length / task.labels().size();
         float[] adjusted = task.adjusted(batch.values());
@@ -69,13 +69,14 @@ final class NumberReport implements ReportSums {
             float prediction = adjusted[at * task.ofLabel().outputs() + central];
             double bin = Math.rint((target - prediction) / width) + (RESIDUAL_BINS - 1) / 2.0;
             residuals[(int) Math.max(0, Math.min(RESIDUAL_BINS - 1, bin))]++;
-            calibration.add(RankedSums.keyOf(prediction), prediction, target, targets.weight(at));
+            double base = targets.base(at);
+calibration.add(RankedSums.keyOf((float) (base + prediction)), base + prediction, base + target, targets.weight(at));
         }
     }
 
     /** The baseline predicts the split's mean. With offsets it predicts those, scaled to the training rows, and quantiles come from its shifts. */
     private float[] constantOutputs(Predictor.Batch batch) {
-        if (batch.offsets().length > 0 || !task.ofLabel().quantiles().isEmpty()) {
+        if (batch.offsets().length > 0 || task.subtractsOffset() || !task.ofLabel().quantiles().isEmpty()) {
             return Calibration.offsetsAlone(batch);
         }
         float[] outputs = new float[batch.values().length];

@@ -18,9 +18,10 @@ import org.quorumsgd.config.TrainingLoss;
  * The file {@code preparation.json}. A column's object holds the column's fields, the name of its transform and the transform's fields.
  * Version 1 has no kinds, ranges and names of transforms: it one-hot encodes the columns with categories and standardizes the others.
  * Versions 1 and 2 describe the task only by its loss, one label, its classes and its scaling in floats.
+ * Up to version 3, every offset is added to the network's outputs, and the second of two classes is the positive one.
  */
 final class PreprocessingJson {
-    private static final int FORMAT = 3;
+    private static final int FORMAT = 4;
 
     private static final Map<String, Class<? extends Transform>> TRANSFORMS = Map.of(
             "standardize",

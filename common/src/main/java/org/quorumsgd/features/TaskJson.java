@@ -25,7 +25,8 @@ final class TaskJson {
         } else if (task instanceof Regression regression) {
             root.putPOJO("lossParameters", regression.ofLabel().parameters());
             root.putPOJO("quantileShifts", regression.shifts());
-            root.putArray("furtherLabels");
+            root.put("subtractsOffset", regression.subtractsOffset());
+root.putArray("furtherLabels");
             task.labels().stream()
                     .skip(1)
                     .forEach(label ->
@@ -58,7 +59,7 @@ final class TaskJson {
                 Losses.of(loss, numbers(root.path("lossParameters"))),
                 labels,
                 weight,
-                numbers(root.path("quantileShifts")));
+                numbers(root.path("quantileShifts")), root.path("subtractsOffset").asBoolean());
     }
 
     private static Label label(JsonNode node) {

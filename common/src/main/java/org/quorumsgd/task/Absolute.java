@@ -16,4 +16,9 @@ public record Absolute() implements NetworkLoss {
     public String criterion() {
         return Metric.MAE;
     }
+
+@Override
+public boolean isRobust() {
+return true;
+}
 }

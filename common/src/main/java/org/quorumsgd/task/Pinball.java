@@ -51,4 +51,9 @@ public record Pinball(List<Double> quantiles) implements NetworkLoss {
         }
         return sum / outputs();
     }
+
+@Override
+public boolean isRobust() {
+return true;
+}
 }

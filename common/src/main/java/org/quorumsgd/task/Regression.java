@@ -20,8 +20,9 @@ import org.quorumsgd.metric.NumberSums;
  *
  * @param ofLabel the loss of each label
  * @param shifts what calibration adds to each output of a quantile model, in the scaled unit; empty for none
+ * @param subtractsOffset whether targets and outputs leave out the row's offset, which the caller adds to the predictions
  */
-public record Regression(NetworkLoss ofLabel, List<Label> labels, String weightColumn, List<Double> shifts)
+public record Regression(NetworkLoss ofLabel, List<Label> labels, String weightColumn, List<Double> shifts, boolean subtractsOffset)
         implements Task {
     /**
      * A column of predictions.
@@ -38,15 +39,15 @@ public record Regression(NetworkLoss ofLabel, List<Label> labels, String weightC
 
     /** Returns the task without weights and without calibration. */
     public static Regression of(NetworkLoss ofLabel, List<Label> labels) {
-        return new Regression(ofLabel, labels, "", List.of());
+        return new Regression(ofLabel, labels, "", List.of(), false);
     }
 
     public Regression withLabels(List<Label> scaled) {
-        return new Regression(ofLabel, scaled, weightColumn, shifts);
+        return new Regression(ofLabel, scaled, weightColumn, shifts, subtractsOffset);
     }
 
     public Regression withShifts(List<Double> calibration) {
-        return new Regression(ofLabel, labels, weightColumn, calibration);
+        return new Regression(ofLabel, labels, weightColumn, calibration, subtractsOffset);
     }
 
     /** Returns the shifts in the unit of their labels, in which they suit a model with another scaling. */
@@ -170,7 +171,8 @@ public record Regression(NetworkLoss ofLabel, List<Label> labels, String weightC
             float prediction = (float) ofLabel.link().prediction(adjusted[first + central]);
             LabelSums label = ((NumberSums) sums).labels().get(at % labels.size());
             boolean covered = adjusted[first] <= target && target <= adjusted[first + width - 1];
-            label.add(prediction, targets.values()[at], deviance(predictions, targets, at), covered, weight);
+            double base = targets.base(at / labels.size());
+label.add(base + prediction, base + targets.values()[at], deviance(predictions, targets, at), covered, weight);
             if (ofLabel.link() == Link.LOGIT) {
                 label.ranking().add(prediction, target, weight);
             }

@@ -11,7 +11,7 @@ import org.quorumsgd.metric.MetricSums;
 /**
  * What a model predicts and how it is evaluated. Training, reports, {@code score}, {@code transform} and the ONNX model all follow it.
  *
- * <p><em>Outputs</em> are what a network or an ensemble gives for a batch, example after example, with any offset added: the probabilities of
+ * <p><em>Outputs</em> are what a network or an ensemble gives for a batch, example after example, with any offset added that the task does not subtract: the probabilities of
  * classes, or numbers before the {@link Link}.
  */
 public sealed interface Task extends Serializable permits Classification, Regression {

@@ -13,15 +13,16 @@ import org.quorumsgd.features.InputBatch;
  * @param targets of shape (examples, labels)
  * @param weights of the examples' losses in training, one an example; none where all are 1
  * @param offsets what is added to each example's outputs; none where nothing is
+ * @param bases what has been subtracted from each example's target in place of an offset, in the same unit; empty if nothing has
  * @param size the number of examples
  */
 @SuppressWarnings("ArrayRecordComponent") // bare arrays go to native memory, and no one compares batches
-public record ExampleBatch(InputBatch inputs, float[] targets, float[] weights, float[] offsets, int size) {
+public record ExampleBatch(InputBatch inputs, float[] targets, float[] weights, float[] offsets, float[] bases, int size) {
     private static final float[] NONE = new float[0];
 
     /** Makes a batch of examples with one label and no offset. */
     public ExampleBatch(InputBatch inputs, float[] targets, float[] weights) {
-        this(inputs, targets, weights, NONE, targets.length);
+        this(inputs, targets, weights, NONE, NONE, targets.length);
     }
 
     /** Makes a batch whose only input is the dense one. */
@@ -45,7 +46,7 @@ public record ExampleBatch(InputBatch inputs, float[] targets, float[] weights, 
         for (int b = 0; b < positions.length; b++) {
             found[b] = examples.weight(positions[b]);
         }
-        return new ExampleBatch(inputs, targets, found, offsets, size);
+        return new ExampleBatch(inputs, targets, found, offsets, bases, size);
     }
 
     static ExampleBatch of(Examples examples, List<Input> inputs, int[] positions) {
@@ -53,7 +54,7 @@ public record ExampleBatch(InputBatch inputs, float[] targets, float[] weights, 
                 InputBatch.empty(inputs, positions.length),
                 new float[positions.length * examples.labels()],
                 NONE,
-                examples.offsets(positions),
+                examples.offsets(positions), examples.bases(positions),
                 positions.length);
         examples.write(positions, batch.inputs, batch.targets);
         return batch;

@@ -49,7 +49,7 @@ record ExamplesPredictor(LearningProblem problem, NetworkComputation computation
             for (int i = 0; i < values.length; i++) {
                 values[i] = (float) problem.loss().link().prediction(outputs[i]);
             }
-            consumer.accept(new Batch(values, batch.targets(), batch.weights(), batch.offsets()));
+            consumer.accept(new Batch(values, batch.targets(), batch.weights(), batch.offsets(), batch.bases()));
         }
     }
 }

@@ -156,7 +156,7 @@ public final class QuorumClassificationModel extends ProbabilisticClassification
             throw InvalidInputException.of("Invalid thresholds: " + Arrays.toString(thresholds)
                     + " (expected one for each of the " + numClasses() + " classes)");
         }
-        return (model, given, values) -> {
+        return (model, given, base, values) -> {
             float[] outputs = known.arrange(given);
             int next = 0;
             if (raw) {

@@ -136,7 +136,8 @@ public final class QuorumRegressionModel extends RegressionModel<Vector, QuorumR
             throw InvalidInputException.of("Invalid number of labels: "
                     + task.labels().size() + " (expected 1 for predict; transform predicts several)");
         }
-        return task.predict(transformation().outputs(features))[task.centralOutput()];
+        double prediction = task.predict(transformation().outputs(features))[task.centralOutput()];
+return run.model().input().exactOffset().map(offset -> offset.base(features.apply(offset.place())) + prediction).orElse(prediction);
     }
 
     @Override

@@ -8,6 +8,8 @@ import org.quorumsgd.features.InputBatch;
 import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.features.RecordLayout;
 import org.quorumsgd.learning.ExampleBatch;
+import java.util.Optional;
+import org.quorumsgd.features.ExactOffset;
 
 /** How the numbers of a row become what a network takes. */
 public sealed interface ModelInput extends Serializable {
@@ -17,7 +19,12 @@ public sealed interface ModelInput extends Serializable {
     /** Turns rows into a batch without targets. The rows of a table are its records. */
     ExampleBatch batch(List<float[]> rows);
 
-    /** Pixels of images. */
+    /** Returns the offset that the outputs for a batch leave out, if there is one. */
+default Optional<ExactOffset> exactOffset() {
+return Optional.empty();
+}
+
+/** Pixels of images. */
     record Pixels(Normalisation normalisation, int numbers) implements ModelInput {
         @Override
         public ExampleBatch batch(List<float[]> rows) {
@@ -37,17 +44,22 @@ public sealed interface ModelInput extends Serializable {
             return preparation.numbers();
         }
 
+@Override
+public Optional<ExactOffset> exactOffset() {
+return ExactOffset.of(preparation);
+}
+
         @Override
         public ExampleBatch batch(List<float[]> rows) {
             InputBatch batch = InputBatch.empty(preparation.inputs(), rows.size());
             RecordLayout layout = preparation.layout();
             FeatureWriter writer = layout.writer(batch);
             rows.forEach(row -> writer.write(row, 0));
-            float[] offsets = new float[layout.hasOffset() ? rows.size() : 0];
+            float[] offsets = new float[layout.hasOffset() && exactOffset().isEmpty() ? rows.size() : 0];
             for (int b = 0; b < offsets.length; b++) {
                 offsets[b] = layout.offset(rows.get(b), 0);
             }
-            return new ExampleBatch(batch, new float[rows.size()], new float[0], offsets, rows.size());
+            return new ExampleBatch(batch, new float[rows.size()], new float[0], offsets, new float[0], rows.size());
         }
     }
 }

@@ -14,6 +14,9 @@ import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.task.Label;
 import org.quorumsgd.task.NetworkLoss;
 import org.quorumsgd.task.Regression;
+import org.quorumsgd.features.ExactOffset;
+import java.util.function.Supplier;
+import java.util.stream.LongStream;
 
 /**
  * A described model as an ONNX graph from the raw data to the prediction: preprocessing, the network without dropout, and the conversion
@@ -50,7 +53,9 @@ final class OnnxModel {
 
             String prediction = predict(graph, OnnxColumns.features(graph, preparation), members, loss);
             if (preparation.task() instanceof Regression task) {
-                graph.cast(labels(graph, prediction, task), OnnxProto.Type.FLOAT);
+                String labels = withBase(graph, labels(graph, prediction, task), preparation,
+() -> graph.cast(graph.columns(INPUT, LongStream.of(preparation.numbers() - 1L)), OnnxProto.Type.DOUBLE));
+graph.cast(labels, OnnxProto.Type.FLOAT);
             }
         } else {
             List<Integer> shape = Input.dense(members.architecture().inputs()).shape();
@@ -108,7 +113,20 @@ final class OnnxModel {
         return graph.apply("Add", graph.apply("Mul", graph.cast(adjusted, OnnxProto.Type.DOUBLE), scales), means);
     }
 
-    private static String normalize(OnnxGraph graph, String pixels, Normalisation normalisation) {
+    /**
+ * Adds the base of an {@link ExactOffset} to the {@link #labels}, if the model has one.
+ *
+ * @param offsets adds the doubles of shape [batch, 1]
+ */
+static String withBase(OnnxGraph graph, String labels, Preprocessing preprocessing, Supplier<String> offsets) {
+return ExactOffset.of(preprocessing).map(offset -> {
+String base = graph.apply("Sub", offsets.get(), graph.doubles(offset.center()));
+String nanIfInfinite = graph.apply("Sub", base, base);
+return graph.apply("Add", labels, graph.apply("Add", base, nanIfInfinite));
+}).orElse(labels);
+}
+
+private static String normalize(OnnxGraph graph, String pixels, Normalisation normalisation) {
         int channels = normalisation.channels();
         float[] mean = new float[channels];
         float[] deviation = new float[channels];

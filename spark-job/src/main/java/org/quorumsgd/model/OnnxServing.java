@@ -78,7 +78,8 @@ final class OnnxServing {
     /** @param output the probabilities [batch, classes], or the numbers [batch, outputs] in the unit of the training targets */
     private void outputs(String output) {
         if (preprocessing.task() instanceof Regression task) {
-            String labels = OnnxModel.labels(graph, output, task);
+            Column last = preprocessing.columns().get(preprocessing.columns().size() - 1);
+String labels = OnnxModel.withBase(graph, OnnxModel.labels(graph, output, task), preprocessing, () -> graph.apply("Unsqueeze", schema.input(last), graph.whole(1)));
             for (Regression.Output column : task.outputs()) {
                 flat(graph.columns(labels, LongStream.of(column.output())));
                 graph.output(ServingSchema.PREDICTION + column.suffix(), DOUBLE);

@@ -27,6 +27,7 @@ final class LabelledRows {
 
     private final double[] targets;
     private final float[] weights;
+private final float[] bases;
     private int evaluated;
     private int inBatch;
 
@@ -43,13 +44,14 @@ final class LabelledRows {
         this.places = new int[model.batchSize()];
         this.targets = new double[model.batchSize() * labels.size()];
         this.weights = new float[model.batchSize()];
+this.bases = new float[model.batchSize()];
     }
 
     /** Takes in the next row of a batch. A row without a usable offset is not predictable. */
-    void add(InternalRow row, boolean predictable) {
+    void add(InternalRow row, double base, boolean predictable) {
         places[evaluated] = inBatch++;
         double weight = weightColumn < 0 ? 1 : row.isNullAt(weightColumn) ? Double.NaN : row.getDouble(weightColumn);
-        if (!predictable || weight == 0 || !readTargets(row)) {
+        if (!predictable || weight == 0 || !readTargets(row, base)) {
             return;
         }
         if (!(weight > 0 && Double.isFinite(weight))) {
@@ -57,10 +59,11 @@ final class LabelledRows {
             return;
         }
         double ofClass = task instanceof Classification classes ? classes.classWeight((int) targets[evaluated]) : 1;
-        weights[evaluated++] = (float) (weight * ofClass);
+        bases[evaluated] = (float) (base / scalings.get(0).scale());
+weights[evaluated++] = (float) (weight * ofClass);
     }
 
-    private boolean readTargets(InternalRow row) {
+    private boolean readTargets(InternalRow row, double base) {
         boolean isNumber = task.classes().isEmpty();
         for (int j = 0; j < labels.size(); j++) {
             Labels label = labels.get(j);
@@ -73,7 +76,7 @@ final class LabelledRows {
                 tally.name(label.text(row), 1);
                 return false;
             }
-            targets[evaluated * labels.size() + j] = scalings.get(j).scaled(value);
+            targets[evaluated * labels.size() + j] = scalings.get(j).scaled(value - base);
         }
         return true;
     }
@@ -85,7 +88,7 @@ final class LabelledRows {
         for (int row = 0; row < evaluated; row++) {
             System.arraycopy(outputs, places[row] * each, chosen, row * each, each);
         }
-        evaluator.add(chosen, new Targets(Arrays.copyOf(targets, evaluated * labels.size()), weights));
+        evaluator.add(chosen, new Targets(Arrays.copyOf(targets, evaluated * labels.size()), weights, bases));
         evaluated = 0;
         inBatch = 0;
     }

@@ -50,7 +50,7 @@ public record ModelColumns(List<Column> columns, Reader reader) {
         }
         Column column = isBytes ? Names.column(name) : Names.column(name).cast("array<float>");
         return new ModelColumns(List.of(column), model -> {
-            int width = model.width();
+            int width = model.width() + (model.input().exactOffset().isPresent() ? 1 : 0);
             boolean varies = hasEntries(model);
             return row -> {
                 if (row.isNullAt(0)) {

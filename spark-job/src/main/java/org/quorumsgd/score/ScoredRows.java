@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 import org.quorumsgd.engine.AssignedGpu;
 import org.quorumsgd.learning.NetworkComputation;
 import org.quorumsgd.model.TrainedModel;
+import java.util.Optional;
+import org.quorumsgd.features.ExactOffset;
 
 /** The rows of one partition with a model's predictions, computed batch by batch. The network is opened once, for the first batch. */
 final class ScoredRows implements Iterator<InternalRow> {
@@ -33,7 +35,9 @@ final class ScoredRows implements Iterator<InternalRow> {
 
     private final List<InternalRow> batch = new ArrayList<>();
     private final List<Source> sources = new ArrayList<>();
-    private @Nullable NetworkComputation computation;
+    private final Optional<ExactOffset> offset;
+private final double[] bases;
+private @Nullable NetworkComputation computation;
     private float[] outputs = new float[0];
     private float[] ofRow = new float[0];
     private Source reading = Source.current();
@@ -70,7 +74,9 @@ final class ScoredRows implements Iterator<InternalRow> {
         this.pass = pass;
         this.model = pass.model().value();
         this.reader = pass.reader().open(model);
-        this.inputs = inputs;
+        this.offset = model.input().exactOffset();
+this.bases = new double[model.batchSize()];
+this.inputs = inputs;
         this.result = result;
         this.values = new Object[width];
         this.added = new GenericInternalRow(values);
@@ -92,7 +98,7 @@ final class ScoredRows implements Iterator<InternalRow> {
             throw new NoSuchElementException();
         }
         System.arraycopy(outputs, next * ofRow.length, ofRow, 0, ofRow.length);
-        pass.outputs().write(model, ofRow, values);
+        pass.outputs().write(model, ofRow, bases[next], values);
         show(sources.get(next));
         return result.apply(joined.apply(batch.get(next++), added));
     }
@@ -107,8 +113,9 @@ final class ScoredRows implements Iterator<InternalRow> {
             InternalRow row = rows.next();
             InternalRow read = inputs.apply(row);
             float[] record = reader.apply(read);
+bases[batch.size()] = offset.isPresent() ? offset.get().base(record, 0) : 0;
             if (tally != null) {
-                tally.count(record, read);
+                tally.count(record, bases[batch.size()], read);
             }
             records.add(record);
             batch.add(row.copy());

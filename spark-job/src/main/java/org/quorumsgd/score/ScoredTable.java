@@ -124,7 +124,7 @@ public final class ScoredTable {
         List<String> classes = task.classes();
         boolean numbered = isNumbered(classes);
         UTF8String[] names = classes.stream().map(UTF8String::fromString).toArray(UTF8String[]::new);
-        return (model, outputs, values) -> {
+        return (model, outputs, base, values) -> {
             int best = ((Classification) task).predict(outputs);
             values[0] = best < 0 ? null : numbered ? (Object) best : names[best];
             values[1] = UnsafeArrayData.fromPrimitiveArray(outputs);

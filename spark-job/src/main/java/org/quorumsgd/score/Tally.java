@@ -87,14 +87,14 @@ final class Tally implements Serializable {
         }
 
         /** Counts the next row of a batch. */
-        void count(float[] record, InternalRow inputs) {
+        void count(float[] record, double base, InternalRow inputs) {
             tally.rows++;
             for (int column = 0; layout != null && column * STATUSES < tally.statuses.length; column++) {
                 tally.statuses[
                         column * STATUSES + layout.status(column, record, 0).ordinal()]++;
             }
             if (labelled != null) {
-                labelled.add(inputs, layout == null || !layout.hasOffset() || Float.isFinite(layout.offset(record, 0)));
+                labelled.add(inputs, base, layout == null || !layout.hasOffset() || Float.isFinite(layout.offset(record, 0)));
             }
         }
 

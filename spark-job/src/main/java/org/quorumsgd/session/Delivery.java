@@ -41,7 +41,7 @@ record Delivery(Optional<Task> task, EvaluationSums validation, EvaluationSums t
         if (trained instanceof Regression regression) {
             return regression.ofLabel().quantiles().isEmpty()
                     ? Optional.empty()
-                    : Optional.of(Calibration.ofQuantiles(regression, agents, model));
+                    : Optional.of(Calibration.ofQuantiles(regression, agents, model, configuration.behaviour()).task());
         }
         return configuration
                 .value(Keys.SELECTION_THRESHOLD_METRIC)

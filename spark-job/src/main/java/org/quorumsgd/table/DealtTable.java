@@ -22,6 +22,7 @@ import org.quorumsgd.random.Purpose;
 import org.quorumsgd.random.RandomStreams;
 import org.quorumsgd.task.NetworkLoss;
 import org.quorumsgd.task.Task;
+import org.quorumsgd.features.ExactOffset;
 
 /**
  * A table's rows in files, some for each agent.
@@ -114,7 +115,8 @@ public record DealtTable(
 
     /** Returns the length of the records in the files; see {@link RecordFile}. */
     static int length(Preprocessing preprocessing, RecordHeader header) {
-        return preprocessing.hasEntries() ? RecordFile.VARYING : header.length() + preprocessing.numbers();
+        int remainder = ExactOffset.of(preprocessing).isPresent() ? 1 : 0;
+return preprocessing.hasEntries() ? RecordFile.VARYING : header.length() + preprocessing.numbers() + remainder;
     }
 
     @Override

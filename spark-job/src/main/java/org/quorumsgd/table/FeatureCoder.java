@@ -18,6 +18,7 @@ import org.quorumsgd.features.Column;
 import org.quorumsgd.features.HashedWords;
 import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.features.Transform;
+import org.quorumsgd.features.ExactOffset;
 
 /** Turns the feature columns of Spark's rows into records (see {@link Column}). Training and scoring both use it. */
 public final class FeatureCoder implements Serializable {
@@ -25,6 +26,7 @@ public final class FeatureCoder implements Serializable {
 
     private final Column[] columns;
     private final int numbers;
+private final boolean hasExactOffset;
 
     /** It is built where it is used, because a column may have millions of categories. */
     private transient volatile @Nullable List<Map<UTF8String, Integer>> indices;
@@ -32,6 +34,7 @@ public final class FeatureCoder implements Serializable {
     public FeatureCoder(Preprocessing preprocessing) {
         columns = preprocessing.columns().toArray(Column[]::new);
         numbers = preprocessing.numbers();
+hasExactOffset = ExactOffset.of(preprocessing).isPresent();
     }
 
     /**
@@ -54,6 +57,9 @@ public final class FeatureCoder implements Serializable {
             }
         }
         problems.throwIfAny();
+if (hasExactOffset) {
+selected.add(SelectedColumns.number(schema, columns[columns.length - 1].name(), "double"));
+}
         return selected;
     }
 
@@ -106,7 +112,8 @@ public final class FeatureCoder implements Serializable {
             }
             at += column.numbers();
         }
-        return record;
+        int offset = first + columns.length;
+return hasExactOffset ? ExactOffset.withRemainder(record, row.isNullAt(offset) ? Double.NaN : row.getDouble(offset)) : record;
     }
 
     private List<Map<UTF8String, Integer>> indices() {

@@ -19,6 +19,8 @@ import org.quorumsgd.features.Transform;
 final class RecordCoder implements Serializable {
     private static final long serialVersionUID = 1L;
 
+private static final int SAMPLED_LABELS = 1 << 15;
+
     private final RecordHeader header;
     private final Preprocessing preprocessing;
 
@@ -54,9 +56,9 @@ final class RecordCoder implements Serializable {
         return header;
     }
 
-    /** Returns empty moments of the labels in these records. */
-    LabelScaling labelScaling() {
-        return new LabelScaling(header, preprocessing);
+    /** Returns empty moments of the labels in one of so many pieces of the table. */
+LabelScaling labelScaling(int pieces) {
+return new LabelScaling(header, preprocessing, columns.roles().scalesRobustly() ? Math.max(2, SAMPLED_LABELS / pieces) : 0);
     }
 
     /** Decodes what {@link #bytes} returns. */

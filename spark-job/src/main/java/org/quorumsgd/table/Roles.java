@@ -24,8 +24,10 @@ import org.quorumsgd.task.Losses;
  * @param offset is added to the network's output
  * @param isExposure whether the logarithm of that column is added instead
  * @param skipsWeightless whether rows of weight 0 are left out, as rows without a label are
+ * @param subtractsOffset whether the offset is an {@link org.quorumsgd.features.ExactOffset}
+ * @param scalesRobustly whether outliers are left out of the labels' scaling
  */
-record Roles(List<String> labels, String weight, String offset, boolean isExposure, boolean skipsWeightless)
+record Roles(List<String> labels, String weight, String offset, boolean isExposure, boolean skipsWeightless, boolean subtractsOffset, boolean scalesRobustly)
         implements Serializable {
     Roles {
         labels = List.copyOf(labels);
@@ -33,7 +35,7 @@ record Roles(List<String> labels, String weight, String offset, boolean isExposu
 
     /** Returns the roles of a table that has only a label. */
     static Roles ofLabel(String label) {
-        return new Roles(List.of(label), "", "", false, false);
+        return new Roles(List.of(label), "", "", false, false, false, false);
     }
 
     /** Reads the roles, and adds a problem for each column that is missing or of the wrong type. */
@@ -41,14 +43,16 @@ record Roles(List<String> labels, String weight, String offset, boolean isExposu
         List<String> several = configuration.value(Keys.DATA_LABEL_COLUMNS);
         boolean isExposure = configuration.value(Keys.DATA_EXPOSURE_COLUMN).isPresent();
         Key<Optional<String>> offsetKey = isExposure ? Keys.DATA_EXPOSURE_COLUMN : Keys.DATA_OFFSET_COLUMN;
-        Roles roles = new Roles(
+        boolean isCurrentRegression = configuration.behaviour().isAtLeast(Behaviour.V3) && !configuration.value(Keys.MODEL_LOSS).isOfClasses();
+Roles roles = new Roles(
                 (several.isEmpty() ? Stream.of(configuration.value(Keys.DATA_LABEL_COLUMN)) : several.stream())
                         .map(ComposedText::of)
                         .toList(),
                 ComposedText.of(configuration.value(Keys.DATA_WEIGHT_COLUMN).orElse("")),
                 ComposedText.of(configuration.value(offsetKey).orElse("")),
                 isExposure,
-                configuration.behaviour().isAtLeast(Behaviour.V2));
+                configuration.behaviour().isAtLeast(Behaviour.V2), isCurrentRegression && configuration.value(Keys.DATA_OFFSET_COLUMN).isPresent() && Losses.of(configuration).link() == Link.IDENTITY,
+isCurrentRegression && Losses.of(configuration).isRobust());
         for (String label : roles.labels) {
             type(schema, several.isEmpty() ? Keys.DATA_LABEL_COLUMN : Keys.DATA_LABEL_COLUMNS, label, problems)
                     .ifPresent(type -> checkLabel(label, type, several.size() > 1, problems));

@@ -46,8 +46,7 @@ record RowHash(long key, SelectedColumns columns, boolean numbered, List<Integer
         return numbered
                 ? RandomStreams.absorb(
                         hash,
-                        row.getInt(SelectedColumns.FIRST_FEATURE
-                                + columns.features().size()))
+                        row.getInt(row.numFields() - 1))
                 : hash;
     }
 

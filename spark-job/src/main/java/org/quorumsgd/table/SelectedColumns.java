@@ -86,7 +86,7 @@ record SelectedColumns(Roles roles, boolean labelIsText, String split, List<Feat
     /** The largest number of dense features. */
     static final int MOST_DENSE = 4096;
 
-    /** Places in a row of {@link #select}; features follow. */
+    /** Places in a row of {@link #select}; features follow, and then an exact offset as a double. */
     static final int LABEL = 0;
 
     static final int WEIGHT = 1;
@@ -270,7 +270,10 @@ record SelectedColumns(Roles roles, boolean labelIsText, String split, List<Feat
         for (Feature feature : features) {
             columns.add(column(table.schema(), feature));
         }
-        List<Column> named = new ArrayList<>();
+        if (roles.subtractsOffset()) {
+columns.add(number(table.schema(), roles.offset(), "double"));
+}
+List<Column> named = new ArrayList<>();
         for (int i = 0; i < columns.size(); i++) {
             named.add(columns.get(i).as("c" + i));
         }
@@ -348,7 +351,7 @@ record SelectedColumns(Roles roles, boolean labelIsText, String split, List<Feat
         return type.typeName().equals("vector");
     }
 
-    private static Column number(StructType schema, String name, String type) {
+    static Column number(StructType schema, String name, String type) {
         DataType found = schema.apply(name).dataType();
         if (found instanceof StringType) {
             return NUMBER_IN_TEXT.apply(quoted(name), lit(name)).cast(type);

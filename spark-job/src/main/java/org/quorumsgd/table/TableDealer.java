@@ -64,7 +64,7 @@ record TableDealer(Broadcast<RecordCoder> coder, RowHash hash, RowSplit split, b
                         (piece, rows) -> List.of(AgentPart.write(
                                         rows,
                                         numbers,
-                                        coder.value().labelScaling(),
+                                        coder.value().labelScaling(pieces),
                                         length,
                                         files,
                                         directory,

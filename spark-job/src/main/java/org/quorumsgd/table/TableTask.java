@@ -40,7 +40,7 @@ record TableTask(Configuration configuration, SelectedColumns columns, TableScan
         if (!isOfClasses()) {
             List<Label> labels =
                     columns.labels().stream().map(name -> new Label(name, 0, 1)).toList();
-            return new Regression(Losses.of(configuration), labels, weight, List.of());
+            return new Regression(Losses.of(configuration), labels, weight, List.of(), columns.roles().subtractsOffset());
         }
         for (Key<?> key : List.of(Keys.SELECTION_THRESHOLD, Keys.SELECTION_THRESHOLD_METRIC)) {
             if (scan.labels().size() != 2 && !configuration.value(key).equals(key.defaultValue())) {

@@ -326,4 +326,21 @@ final class ObjectivesTest {
         assertThat(refused.err()).singleElement().asString().contains(line);
         assertThat(directory.resolve("refused")).doesNotExist();
     }
+
+@Test
+void aLargeOffsetKeepsItsDigitsInTheRunsOwnTestRows() throws IOException {
+List<String> lines = new ArrayList<>(List.of("x,w,start,y"));
+for (long row = 0; row < 500; row++) {
+long start = 1_000_000_000 + 1_000_003 * row;
+lines.add(row % 7 + ",1," + start + "," + (start + row % 7));
+}
+Path rows = Files.write(directory.resolve("trips.csv"), lines);
+train("trips", "model.loss = huber, data { label-column = y, offset-column = start, split-column = null, path = \"" + rows + "\" }");
+Path report = directory.resolve("trips.json");
+
+InProcess scored = InProcess.run("score", directory.resolve("trips").toString(), "--to=" + directory.resolve("arrivals"), "--report=" + report);
+
+assertThat(scored.exitCode()).as("%s", scored).isZero();
+assertThat(json(Files.readString(report)).at("/metrics/rmse").asDouble(9)).isLessThan(0.2);
+}
 }

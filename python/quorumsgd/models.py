@@ -87,8 +87,13 @@ class QuorumClassificationModel(_Model, ClassifierStage):
         return [row[0] for row in self._describe("classes").collect()]
 
     @property
+    def positive_class(self) -> Any:
+        """The label that the decision threshold, precision and recall refer to; None unless there are two classes."""
+        return next((row[0] for row in self._describe("positive").collect()), None)
+
+    @property
     def decision_threshold(self) -> float | None:
-        """The probability from which on the second of two classes is predicted, if the fit has set one."""
+        """The probability from which on the positive class is predicted, if the fit has set one."""
         threshold = self._json("preparation.json").get("threshold")
         return None if threshold is None else float(threshold)
 

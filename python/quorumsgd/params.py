@@ -100,6 +100,8 @@ def _converted(param: Param[Any], value: Any) -> Any:
     try:
         if convert is TypeConverters.toString and hasattr(value, "__fspath__"):
             return str(value)
+        if param.name == "data.positive-class":  # a label of any type
+            return str(value)
         if isinstance(value, bool) and convert in (TypeConverters.toInt, TypeConverters.toFloat):
             raise TypeError
         if convert is TypeConverters.toFloat and isinstance(value, numbers.Real):

@@ -9,6 +9,7 @@ import numpy as np
 import pandas as pd
 import pytest
 from pyspark.ml.linalg import Vectors
+from sklearn.metrics import average_precision_score, f1_score
 from test_torch_commands import quorum
 
 from quorumsgd import QuorumClassifier, QuorumRegressor, QuorumTorch, TrainingError
@@ -130,3 +131,24 @@ def test_an_offset_of_decades_in_seconds_keeps_its_digits(rows, loss, tmp_path, 
     )
     unknown = rows.limit(2).selectExpr("x", "if(id = 0, double('inf'), null) start")
     assert assert_served_alike(model, unknown, tmp_path / "unknown", monkeypatch).prediction.isna().all()
+
+
+def test_the_threshold_finds_the_rarer_class_and_a_warm_start_keeps_it(rows, capsys):
+    labelled = rows.selectExpr("x", "if(claims > 4, 'fraud', 'ok') label", "id % 3 = 0 held")
+    estimator = QuorumClassifier(features_col=["x"], validation_indicator_col="held", **SMALL)
+    model = estimator.setParams(selection_threshold_metric="f1").fit(labelled)
+    assert (model.classes, model.positive_class) == (["fraud", "ok"], "fraud")
+    assert "Positive class: fraud" in capsys.readouterr().err
+    held = model.transform(labelled.where("held")).toPandas()
+    actual, scores = held.label == "fraud", [each[0] for each in held.probability]
+    best = max(f1_score(actual, np.array(scores) >= each) for each in np.array(scores)[actual])
+    assert (model.metrics["f1"], f1_score(actual, held.prediction == "fraud")) == pytest.approx((best, best))
+    assert model.metrics["average_precision"] == pytest.approx(average_precision_score(actual, scores), abs=1e-3)
+
+    mostly_fraud = labelled.where("label = 'fraud' or x < -2")
+    assert estimator.setParams(initial_model=model, epochs=1).fit(mostly_fraud).positive_class == "fraud"
+
+
+def test_the_positive_class_is_named_in_the_type_of_the_label(rows):
+    estimator = QuorumClassifier(features_col=["x"], positive_class=False, **SMALL)
+    assert estimator.fit(rows.selectExpr("x", "x > 0 label")).positive_class is False

@@ -104,7 +104,7 @@ public final class Scores implements Serializable {
         return sums instanceof NumberSums numbers ? numbers.mean(figure) : Double.NaN;
     }
 
-    /** Returns the area under the ROC curve of the second of two classes, or NaN without examples of both. */
+    /** Returns the area under the ROC curve of the positive one of two classes, or NaN without examples of both. */
     public double areaUnderCurve() {
         return sums instanceof ClassSums classes ? classes.ranking().areaUnderCurve() : Double.NaN;
     }

@@ -37,10 +37,10 @@ final class ClassReport implements ReportSums {
     /** Counts by actual * classes + predicted; sparse, because there may be thousands of classes. */
     private final TreeMap<Long, Long> cells = new TreeMap<>();
 
-    /** Of the probability of the second of two classes, or of every class. */
+    /** Of the probability of the positive one of two classes, or of every class. */
     private final Ranking ranking = new Ranking();
 
-    /** Of the probability of the second of two classes, or of the most probable class. */
+    /** Of the probability of the positive one of two classes, or of the most probable class. */
     private final CalibrationSums calibration = new CalibrationSums();
 
     /** @param known the evaluation of the same model on the whole split */
@@ -64,11 +64,13 @@ final class ClassReport implements ReportSums {
             if (predicted >= 0) {
                 double weight = weight(batch, example);
                 cells.merge((long) actual * classes + predicted, 1L, Long::sum);
-                int shown = classes == 2 ? 1 : predicted;
+                int shown = classes == 2 ? task.positive() : predicted;
                 calibration.add(
                         Ranking.keyOf(probabilities[shown]), probabilities[shown], shown == actual ? 1 : 0, weight);
-                for (int c = classes == 2 ? 1 : 0; c < classes; c++) {
-                    ranking.add(probabilities[c], c == actual ? 1 : 0, weight);
+                for (int c = 0; c < classes; c++) {
+if (classes > 2 || c == shown) {
+ranking.add(probabilities[c], c == actual ? 1 : 0, weight);
+}
                 }
             }
         }
@@ -125,7 +127,7 @@ final class ClassReport implements ReportSums {
                                 Math.sqrt(Math.max(0, bin.observed() * (1 - bin.observed())) / bin.count())))
                         .toList(),
                 List.of(),
-                importance);
+                importance, null, task.positiveClass());
     }
 
     /** Returns the curve from (0, 0) to (1, 1). It is empty unless both outcomes occur. */

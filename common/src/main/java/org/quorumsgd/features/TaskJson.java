@@ -22,6 +22,7 @@ final class TaskJson {
         if (task instanceof Classification classification) {
             root.putPOJO("classWeights", classification.classWeights());
             root.put("threshold", classification.threshold());
+root.put("positiveClass", classification.positiveClass());
         } else if (task instanceof Regression regression) {
             root.putPOJO("lossParameters", regression.ofLabel().parameters());
             root.putPOJO("quantileShifts", regression.shifts());
@@ -49,7 +50,7 @@ root.putArray("furtherLabels");
                     numbers(root.path("classWeights")),
                     root.hasNonNull("threshold")
                             ? (Double) root.get("threshold").asDouble()
-                            : null);
+                            : null, root.path("positiveClass").textValue());
         }
         boolean inFloats = root.required("format").asInt() < 3;
         List<Label> labels = new ArrayList<>();

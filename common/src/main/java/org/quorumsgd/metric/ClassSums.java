@@ -16,12 +16,20 @@ public final class ClassSums implements MetricSums {
     private final double[] predicted;
     private final double[] right;
 
-    /** Of the second of two classes; it stays empty with more. */
+    /** Of the positive one of two classes; it stays empty with more. */
     private final Ranking ranking = new Ranking();
 
-    private double logLoss;
+    private final int positive;
+private double logLoss;
 
-    public ClassSums(int classes) {
+    /** Makes sums whose positive class is the second. */
+public ClassSums(int classes) {
+this(classes, 1);
+}
+
+/** @param positive the index of the positive one of two classes */
+public ClassSums(int classes, int positive) {
+this.positive = positive;
         actual = new double[classes];
         predicted = new double[classes];
         right = new double[classes];
@@ -31,10 +39,10 @@ public final class ClassSums implements MetricSums {
      * Adds a row.
      *
      * @param prediction the predicted class, or -1 if there is none
-     * @param second the probability of the second class
+     * @param probability the probability of the positive class
      * @param loss -ln of the probability of the row's class
      */
-    public void add(int label, int prediction, float second, double loss, double weight) {
+    public void add(int label, int prediction, float probability, double loss, double weight) {
         actual[label] += weight;
         if (prediction >= 0) {
             predicted[prediction] += weight;
@@ -42,13 +50,13 @@ public final class ClassSums implements MetricSums {
         right[label] += prediction == label ? weight : 0;
         logLoss += weight * loss;
         if (actual.length == 2) {
-            ranking.add(second, label, weight);
+            ranking.add(probability, label == positive ? 1 : 0, weight);
         }
     }
 
     @Override
     public ClassSums empty() {
-        return new ClassSums(actual.length);
+        return new ClassSums(actual.length, positive);
     }
 
     @Override
@@ -88,12 +96,12 @@ public final class ClassSums implements MetricSums {
         return metrics;
     }
 
-    /** Returns the metrics of the decision for the second class. Precision is 0 if that class is never predicted. */
+    /** Returns the metrics of the decision for the positive class. Precision is 0 if that class is never predicted. */
     public List<Metric> decisionMetrics() {
         return List.of(
-                Metric.score("precision", predicted[1] == 0 ? 0 : right[1] / predicted[1]),
-                Metric.score("recall", right[1] / actual[1]),
-                Metric.score("F1", f1(1)));
+                Metric.score("precision", predicted[positive] == 0 ? 0 : right[positive] / predicted[positive]),
+                Metric.score("recall", right[positive] / actual[positive]),
+                Metric.score("F1", f1(positive)));
     }
 
     private double f1(int c) {

@@ -19,11 +19,12 @@ import org.quorumsgd.config.InvalidInputException;
  * @param metrics the first decides whether the model {@link #beatsConstant}
  * @param classes the names of the classes; empty for regression
  * @param confusion the cells of the confusion matrix that are not 0, the largest first; with many classes only the largest
- * @param roc the ROC curve of the second of two classes, or of all classes pooled one against the rest; empty for regression
+ * @param roc the ROC curve of the positive one of two classes, or of all classes pooled one against the rest; empty for regression
  * @param calibration bins with about equally many examples, by rising prediction
  * @param residuals the histogram of actual minus predicted numbers, whose outer bins hold all beyond them; empty for classification
  * @param importance the permutation importance of a table's columns, or null
  * @param overTime the loss in successive periods; null without a time column
+ * @param positiveClass the positive one of two classes; if null, it is the second
  */
 public record EvaluationReport(
         int version,
@@ -38,7 +39,7 @@ public record EvaluationReport(
         @JsonProperty @Nullable Importance importance,
 
         @JsonProperty @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
-        OverTime overTime) {
+        OverTime overTime, @JsonProperty @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String positiveClass) {
     public static final String FILE = "evaluation.json";
 
     /** The format that this version writes. */
@@ -63,7 +64,7 @@ public record EvaluationReport(
     /**
      * Examples with similar predictions.
      *
-     * @param predicted the mean predicted number, probability of the second of two classes, or probability of the most probable class
+     * @param predicted the mean predicted number, probability of the positive one of two classes, or probability of the most probable class
      * @param observed the mean actual number, or how often that class was the true one
      * @param deviation the standard deviation of the residuals for numbers; the standard error of the frequency for classes
      */
@@ -111,7 +112,12 @@ public record EvaluationReport(
         this(version, split, examples, metrics, classes, confusion, roc, calibration, residuals, importance, null);
     }
 
-    public EvaluationReport {
+    /** Makes a report that names no positive class. */
+public EvaluationReport(int version, String split, long examples, List<Metric> metrics, List<String> classes, List<Cell> confusion, List<RocPoint> roc, List<CalibrationBin> calibration, List<ResidualBin> residuals, @Nullable Importance importance, @Nullable OverTime overTime) {
+this(version, split, examples, metrics, classes, confusion, roc, calibration, residuals, importance, overTime, null);
+}
+
+public EvaluationReport {
         if (metrics.isEmpty()) {
             throw new IllegalArgumentException("no metrics");
         }
@@ -126,7 +132,7 @@ public record EvaluationReport(
     /** Returns the report with the loss over time. */
     public EvaluationReport with(OverTime loss) {
         return new EvaluationReport(
-                version, split, examples, metrics, classes, confusion, roc, calibration, residuals, importance, loss);
+                version, split, examples, metrics, classes, confusion, roc, calibration, residuals, importance, loss, positiveClass);
     }
 
     /** Returns whether the first metric is better than its baseline, or null if the examples all have the same label. */

@@ -8,20 +8,22 @@ import org.quorumsgd.agent.EvaluationSums;
 import org.quorumsgd.metric.ClassSums;
 import org.quorumsgd.metric.Metric;
 import org.quorumsgd.metric.MetricSums;
+import java.util.Optional;
 
 /**
  * The prediction of one class among several.
  *
  * @param classes the label's values in the order of the network's outputs
  * @param classWeights multiply the rows' weights in the loss, but not in the metrics; empty for none
- * @param threshold the probability from which on the second of two classes is predicted; null predicts the most probable class
+ * @param threshold the probability from which on the positive class is predicted; null predicts the most probable class
+ * @param positiveClass the one of two classes that was named or chosen; without one, the second is positive
  */
 public record Classification(
         String label,
         List<String> classes,
         String weightColumn,
         List<Double> classWeights,
-        @Nullable Double threshold) implements Task {
+        @Nullable Double threshold, @Nullable String positiveClass) implements Task {
     public Classification {
         classes = List.copyOf(classes);
         classWeights = List.copyOf(classWeights);
@@ -29,12 +31,22 @@ public record Classification(
 
     /** Returns the task without weights and without a threshold. */
     public static Classification of(String label, List<String> classes) {
-        return new Classification(label, classes, "", List.of(), null);
+        return new Classification(label, classes, "", List.of(), null, null);
     }
 
     public Classification withThreshold(double probability) {
-        return new Classification(label, classes, weightColumn, classWeights, probability);
-    }
+        return new Classification(label, classes, weightColumn, classWeights, probability, positiveClass);
+}
+
+/** Returns the one of two classes that is positive by convention: true, yes, or 1 if it is the second, unlike in 1 and 2. */
+public static Optional<String> conventional(List<String> classes) {
+return classes.get(1).equals("1") ? Optional.of("1") : classes.stream().filter(name -> name.matches("(?i)true|yes")).findFirst();
+}
+
+/** Returns the index of the positive one of two classes. */
+public int positive() {
+return positiveClass != null && positiveClass.equals(classes.get(0)) ? 0 : 1;
+}
 
     @Override
     public NetworkLoss loss() {
@@ -64,12 +76,12 @@ public record Classification(
     /** Returns the index of the class that one example's probabilities predict, or -1 if one of them is NaN. */
     public int predict(float[] probabilities) {
         int best = EvaluationSums.mostProbable(probabilities);
-        return threshold == null || best < 0 ? best : probabilities[1] >= threshold.floatValue() ? 1 : 0;
+        return threshold == null || best < 0 ? best : probabilities[positive()] >= threshold.floatValue() ? positive() : 1 - positive();
     }
 
     @Override
     public ClassSums emptySums() {
-        return new ClassSums(classes.size());
+        return new ClassSums(classes.size(), positive());
     }
 
     @Override
@@ -83,7 +95,7 @@ public record Classification(
             double loss = EvaluationSums.logLoss(probabilities, actual);
             lossSum += targets.weight(example) * loss;
             errors += predicted == actual ? 0 : 1;
-            ((ClassSums) sums).add(actual, predicted, probabilities[1], loss, rowWeight(targets, example));
+            ((ClassSums) sums).add(actual, predicted, probabilities[positive()], loss, rowWeight(targets, example));
         }
         return new EvaluationSums(lossSum, errors, targets.values().length);
     }
@@ -118,7 +130,7 @@ public record Classification(
         int predicted = predict(probabilities);
         for (int c = 0; c < frequencies.length; c++) {
             if (frequencies[c] > 0) {
-                sums.add(c, predicted, probabilities[1], -StrictMath.log(frequencies[c]), frequencies[c]);
+                sums.add(c, predicted, probabilities[positive()], -StrictMath.log(frequencies[c]), frequencies[c]);
             }
         }
         return sums;

@@ -103,9 +103,9 @@ const DeliveredModel = (() => {
         el('td', {class: 'text'}, classes[cell.actual]), el('td', {class: 'text'}, classes[cell.predicted]), el('td', null, count(cell.count)))))));
   }
 
-  function roc({classes, roc: curve}) {
+  function roc({classes, positive_class: positive, roc: curve}) {
     if (!curve.length) return null;
-    return figure('roc', 'ROC curve', classes.length === 2 ? `positive class: ${classes[1]}` : 'each class against the rest, pooled',
+    return figure('roc', 'ROC curve', classes.length === 2 ? `positive class: ${positive ?? classes[1]}` : 'each class against the rest, pooled',
       plot('false positive rate', [0, 1], 'true positive rate', [0, 1], (x, y) => {
         const points = curve.map(point => [x(point.false_positive_rate), y(point.true_positive_rate)]);
         return [svg('path', {class: 'band', d: path([...points, [x(1), y(0)]])}), diagonal(x, y, [0, 1]), svg('path', {class: 'curve', d: path(points)}),
@@ -114,7 +114,7 @@ const DeliveredModel = (() => {
       }));
   }
 
-  function calibration({classes, calibration: all}) {
+  function calibration({classes, positive_class: positive, calibration: all}) {
     const bins = all.filter(bin => [bin.predicted, bin.observed, bin.deviation].every(Number.isFinite));
     if (!bins.length) return null;
     const ends = bins.flatMap(bin => [bin.predicted, bin.observed - bin.deviation, bin.observed + bin.deviation]);
@@ -122,7 +122,7 @@ const DeliveredModel = (() => {
     const range = classes.length ? [low > 0.5 ? 0.5 : 0, high < 0.5 ? 1.1 * high : 1] : [low - (high - low) / 20, high + (high - low) / 20];
     const inside = value => Math.max(range[0], Math.min(range[1], value));
     const [title, note, xLabel, yLabel] = !classes.length ? ['Actual against predicted', 'mean ± SD', 'predicted', 'actual']
-      : classes.length === 2 ? ['Calibration', `probability of ${classes[1]}`, 'predicted probability', 'observed frequency']
+      : classes.length === 2 ? ['Calibration', `probability of ${positive ?? classes[1]}`, 'predicted probability', 'observed frequency']
         : ['Calibration', 'of the most probable class', 'predicted probability', 'observed accuracy'];
     return figure('calibration', title, note, plot(xLabel, range, yLabel, range, (x, y) => {
       const edge = sign => bins.map(bin => [x(bin.predicted), y(inside(bin.observed + sign * bin.deviation))]);

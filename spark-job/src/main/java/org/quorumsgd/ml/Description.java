@@ -30,7 +30,7 @@ final class Description {
         return Stream.concat(Stream.of(inherited), Stream.of(param)).toArray(Param<?>[]::new);
     }
 
-    /** Returns the table that the parameter asks for, if it is set: {@code features}, {@code classes}, {@code files} or {@code file:NAME}. */
+    /** Returns the table that the parameter asks for, if it is set: {@code features}, {@code classes}, {@code positive}, {@code files} or {@code file:NAME}. */
     static Optional<Dataset<Row>> of(Params model, TrainedRun run, SparkSession session) {
         return KeyParams.text(model, PARAM).map(part -> switch (part) {
             case "features" ->
@@ -42,7 +42,10 @@ final class Description {
                                         .map(label -> RowFactory.create(label))
                                         .toList(),
                         new StructType().add(ClassLabels.field("label", run.labelType())));
-            default ->
+            case "positive" -> session.createDataFrame(
+((QuorumClassificationModel) model).positiveClass().stream().map(label -> RowFactory.create(label)).toList(),
+new StructType().add(ClassLabels.field("label", run.labelType())));
+default ->
                 session.createDataFrame(
                         run.files().entrySet().stream()
                                 .filter(file -> part.equals("files") || part.equals(FILE + file.getKey()))

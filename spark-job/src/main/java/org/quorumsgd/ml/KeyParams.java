@@ -150,13 +150,13 @@ final class KeyParams {
     static List<String> assignments(Params stage) {
         return EstimatorKeys.all().stream()
                 .flatMap(key -> value(stage, key.name())
-                        .map(value -> key.name() + "=" + (namesColumn(key) ? quoted(written(value)) : written(value)))
+                        .map(value -> key.name() + "=" + (namesData(key) ? quoted(written(value)) : written(value)))
                         .stream())
                 .toList();
     }
 
-    private static boolean namesColumn(Key<?> key) {
-        return key.name().endsWith("-column");
+    private static boolean namesData(Key<?> key) {
+        return key.name().endsWith("-column") || key.equals(Keys.DATA_POSITIVE_CLASS);
     }
 
     /** Writes a value as {@code --set} reads it. */

@@ -77,23 +77,24 @@ final class OnnxServing {
 
     /** @param output the probabilities [batch, classes], or the numbers [batch, outputs] in the unit of the training targets */
     private void outputs(String output) {
-        if (preprocessing.task() instanceof Regression task) {
+        if (preprocessing.task() instanceof Regression regression) {
             Column last = preprocessing.columns().get(preprocessing.columns().size() - 1);
-String labels = OnnxModel.withBase(graph, OnnxModel.labels(graph, output, task), preprocessing, () -> graph.apply("Unsqueeze", schema.input(last), graph.whole(1)));
-            for (Regression.Output column : task.outputs()) {
+String labels = OnnxModel.withBase(graph, OnnxModel.labels(graph, output, regression), preprocessing, () -> graph.apply("Unsqueeze", schema.input(last), graph.whole(1)));
+            for (Regression.Output column : regression.outputs()) {
                 flat(graph.columns(labels, LongStream.of(column.output())));
                 graph.output(ServingSchema.PREDICTION + column.suffix(), DOUBLE);
             }
             return;
         }
         List<String> classes = preprocessing.classes();
-        Double threshold = ((Classification) preprocessing.task()).threshold();
+        Classification task = (Classification) preprocessing.task();
+Double threshold = task.threshold();
         String best = threshold == null
                 ? graph.node("ArgMax", List.of(output), integer("axis", 1), integer("keepdims", 0))
                 : graph.cast(
                         graph.apply(
-                                "GreaterOrEqual",
-                                flat(graph.columns(output, LongStream.of(1))),
+                                task.positive() == 1 ? "GreaterOrEqual" : "Less",
+                                flat(graph.columns(output, LongStream.of(task.positive()))),
                                 graph.floats(threshold)),
                         INT64);
         String label = graph.apply("Gather", labels(classes), best);

@@ -16,6 +16,7 @@ import org.quorumsgd.task.Losses;
 import org.quorumsgd.task.NetworkLoss;
 import org.quorumsgd.task.Regression;
 import org.quorumsgd.task.Task;
+import java.util.Optional;
 
 /** What a configuration asks a model to predict for a scanned table. Under the first behaviour version, only training is weighted. */
 record TableTask(Configuration configuration, SelectedColumns columns, TableScan scan, boolean timed) {
@@ -36,6 +37,11 @@ record TableTask(Configuration configuration, SelectedColumns columns, TableScan
 
     /** Returns the task, with its labels not scaled yet. */
     Task task() {
+return task(Optional.empty());
+}
+
+/** Does the same for a run that may continue an earlier task, whose positive class it keeps. */
+Task task(Optional<Task> earlier) {
         String weight = isCurrent() ? columns.weight() : "";
         if (!isOfClasses()) {
             List<Label> labels =
@@ -53,7 +59,7 @@ record TableTask(Configuration configuration, SelectedColumns columns, TableScan
                 scan.labels(),
                 weight,
                 isCurrent() ? classWeights() : List.of(),
-                configuration.value(Keys.SELECTION_THRESHOLD).orElse(null));
+                configuration.value(Keys.SELECTION_THRESHOLD).orElse(null), PositiveClass.of(configuration, scan.labels(), scan::rows, earlier).orElse(null));
     }
 
     /** Returns the loss that agents train by. */

@@ -61,7 +61,8 @@ final class ObjectivesTest {
         CASES.put(
                 "exposure",
                 "model.loss = tweedie, model.tweedie-power = 1.2, data { label-column = count, exposure-column = years }");
-        CASES.put("offset", "model.loss = squared, data { label-column = count, offset-column = base }");
+        CASES.put("positive", "data { label-column = kind, positive-class = no }, selection.threshold = 0.9");
+CASES.put("offset", "model.loss = squared, data { label-column = count, offset-column = base }");
         CASES.put("margin", "model.loss = logistic, data { label-column = share, offset-column = base }");
         CASES.put("labels", "model.loss = quantile, model.quantiles = [0.025, 0.975], data.label-columns = [y, far]");
         CASES.put(
@@ -177,7 +178,8 @@ final class ObjectivesTest {
                 assertThat(rows)
                         .anyMatch(row -> row.get("prediction").asText().equals("yes")
                                 != row.at("/probability/1").asDouble() > 0.5);
-            default -> {}
+            case "positive" -> assertThat(rows).allMatch(row -> row.get("prediction").asText().equals("no") == (row.at("/probability/0").asDouble() >= 0.9));
+default -> {}
         }
     }
 
@@ -316,7 +318,8 @@ final class ObjectivesTest {
                 "model.loss = squared, data.label-columns = [y, kind] | Invalid type of label kind: string (expected a number or a boolean",
                 "data.label-columns = [y, far] | Invalid model.loss: cross-entropy (expected a loss of numbers with several labels",
                 "model.loss = quantile, model.quantiles = [0.9, 0.1] | Invalid model.quantiles: [0.9, 0.1] (expected at least one level, in rising order",
-                "data.label-column = count, selection.threshold = 0.3 | (expected 2 with selection.threshold)",
+                "data { label-column = kind, positive-class = maybe } | Invalid data.positive-class: maybe (expected no or yes)",
+"data.label-column = count, selection.threshold = 0.3 | (expected 2 with selection.threshold)",
                 "data.label-column = kind, selection.metric = rmse | Invalid selection.metric: rmse (expected a metric of this label and loss"
             })
     void whatDoesNotFitTheObjectiveIsOneLine(String settings, String line) throws IOException {

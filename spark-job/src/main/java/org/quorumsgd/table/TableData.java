@@ -132,8 +132,8 @@ public final class TableData {
         // A network from a file has a fixed number of inputs, so there is no room for categories that have left the
         // table.
         boolean fixed = configuration.value(Keys.MODEL_PRESET) == ModelPreset.FILE;
-        return new TableData(
-                configuration, source, fit(configuration, source, fixed ? List.of() : from.columns()), from);
+        Preprocessing fitted = fit(configuration, source, fixed ? List.of() : from.columns());
+        return new TableData(configuration, source, fitted.with(task().task(Optional.of(from.task()))), from);
     }
 
     /** Returns the same table without anything of an earlier model. */

@@ -7,7 +7,7 @@ import importlib
 from typing import TYPE_CHECKING, Any
 
 from quorumsgd import jars
-from quorumsgd.errors import CancelledError, InvalidInputError, TrainingError
+from quorumsgd.errors import CancelledError, InvalidInputError, QuorumWarning, TrainingError
 
 if TYPE_CHECKING:
     from quorumsgd.estimators import QuorumClassifier, QuorumRegressor
@@ -23,6 +23,7 @@ __all__ = [
     "QuorumRegressor",
     "QuorumTorch",
     "QuorumTorchModel",
+    "QuorumWarning",
     "TrainingError",
     "jars",
 ]

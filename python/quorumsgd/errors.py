@@ -23,6 +23,10 @@ class CancelledError(TrainingError):
     """The Spark jobs of a fit were cancelled."""
 
 
+class QuorumWarning(UserWarning):
+    """A fit goes on, but a setting, the data or the result is probably not what was meant."""
+
+
 # py4j writes "CLASS: MESSAGE", and Spark Connect "(CLASS) MESSAGE". Further problems follow on lines of their own.
 _INVALID = re.compile(r"org\.quorumsgd\.config\.InvalidInputException[:)] (.*(?:\n(?:Invalid|Unknown|Missing) .*)*)")
 _OUTPUT_COLUMN = re.compile(r"Invalid output column: .*")

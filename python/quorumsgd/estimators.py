@@ -13,6 +13,7 @@ from pyspark.sql import DataFrame
 
 from quorumsgd import jars, tracking
 from quorumsgd.errors import InvalidInputError, ParameterError, one_line
+from quorumsgd.fit_warnings import FitWarnings
 from quorumsgd.models import QuorumClassificationModel, QuorumRegressionModel, _Model
 from quorumsgd.params import KeyParams, declare, keyword, with_keywords
 from quorumsgd.progress import follow
@@ -142,15 +143,17 @@ class _Estimator(KeyParams, Stage, JavaEstimator[M], HasWeightCol, HasValidation
         logs = tracking.is_wanted() and self.getOrDefault("output.mlflow")
         if logs:
             fitted.option("output.mlflow", False)  # Python logs the run, so the JVM must not.
+        warnings, remote = FitWarnings(), is_connect(dataset.sparkSession)
         with one_line():
-            model = fitted._fit_remotely(dataset) if is_connect(dataset.sparkSession) else fitted._fit_locally(dataset)
+            model = fitted._fit_remotely(dataset) if remote else fitted._fit_locally(dataset, warnings)
+        warnings.complete(model)
         if logs:
             tracking.log_fit(model.run_file)
         return model
 
-    def _fit_locally(self, dataset: DataFrame) -> M:
+    def _fit_locally(self, dataset: DataFrame, warnings: FitWarnings) -> M:
         jvm: Any = dataset.sparkSession._jvm
-        fitted = follow(lambda: jvm.org.quorumsgd.ml.BackgroundFit(self._to_java(), dataset._jdf), self.progress)
+        fitted = follow(lambda: jvm.org.quorumsgd.ml.BackgroundFit(self._to_java(), dataset._jdf), warnings.issue, self.progress)
         model = self._create_model(fitted)
         model._transfer_params_from_java()
         return model

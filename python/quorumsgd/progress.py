@@ -17,6 +17,7 @@ from quorumsgd import interrupts
 _POLL_SECONDS = 0.02
 _DRAW_SECONDS = 0.2
 _BAR_WIDTH = 20
+_WARNING = "Warning: "
 
 
 class Progress(NamedTuple):
@@ -62,6 +63,11 @@ class ProgressBar:
         if not self._silent:
             print("\r" + line.ljust(self._width) if self._width else line, file=sys.stderr, flush=True)
 
+    def clear(self) -> None:
+        """Frees the line of the bar until it is drawn again."""
+        if self._width:
+            sys.stderr.write("\r" + " " * self._width + "\r")
+
     def draw(self, progress: Progress, finished: bool = False) -> None:
         if not self.shown:
             return
@@ -95,24 +101,28 @@ def _in_notebook() -> bool:
     return ipython is not None and hasattr(ipython.get_ipython(), "kernel")
 
 
-def follow(start: Callable[[], Any], show: bool | None = None) -> Any:
+def follow(start: Callable[[], Any], warn: Callable[[str], None], show: bool | None = None) -> Any:
     """Starts an org.quorumsgd.ml.BackgroundFit, shows its progress and returns its model. Ctrl-C stops the fit."""
     bar = ProgressBar(show)
     with ExitStack() as ending:
         with interrupts.postponed():
             fit = start()
             ending.callback(_end, fit, bar)
-        _wait(fit, bar)
+        _wait(fit, bar, warn)
     return fit.model()
 
 
-def _wait(fit: Any, bar: ProgressBar) -> None:
+def _wait(fit: Any, bar: ProgressBar, warn: Callable[[str], None]) -> None:
     next_draw = 0.0
     while True:
         with interrupts.postponed():
             done = fit.isDone()
             while note := fit.nextNote():
-                bar.note(note)
+                if note.startswith(_WARNING):
+                    bar.clear()
+                    warn(note.removeprefix(_WARNING))
+                else:
+                    bar.note(note)
             if done:
                 return
             if bar.shown and time.monotonic() >= next_draw:
@@ -125,7 +135,7 @@ def _end(fit: Any, bar: ProgressBar) -> None:
     """Stops the fit if it is still running, and completes the progress bar."""
     with interrupts.postponed():
         fit.cancel()
-    _wait(fit, ProgressBar(show=False))
+    _wait(fit, ProgressBar(show=False), lambda _: None)
     if bar.shown:
         with interrupts.postponed():
             bar.draw(_progress(fit), finished=True)

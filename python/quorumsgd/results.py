@@ -64,6 +64,11 @@ class RunResults(ABC):
         return dict(self._json("manifest.json")["configuration"])
 
     @property
+    def warnings(self) -> list[str]:
+        """What the run has warned of."""
+        return (self.run_file("warnings.txt") or b"").decode().splitlines()
+
+    @property
     def history(self) -> pd.DataFrame:
         """A pandas DataFrame with one row per logged round: epoch, train_loss, validation_loss and more."""
         import pandas as pd

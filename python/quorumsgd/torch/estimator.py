@@ -16,6 +16,7 @@ from pyspark.sql import DataFrame
 from quorumsgd import tracking
 from quorumsgd._keys import KEYS
 from quorumsgd.errors import ParameterError
+from quorumsgd.fit_warnings import FitWarnings
 from quorumsgd.params import declare, with_aliases
 from quorumsgd.progress import follow
 from quorumsgd.torch import live_classes, pickling
@@ -158,10 +159,12 @@ class QuorumTorch(TorchStage, Estimator[QuorumTorchModel], HasInputCols, HasLabe
             keys["output.mlflow"] = False  # Python logs the run, so the JVM must not.
         settings = "\n".join(f"{key} = {json.dumps(value)}" for key, value in keys.items())
         code = self._pickled_functions()
+        warnings = FitWarnings()
         with calling(dataset) as package:
             arguments = self.uid, self._given("resume"), self._given("validationIndicatorCol")
             fit = package.PythonFit(dataset._jdf, code, settings, *arguments)
-            fitted = QuorumTorchModel(follow(fit.start, self.progress))
+            fitted = QuorumTorchModel(follow(fit.start, warnings.issue, self.progress))
+        warnings.complete(fitted)
         for resumption in json.loads(fitted._required_file("manifest.json")).get("resumptions", [])[-1:]:
             print(f"The run {self._given('resume')} was resumed after round {resumption['after_round']}.")
         if logs:

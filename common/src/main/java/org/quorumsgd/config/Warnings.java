@@ -17,7 +17,8 @@ final class Warnings {
             warnings.add("model.backend = dl4j has no effect with model.preset = table, which plain Java computes");
         }
         Keys.all().forEach(key -> unused(configuration, key).ifPresent(warnings::add));
-        return List.copyOf(warnings);
+        warnings.addAll(IdleSettings.of(configuration));
+return List.copyOf(warnings);
     }
 
     /** A coordinate is told about once in 1 / share rounds. Meanwhile pulls take back what is not told, and outer momentum goes on unchecked. */

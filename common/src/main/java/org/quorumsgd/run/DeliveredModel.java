@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param members the number of networks whose predictions it averages
  * @param stoppedEarly whether the run ended because its validation loss no longer fell
  * @param finalModel the directory in the run of a second model, which was trained on all rows and which no figure describes; null if there is none
+ * @param metric the {@code selection.metric} that took the place of the validation loss, or null
  */
 public record DeliveredModel(
         long round,
@@ -24,7 +25,7 @@ public record DeliveredModel(
         boolean stoppedEarly,
 
         @JsonProperty @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
-        String finalModel) {
+        String finalModel, @JsonProperty @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String metric) {
     /** The name of the run, in a run's directory, that repeats it on all rows. */
     public static final String FINAL = "final";
 
@@ -33,9 +34,14 @@ public record DeliveredModel(
         this(round, epoch, best, members, stoppedEarly, null);
     }
 
-    /** Returns the same for a run that ends with a final training on all rows. */
+    /** Describes a model of a run that selects by the loss. */
+public DeliveredModel(long round, double epoch, boolean best, int members, boolean stoppedEarly, @Nullable String finalModel) {
+this(round, epoch, best, members, stoppedEarly, finalModel, null);
+}
+
+/** Returns the same for a run that ends with a final training on all rows. */
     public DeliveredModel withFinalModel() {
-        return new DeliveredModel(round, epoch, best, members, stoppedEarly, FINAL);
+        return new DeliveredModel(round, epoch, best, members, stoppedEarly, FINAL, metric);
     }
 
     /** Returns whether this is anything but the single last model of a run of full length. */
@@ -46,7 +52,7 @@ public record DeliveredModel(
     /** Describes the model in a phrase, such as "epoch 12 (lowest validation loss), ensemble of 4". */
     public String text() {
         return "epoch " + epochText()
-                + (best ? " (lowest validation loss)" : " (the last)")
+                + (!best ? " (the last)" : metric == null ? " (lowest validation loss)" : " (best validation " + metric + ")")
                 + (members > 1 ? ", ensemble of " + members : "")
                 + (finalModel == null
                         ? ""

@@ -191,12 +191,14 @@ const DeliveredModel = (() => {
   function sentences({delivered, epochs}, evaluation) {
     const epoch = value => count(+value.toFixed(2));
     return [
-      delivered && (delivered.best ? `This is the model of epoch ${epoch(delivered.epoch)} of ${epoch(epochs)}, which had the lowest validation loss.`
+      delivered && (delivered.best ? `This is the model of epoch ${epoch(delivered.epoch)} of ${epoch(epochs)}, which had the ${delivered.metric ? `best validation ${delivered.metric}` : 'lowest validation loss'}.`
         : `This is the last model, that of epoch ${epoch(delivered.epoch)}.`),
       delivered?.members > 1 && `It is an ensemble that averages ${delivered.members} networks.`,
       evaluation && `It was evaluated on ${count(evaluation.examples)} ${evaluation.split} examples.`,
+      evaluation?.split === 'validation' && evaluation.metrics.some(metric => metric.name.endsWith('% coverage'))
+        && 'Quantiles are calibrated on the validation examples, so only test examples measure their coverage on new data.',
       delivered?.final_model && `All figures here describe this model. New data is scored by a second one, in ${delivered.final_model}/, which is trained on all rows for as many epochs.`,
-      delivered?.stopped_early && 'Training stopped early because the validation loss no longer fell.',
+      delivered?.stopped_early && `Training stopped early because the validation ${delivered.metric ? `${delivered.metric} no longer improved` : 'loss no longer fell'}.`,
     ].filter(Boolean).join(' ');
   }
 

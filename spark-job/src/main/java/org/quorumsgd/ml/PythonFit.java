@@ -116,7 +116,7 @@ public final class PythonFit {
     public BackgroundFit start() {
         return new BackgroundFit(rows.sparkSession().sparkContext(), () -> {
             BackgroundFit.announce(id);
-            return GuestTraining.run(rows.sparkSession(), this::train);
+            return GuestTraining.run(rows.sparkSession(), BackgroundFit.notes(), this::train);
         });
     }
 

@@ -75,11 +75,11 @@ public record Delivery(PythonProblem problem) implements Serializable {
         }
         EvaluationSums fresh = found.stream().map(Found::validation).reduce(EvaluationSums.ZERO, EvaluationSums::plus);
         if (compares && differs(fresh.meanLoss(), reported.meanLoss())) {
-            mismatch("loss", fresh.meanLoss(), reported.meanLoss());
+            lines.add(mismatch("loss", fresh.meanLoss(), reported.meanLoss()));
         } else if (compares
                 && fresh.errors() >= 0
                 && Math.abs(fresh.errors() - reported.errors()) > 1 + TIES * reported.count()) {
-            mismatch("error", (double) fresh.errors() / fresh.count(), (double) reported.errors() / reported.count());
+            lines.add(mismatch("error", (double) fresh.errors() / fresh.count(), (double) reported.errors() / reported.count()));
         }
         return lines;
     }
@@ -89,7 +89,7 @@ public record Delivery(PythonProblem problem) implements Serializable {
                 && !(Math.abs(one - other) <= TOLERANCE * Math.max(Math.abs(other), TOLERANCE));
     }
 
-    private void mismatch(String measure, double fresh, double reported) {
+    private String mismatch(String measure, double fresh, double reported) {
         String found = String.format(
                 Locale.ROOT,
                 "its validation %s is %.6g in a fresh worker, but was %.6g in training",
@@ -102,8 +102,7 @@ public record Delivery(PythonProblem problem) implements Serializable {
                             + " (expected whatever training changes to be in a parameter or a registered buffer;"
                             + " python.reproducible = false delivers it anyway)");
         }
-        org.slf4j.LoggerFactory.getLogger(Delivery.class)
-                .warn("The saved model is not the one that was evaluated: {}", found);
+        return "Warning: The saved model is not the one that was evaluated: " + found;
     }
 
     private Found here(Worker worker, Model saved, int task, int tasks) {

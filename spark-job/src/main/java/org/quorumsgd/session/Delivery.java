@@ -21,8 +21,8 @@ import org.quorumsgd.task.Task;
  */
 record Delivery(Optional<Task> task, EvaluationSums validation, EvaluationSums test) {
     /** Calibrates quantiles and chooses the decision threshold, if the task has either and there are validation rows. Given shifts take precedence. */
-    Delivery calibrated(Configuration configuration, Agents agents, Model model) {
-        return task.flatMap(trained -> calibrated(trained, configuration, agents, model))
+    Delivery calibrated(Configuration configuration, Agents agents, Model model, RunWarnings warnings) {
+        return task.flatMap(trained -> calibrated(trained, configuration, agents, model, warnings))
                 .map(fitted -> new Delivery(
                         Optional.of(fitted),
                         FinalEvaluation.under(fitted, agents, model, Split.VALIDATION),
@@ -30,21 +30,33 @@ record Delivery(Optional<Task> task, EvaluationSums validation, EvaluationSums t
                 .orElse(this);
     }
 
-    private Optional<Task> calibrated(Task trained, Configuration configuration, Agents agents, Model model) {
+    private Optional<Task> calibrated(Task trained, Configuration configuration, Agents agents, Model model, RunWarnings warnings) {
         List<Double> shifts = configuration.value(Keys.SELECTION_QUANTILE_SHIFTS);
         if (trained instanceof Regression regression && !shifts.isEmpty()) {
             return Optional.of(regression.withUnscaledShifts(shifts));
         }
-        if (validation.count() == 0) {
-            return Optional.empty();
-        }
         if (trained instanceof Regression regression) {
-            return regression.ofLabel().quantiles().isEmpty()
-                    ? Optional.empty()
-                    : Optional.of(Calibration.ofQuantiles(regression, agents, model, configuration.behaviour()).task());
-        }
-        return configuration
-                .value(Keys.SELECTION_THRESHOLD_METRIC)
-                .map(metric -> Calibration.ofThreshold((Classification) trained, validation, metric));
-    }
+return regression.ofLabel().quantiles().isEmpty() ? Optional.empty() : withQuantiles(regression, configuration, agents, model, warnings);
+}
+return configuration.value(Keys.SELECTION_THRESHOLD_METRIC).map(metric -> {
+Classification fitted = Calibration.ofThreshold((Classification) trained, validation, metric);
+if (fitted.threshold() == null) {
+warnings.add(Keys.SELECTION_THRESHOLD_METRIC.name() + " could not choose a threshold, because the validation rows lack one of the classes; the more probable class is predicted");
+}
+return fitted;
+});
+}
+
+private Optional<Task> withQuantiles(Regression trained, Configuration configuration, Agents agents, Model model, RunWarnings warnings) {
+if (validation.count() == 0) {
+warnings.addUnlessNested("The quantiles are not calibrated, because there are no validation rows");
+return Optional.empty();
+}
+Calibration.Quantiles calibrated = Calibration.ofQuantiles(trained, agents, model, configuration.behaviour());
+calibrated.warning().ifPresent(warnings::add);
+if (test.count() == 0 && trained.ofLabel().quantiles().size() > 1) {
+warnings.addUnlessNested("The reported coverage is that of the validation rows, which calibrated the quantiles; only test rows (" + Keys.DATA_TEST_FRACTION.name() + ") measure it on new data");
+}
+return Optional.of(calibrated.task());
+}
 }

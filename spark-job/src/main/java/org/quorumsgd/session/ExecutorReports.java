@@ -18,20 +18,18 @@ import org.slf4j.LoggerFactory;
 
 /** Watches where the agents of a run compute, and warns of GPUs that stay idle and of processors that round differently. */
 final class ExecutorReports {
-    private static final Logger LOG = LoggerFactory.getLogger(ExecutorReports.class);
-
-    private final String runId;
+    
     private final boolean isNative;
     private final String remedy;
-    private final RunConsole console;
+    private final RunWarnings warnings;
     private final GrantedCompute granted = GrantedCompute.of(SparkEnv.get().conf());
     private final Set<Place> seen = new HashSet<>();
 
-    ExecutorReports(String runId, Experiment experiment, RunConsole console) {
-        this.runId = runId;
+    ExecutorReports(Experiment experiment, RunWarnings warnings) {
+        
         this.isNative = experiment.workload().agentMemory().isNative();
         this.remedy = GrantedCompute.gpuRemedy(experiment.configuration());
-        this.console = console;
+        this.warnings = warnings;
     }
 
     /** Returns the kernels of the rounds before a resume. Earlier versions recorded only the settings from which they follow. */
@@ -60,7 +58,7 @@ final class ExecutorReports {
                 .map(AgentReport::place)
                 .filter(place -> !place.kernels().isEmpty() && seen.add(place))
                 .toList();
-        granted.unusedGpus(places, remedy).ifPresent(this::warn);
+        granted.unusedGpus(places, remedy).ifPresent(warnings::add);
         if (places.isEmpty() || !isNative) {
             return manifest;
         }
@@ -70,7 +68,7 @@ final class ExecutorReports {
             return manifest;
         }
         if (now.kernels().size() > 1) {
-            warn("This run is not bit-exact, because its agents computed on processors that round differently: "
+            warnings.add("This run is not bit-exact, because its agents computed on processors that round differently: "
                     + String.join("; ", now.kernels()));
         }
         return now;
@@ -80,11 +78,5 @@ final class ExecutorReports {
         return place.device().equals("cpu") ? place.kernels() : "GPU " + place.device();
     }
 
-    private void warn(String warning) {
-        if (console.isSilent()) {
-            LOG.warn("{}: {}", runId, warning);
-        } else {
-            console.println("Warning: " + warning);
-        }
-    }
+    
 }

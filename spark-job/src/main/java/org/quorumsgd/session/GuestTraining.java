@@ -30,6 +30,7 @@ import org.quorumsgd.files.Scratch;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import scala.Tuple2;
+import java.util.function.Consumer;
 
 /**
  * Training inside the Spark application of a caller, such as the program that calls {@code fit}.
@@ -38,7 +39,7 @@ import scala.Tuple2;
  * nothing that it changes is seen by the caller, except for {@link UnlimitedResults}. Training stops if the caller's thread is interrupted or its jobs are cancelled.
  */
 public final class GuestTraining {
-    private static final Logger LOG = LoggerFactory.getLogger(GuestTraining.class);
+    
     private static final long POLL_MILLIS = 100;
 
     /** How long training may take to stop after its round before it is stopped in the middle of it. */
@@ -57,9 +58,11 @@ public final class GuestTraining {
     private final SparkSession session;
     private final Map<String, String> settings;
     private final String tag = "quorum-" + UUID.randomUUID();
-    private volatile boolean stopping;
+    private final RunConsole console;
+private volatile boolean stopping;
 
-    private GuestTraining(SparkSession caller) {
+    private GuestTraining(SparkSession caller, RunConsole console) {
+this.console = console;
         this.context = JavaSparkContext.fromSparkContext(caller.sparkContext());
         this.session = caller.newSession();
         this.settings = sqlSettings(caller);
@@ -87,7 +90,16 @@ public final class GuestTraining {
      * @throws CancellationException if it was stopped; a thread that was interrupted stays interrupted
      */
     public static <T> T run(SparkSession caller, Work<T> work) {
-        GuestTraining training = new GuestTraining(caller);
+return run(caller, RunConsole.silent(), work);
+}
+
+/** Does the same, and hands warnings and choices to the caller in place of the log, line by line. */
+public static <T> T run(SparkSession caller, Consumer<String> notes, Work<T> work) {
+return run(caller, RunConsole.brief(notes), work);
+}
+
+private static <T> T run(SparkSession caller, RunConsole console, Work<T> work) {
+GuestTraining training = new GuestTraining(caller, console);
         FutureTask<T> task = new FutureTask<>(() -> {
             SparkSession.setActiveSession(training.session);
             // Code in a task reads SQL settings from the local properties of its job.
@@ -121,15 +133,15 @@ public final class GuestTraining {
         SharedDirectory.require(context, "output_dir", directory, hadoop);
     }
 
-    /** Does one run. Its warnings go to the log. */
+    /** Does one run. */
     public ExitCode launch(PlannedRun run) throws IOException {
         if (stopping) {
             return ExitCode.INTERRUPTED;
         }
-        RunLauncher.warnings(run.experiment()).forEach(warning -> LOG.warn("{}: {}", run.id(), warning));
+        RunWarnings.among(RunLauncher.announcements(run.experiment())).forEach(warning -> console.warn(run.id(), warning));
         try (Scratch scratch = run.scratch()) {
             try {
-                return new RunLauncher(context, Interruption.when(() -> stopping), RunConsole.silent(), scratch)
+                return new RunLauncher(context, Interruption.when(() -> stopping), console, scratch)
                         .launch(run, Instant.now());
             } finally {
                 Thread.interrupted(); // files cannot be deleted by an interrupted thread

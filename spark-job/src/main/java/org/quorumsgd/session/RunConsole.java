@@ -4,29 +4,53 @@ import java.io.PrintStream;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.Secrets;
+import org.slf4j.LoggerFactory;
 
 /** What a run tells the person in front of it: everything, or nothing where it is one of many. */
 public final class RunConsole {
     private final @Nullable Consumer<String> out;
-    private final boolean here;
+    private final @Nullable Consumer<String> notes;
+private final boolean here;
 
-    private RunConsole(@Nullable Consumer<String> out, boolean here) {
+    private RunConsole(@Nullable Consumer<String> out, @Nullable Consumer<String> notes, boolean here) {
+this.notes = notes;
         this.out = out;
         this.here = here;
     }
 
     public static RunConsole talking(PrintStream out) {
-        return new RunConsole(out::println, true);
+        return new RunConsole(out::println, out::println, true);
     }
 
     /** For a run in another process than its reader's console: lines, and no bar. */
     static RunConsole told(Consumer<String> reader) {
-        return new RunConsole(reader, false);
+        return new RunConsole(reader, reader, false);
     }
 
     public static RunConsole silent() {
-        return new RunConsole(null, true);
-    }
+        return new RunConsole(null, null, true);
+}
+
+/** For a run in a caller's program: only warnings and choices. */
+static RunConsole brief(Consumer<String> notes) {
+return new RunConsole(null, notes, true);
+}
+
+/** Tells of a choice that the user should know. */
+void note(String text) {
+if (notes != null) {
+notes.accept(Secrets.masked(text));
+}
+}
+
+/** Shows a warning, or logs it if nobody reads this console. */
+void warn(String runId, String warning) {
+if (notes == null) {
+LoggerFactory.getLogger(RunConsole.class).warn("{}: {}", runId, warning);
+} else {
+note(RunWarnings.PREFIX + warning);
+}
+}
 
     boolean isSilent() {
         return out == null;

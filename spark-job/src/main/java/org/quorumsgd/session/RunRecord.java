@@ -55,8 +55,8 @@ final class RunRecord {
             String id,
             ResumePoint from,
             Optional<Replay> replay,
-            RunConsole console) {
-        this.executors = new ExecutorReports(id, experiment, console);
+            RunWarnings warnings) {
+        this.executors = new ExecutorReports(experiment, warnings);
         this.directory = directory;
         this.experiment = experiment;
         this.loaded = loaded;

@@ -79,6 +79,7 @@ final class TrainingRun {
     private final long probeEverySteps;
     private final long pauseAfter;
     private final Interruption interruption;
+private final RunWarnings warnings;
     private final int roundsBefore;
     private final double wallSecondsBefore;
     /** What the configuration says of a run that diverges. */
@@ -98,8 +99,7 @@ final class TrainingRun {
             Experiment experiment,
             Selection resumed,
             long pauseAfter,
-            Interruption interruption,
-            double wallSecondsBefore) {
+            Interruption interruption, RunWarnings warnings, double wallSecondsBefore) {
         this.configuration = experiment.configuration();
         this.task = loaded.task();
         this.exchange = exchange;
@@ -117,6 +117,7 @@ final class TrainingRun {
         this.probeEverySteps = probeEveryEpochs > 0 ? length.steps(probeEveryEpochs) : Long.MAX_VALUE;
         this.pauseAfter = pauseAfter;
         this.interruption = interruption;
+this.warnings = warnings;
         this.instability = configuration.instability().map(why -> ". " + why).orElse("");
         this.roundsBefore = loop.rounds();
         this.wallSecondsBefore = wallSecondsBefore;
@@ -218,12 +219,13 @@ final class TrainingRun {
 
     private DeliveredModel delivery(Model model, RunStatus status) {
         Optional<Candidate> best = selection.best().stream().findFirst();
-        return new DeliveredModel(
+        SelectionMetric metric = configuration.value(Keys.SELECTION_METRIC);
+return new DeliveredModel(
                 best.map(Candidate::round).orElse(loop.rounds()),
                 length.epochs(best.map(Candidate::step).orElse(loop.step())),
                 best.isPresent(),
                 model.parameters().length() / dimension,
-                status == RunStatus.DONE && loop.rounds() < plannedRounds);
+                status == RunStatus.DONE && loop.rounds() < plannedRounds, null, metric == SelectionMetric.LOSS ? null : metric.label());
     }
 
     private boolean completesPeriod(RoundRecord record, long everySteps) {
@@ -238,7 +240,7 @@ final class TrainingRun {
         }
         Delivery trained = new Delivery(task, validation, test);
         Delivery delivered = status == RunStatus.DONE
-                ? asEvaluation(() -> trained.calibrated(configuration, exchange.agents(), model))
+                ? asEvaluation(() -> trained.calibrated(configuration, exchange.agents(), model, warnings))
                 : trained;
         return new Outcome(
                 status,

@@ -30,6 +30,10 @@ import org.quorumsgd.selection.Selection;
 import org.quorumsgd.task.Task;
 import org.quorumsgd.vector.VectorStore;
 import org.quorumsgd.workload.LoadedWorkload;
+import java.util.List;
+import org.quorumsgd.task.Classification;
+import org.quorumsgd.config.DataFormat;
+import org.quorumsgd.run.EvaluationReport;
 
 /** One training run inside a Spark context, from its first job to its last file. */
 final class TrainingSession {
@@ -43,6 +47,7 @@ final class TrainingSession {
     private final PlannedRun plan;
     private final ResumePoint from;
     private final RunConsole console;
+private final RunWarnings warnings;
 
     /** It follows every coordinate, so not in a sharded run. */
     private Optional<LoadedWorkload.Comparison> theory = Optional.empty();
@@ -54,7 +59,7 @@ final class TrainingSession {
             RunDirectory directory,
             Checkpoints checkpoints,
             ResumePoint from,
-            RunConsole console) {
+            RunConsole console) throws IOException {
         this.home = home;
         this.plan = plan;
         this.experiment = plan.experiment();
@@ -62,7 +67,8 @@ final class TrainingSession {
         this.loaded = loaded;
         this.directory = directory;
         this.checkpoints = checkpoints;
-        this.record = new RunRecord(directory, experiment, loaded, home, plan.id(), from, plan.replay(), console);
+        this.warnings = new RunWarnings(plan, directory, console);
+this.record = new RunRecord(directory, experiment, loaded, home, plan.id(), from, plan.replay(), warnings);
         this.from = from;
         this.console = console;
     }
@@ -79,7 +85,12 @@ final class TrainingSession {
         }
         plan.replay().ifPresent(replay -> console.println("Replaying the order of " + replay.run()));
         try {
-            return train(interruption);
+            if (!warnings.isNested()) {
+keepFirstWarnings();
+loaded.task().ifPresent(this::tellPositiveClass);
+warnings.write();
+}
+return train(interruption);
         } catch (Throwable e) { // Spark's exceptions are checked but not declared, and no memory left is an Error
             if (!(e instanceof ShardsLostException && from.mayBeReturnedTo())) {
                 record.fail(e);
@@ -91,7 +102,30 @@ final class TrainingSession {
         }
     }
 
-    private ExitCode train(Interruption interruption) throws IOException {
+    /** Whoever started the run has shown these. A run that is one task cannot judge the cluster. */
+private void keepFirstWarnings() {
+configuration.warnings().forEach(warnings::keep);
+(home instanceof DriverHome ? RunLauncher.warnings(experiment) : experiment.workload().warnings()).forEach(warnings::keep);
+RunWarnings.among(experiment.workload().enable()).forEach(warnings::keep);
+}
+
+private void tellPositiveClass(Task task) {
+if (!(task instanceof Classification classification) || configuration.value(Keys.DATA_FORMAT) != DataFormat.TABLE) {
+return;
+}
+List<String> classes = task.classes();
+String key = Keys.DATA_POSITIVE_CLASS.name();
+if (classes.size() == 2) {
+String positive = classes.get(classification.positive());
+if (!Classification.conventional(classes).equals(Optional.of(positive))) {
+console.note(PlainLine.of("Positive class: " + positive + " (" + key + " sets it)"));
+}
+} else if (configuration.value(Keys.DATA_POSITIVE_CLASS).isPresent()) {
+warnings.add(key + " has no effect with " + classes.size() + " classes");
+}
+}
+
+private ExitCode train(Interruption interruption) throws IOException {
         Ensembles inSpark = home.ensembles(labels(), experiment, directory.lineage());
         TrainingRun.Outcome outcome;
         TrainingLoop loop;
@@ -115,10 +149,9 @@ final class TrainingSession {
             loop = exchange.loop();
         }
         if (outcome.status() == RunStatus.DONE) {
-            experiment
-                    .workload()
-                    .deliver(loaded, directory, outcome.validation())
-                    .forEach(console::println);
+            List<String> lines = experiment.workload().deliver(loaded, directory, outcome.validation());
+lines.stream().filter(line -> !line.startsWith(RunWarnings.PREFIX)).forEach(console::println);
+RunWarnings.among(lines).forEach(warnings::add);
         }
         return end(outcome, loop, interruption);
     }
@@ -130,18 +163,21 @@ final class TrainingSession {
         Optional<Task> task = outcome.task();
         if (task.isPresent() && known.count() > 0) {
             RandomStreams streams = new RandomStreams(configuration.value(Keys.SEED));
-            record.evaluated(new FinalEvaluation(
+            EvaluationReport report = new FinalEvaluation(
                             task.get(),
                             streams,
                             experiment.agents(),
                             outcome.delivery().members(),
                             experiment.workload().time())
-                    .of(exchange.agents(), outcome.model(), split, known));
+                    .of(exchange.agents(), outcome.model(), split, known);
+record.evaluated(report);
+report.warning().ifPresent(warnings::keep);
         }
     }
 
     private ExitCode end(TrainingRun.Outcome outcome, TrainingLoop loop, Interruption interruption) throws IOException {
-        record.end(outcome, loop);
+        warnings.write();
+record.end(outcome, loop);
         // A run that only pauses is told of when it has ended.
         if (outcome.status() != RunStatus.INTERRUPTED || interruption.requested()) {
             ReportWriter.tryWrite(directory.files());
@@ -202,8 +238,7 @@ final class TrainingSession {
                     experiment,
                     from.checkpoint().map(Checkpoint::selection).orElse(Selection.START),
                     plan.pauseAfter(),
-                    interruption,
-                    tables.wallSecondsBefore());
+                    interruption, warnings, tables.wallSecondsBefore());
             TrainingRun.Outcome outcome = training.run(round -> {
                 theory.ifPresent(comparison -> comparison.completed(round.record(), loop.quorum()));
                 record.completed(round.record());

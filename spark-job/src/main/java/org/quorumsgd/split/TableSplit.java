@@ -15,6 +15,7 @@ import org.quorumsgd.reading.TableReading;
 import org.quorumsgd.run.Part;
 import org.quorumsgd.run.SplitRule;
 import org.quorumsgd.run.TimeColumn;
+import java.util.stream.Stream;
 
 /**
  * The split of one table, for presets and Python models alike. {@link SplitFitter} makes it.
@@ -22,6 +23,7 @@ import org.quorumsgd.run.TimeColumn;
  * @param column the split column, if the table names its parts itself
  * @param hasTestFile whether the test rows are in another table
  * @param time the time column, if there is one and rows are held out
+ * @param aimsAtShares whether the rule's fractions decide the sizes, rather than an earlier run's times or the table itself
  * @param warnings what the user should know about it, one line each
  */
 public record TableSplit(
@@ -29,12 +31,17 @@ public record TableSplit(
         Optional<String> column,
         boolean hasTestFile,
         Optional<TimeColumn> time,
-        List<String> warnings) {
+        boolean aimsAtShares, List<String> warnings) {
     private static final String PART = "_quorum_part";
     private static final String POSITION = "_quorum_position";
     private static final String TIME = "_quorum_time";
 
-    /** Adds the name of each row's part to the training table, as far as {@link SplitRule#part} needs it, and the row's time. */
+    /** Returns the warnings once the rows of each part have been counted. */
+public List<String> warningsFor(long training, long validation, long test) {
+return Stream.concat(warnings.stream(), SplitShares.warning(rule, training, validation, test).filter(far -> aimsAtShares).stream()).toList();
+}
+
+/** Adds the name of each row's part to the training table, as far as {@link SplitRule#part} needs it, and the row's time. */
     public Dataset<Row> assigned(Dataset<Row> table) {
         return timed(withParts(table));
     }

@@ -346,4 +346,11 @@ InProcess scored = InProcess.run("score", directory.resolve("trips").toString(),
 assertThat(scored.exitCode()).as("%s", scored).isZero();
 assertThat(json(Files.readString(report)).at("/metrics/rmse").asDouble(9)).isLessThan(0.2);
 }
+
+@Test
+void theMetricThatChoseTheModelIsNamed() throws IOException {
+InProcess trained = train("named", "epochs = 4, data.label-column = kind, selection.metric = accuracy");
+
+assertThat(String.join("\n", trained.out())).contains("(best validation accuracy)").doesNotContain("lowest validation loss");
+}
 }

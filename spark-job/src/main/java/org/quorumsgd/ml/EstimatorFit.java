@@ -79,7 +79,7 @@ final class EstimatorFit {
         Dataset<Row> selected =
                 images.map(each -> each.select(rows)).orElseGet(() -> fit.columns.select(rows, classes));
         BackgroundFit.announce(fit.id);
-        return GuestTraining.run(rows.sparkSession(), training -> {
+        return GuestTraining.run(rows.sparkSession(), fit.notes, training -> {
             training.requireShared(
                     fit.text(Keys.OUTPUT_DIR).map(Path::new).orElse(fit.temporary.getParent()), fit.hadoop);
             Dataset<Row> table = training.register(selected, fit.view);

@@ -31,6 +31,7 @@ import org.quorumsgd.reading.ColumnType;
 import org.quorumsgd.reading.TableReading;
 import org.quorumsgd.run.EvaluationReport;
 import org.quorumsgd.run.Summary;
+import org.quorumsgd.session.RunWarnings;
 
 /**
  * A finished run in memory: its model, and the files that it takes to have it again, which are those of a run directory.
@@ -72,7 +73,7 @@ record TrainedRun(
     static Map<String, byte[]> filesOf(SavedRun evaluated) throws IOException {
         Map<String, byte[]> files = filesIn(evaluated);
         if (evaluated.configuration().value(Keys.SELECTION_REFIT)) {
-            files.keySet().retainAll(List.of(SUMMARY, ROUNDS, EvaluationReport.FILE));
+            files.keySet().retainAll(List.of(SUMMARY, ROUNDS, EvaluationReport.FILE, RunWarnings.FILE));
             filesIn(evaluated.finalRun(List.of())).forEach(files::putIfAbsent);
         }
         return files;

@@ -1,5 +1,6 @@
 """Weights, offsets, several labels and thresholds through the estimators and the MLflow model."""
 
+import hashlib
 import json
 import zipfile
 from pathlib import Path
@@ -8,6 +9,7 @@ import mlflow
 import numpy as np
 import pandas as pd
 import pytest
+from conftest import ROOT
 from pyspark.ml.linalg import Vectors
 from sklearn.metrics import average_precision_score, f1_score
 from test_torch_commands import quorum
@@ -152,3 +154,32 @@ def test_the_threshold_finds_the_rarer_class_and_a_warm_start_keeps_it(rows, cap
 def test_the_positive_class_is_named_in_the_type_of_the_label(rows):
     estimator = QuorumClassifier(features_col=["x"], positive_class=False, **SMALL)
     assert estimator.fit(rows.selectExpr("x", "x > 0 label")).positive_class is False
+
+
+def test_mlflow_loads_a_model_after_that_of_an_earlier_release(rows, tmp_path, monkeypatch):
+    with zipfile.ZipFile(ROOT / "spark-job/src/test/resources/org/quorumsgd/cli/runs-e4a4e34c.zip") as archive:
+        archive.extractall(tmp_path)
+    monkeypatch.setenv("MLFLOW_TRACKING_URI", (tmp_path / "mlruns").as_uri())
+    mlflow.pyfunc.load_model(str(tmp_path / "whole/prices"))
+    sized = rows.selectExpr("if(x > 0, '2.50', 'large') size", "x label")
+    assert_served_alike(QuorumRegressor(features_col=["size"], **SMALL).fit(sized), sized, tmp_path, monkeypatch)
+
+    loader = (tmp_path / "run/quorum_serving_2.py").read_bytes()
+    assert hashlib.sha256(loader).hexdigest().startswith("034edfe2f9db"), "a changed loader needs a new name"
+
+
+def test_class_numbers_that_are_doubles_give_an_error_rate(rows):
+    import torch
+
+    estimator = QuorumTorch(
+        model=lambda: torch.nn.Linear(1, 2),
+        loss=lambda model, batch: torch.nn.functional.cross_entropy(model(batch["x"][:, None]), batch["label"].long()),
+        predict=lambda model, batch: model(batch["x"][:, None]),
+        validation_indicator_col="held",
+        agents=1,
+        epochs=1,
+    )
+    labelled = rows.selectExpr("x", "double(claims > 1) label", "id < 200 held")
+    model = estimator.fit(labelled)
+    wrong = [np.argmax(row.prediction) != row.label for row in model.transform(labelled.where("held")).collect()]
+    assert model.summary["validation_error"] == pytest.approx(np.mean(wrong))

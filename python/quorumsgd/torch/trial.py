@@ -276,6 +276,10 @@ class _Targets(TorchFunctionMode):
             self._seen += [each for each in args[1:2] if isinstance(each, Tensor)]
         return func(*args, **(kwargs or {}))
 
+    def are_cast_from(self, labels: Tensor) -> bool:
+        """Returns whether the labels are whole numbers in floats, which the loss takes for classes."""
+        return bool(self._seen) and labels.is_floating_point() and not labels.nan_to_num().frac().any()
+
     def recode(self, labels: Tensor) -> bool:
         """Returns whether the loss numbers the classes otherwise than the labels do, as with labels of -1 and 1."""
         alike = [each for each in self._seen if each.shape == labels.shape]
@@ -304,7 +308,7 @@ def _predicted(network: Network, batch: pa.RecordBatch, label: str) -> dict[str,
         and scores.ndim == 2
         and isinstance(classes, Tensor)
         and classes.shape == scores.shape[:1]
-        and classes.dtype == torch.int64
+        and (classes.dtype == torch.int64 or (network.behaviour > 2 and targets.are_cast_from(classes)))
         and scores.shape[1] > max([1, *(each for each in classes.nan_to_num().tolist() if each != targets.ignored)])
         and (network.behaviour == 1 or not targets.recode(classes.nan_to_num()))
     )

@@ -29,7 +29,11 @@ public final class MlflowModel {
     private static final String MLMODEL = "MLmodel";
     private static final String LOADER = "quorum_serving.py";
 
-    private static final String PYTHON = "3.12";
+    
+/** Python imports a module once, so MLflow loads a copy whose name changes with every change of the loader. */
+private static final String VERSIONED_LOADER = "quorum_serving_2";
+
+private static final String PYTHON = "3.12";
 
     private static final String TEMPLATE = """
             flavors:
@@ -123,11 +127,13 @@ public final class MlflowModel {
                         Members.of(architecture, parameters, statistics),
                         new ServingSchema(preprocessing, reading),
                         loss));
-        files.put(LOADER, (out, parameters, statistics) -> {
+        ModelWriter loader = (out, parameters, statistics) -> {
             try (InputStream in = MlflowModel.class.getResourceAsStream(LOADER)) {
                 Objects.requireNonNull(in, LOADER).transferTo(out);
-            }
-        });
+}
+};
+files.put(LOADER, loader);
+files.put(VERSIONED_LOADER + ".py", loader);
         files.putAll(environment(PYTHON, List.of("numpy", "onnxruntime", "pandas>=2")));
         files.put(
                 MLMODEL,
@@ -154,7 +160,7 @@ public final class MlflowModel {
         for (int index = 0; index < schema.preprocessing().classes().size(); index++) {
             outputs.add(new Field(schema.probability(index), "float", true));
         }
-        return describe("serving.onnx", "quorum_serving", PYTHON, inputs, outputs);
+        return describe("serving.onnx", VERSIONED_LOADER, PYTHON, inputs, outputs);
     }
 
     /** Returns JSON as a string of YAML. It is ASCII, because MLflow reads the file in the encoding of its locale. */

@@ -22,7 +22,10 @@ final class WorkbookArchive {
             Pattern.compile("<((?:\\w+:)?rPh)\\b[^<>]*><[^<>]*>[^<>]*<[^<>]*></\\1>");
     private static final Pattern END_OF_TYPES = Pattern.compile("</(\\w+:)?Types>");
 
-    private WorkbookArchive() {}
+    /** Only the stored results are read. fastexcel mistakes names in shared formulas for cells, and is slow with array formulas. */
+private static final Pattern FORMULA = Pattern.compile("<((?:\\w+:)?f)(?:\\s[^<>]*)?(?:/>|>[^<]*+</\\1\\s*>)");
+
+private WorkbookArchive() {}
 
     static byte[] repacked(InputStream in) throws IOException {
         ZipArchiveInputStream zip = new ZipArchiveInputStream(in, "UTF-8", true, true);
@@ -52,7 +55,7 @@ final class WorkbookArchive {
             String styles = "<Override PartName='/" + NO_STYLES + "' ContentType='" + STYLES_TYPE + "'/>$0";
             return xml.contains(STYLES_TYPE) ? xml : END_OF_TYPES.matcher(xml).replaceFirst(styles);
         }
-        String transitional = xml.replace(
+        String transitional = FORMULA.matcher(xml).replaceAll("").replace(
                 "http://purl.oclc.org/ooxml/officeDocument/relationships",
                 "http://schemas.openxmlformats.org/officeDocument/2006/relationships");
         return PHONETIC_GUIDE

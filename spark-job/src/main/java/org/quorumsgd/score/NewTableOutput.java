@@ -15,7 +15,7 @@ import org.apache.spark.sql.catalyst.catalog.SessionCatalog;
 /**
  * A new managed table of plain files in the session catalog, which is written under a temporary name and then renamed. An old table of
  * its name, which has other columns, is renamed out of the way just before and dropped afterwards. In a catalog that cannot
- * rename, such as AWS Glue's, the table is created under its own name once all rows are written, and their files are moved there.
+ * rename, such as AWS Glue's, the table is created under its own name once all rows are written, and their files are copied there.
  */
 record NewTableOutput(ScoreDestination to, SparkSession session, TableIdentifier table, String format)
         implements Output {
@@ -72,9 +72,11 @@ record NewTableOutput(ScoreDestination to, SparkSession session, TableIdentifier
                 if (replacing) {
                     catalog.renameTable(written, table);
                 }
-            } else {
-                createFrom(temporary);
-            }
+            } else if (replacing) {
+replaceFrom(temporary);
+} else {
+createFrom(temporary.definition(), temporary);
+}
             session.catalog().refreshTable(table.quotedString());
         } finally {
             temporary.cleanUp(() -> recover(to, session, table));
@@ -96,9 +98,19 @@ record NewTableOutput(ScoreDestination to, SparkSession session, TableIdentifier
         }
     }
 
-    private void createFrom(TemporaryTables temporary) throws IOException {
-        CatalogTable written = temporary.definition();
-        temporary.drop(table);
+    /** Once the old table is dropped, the staged rows are the only ones, so they outlive a failure. */
+private void replaceFrom(TemporaryTables temporary) throws IOException {
+CatalogTable written = temporary.definition();
+try {
+temporary.drop(table);
+createFrom(written, temporary);
+} catch (Exception e) { // Spark throws checked exceptions that it does not declare
+temporary.keep();
+throw new IOException("the old table may be gone, and the new rows stay in " + written.identifier().unquotedString() + " until the next score to it: " + e.getMessage(), e);
+}
+}
+
+private void createFrom(CatalogTable written, TemporaryTables temporary) throws IOException {
         session.sql("CREATE TABLE " + CatalogOutput.twoParts(table) + " LIKE "
                 + CatalogOutput.twoParts(written.identifier()));
         boolean filled = false;
@@ -106,7 +118,7 @@ record NewTableOutput(ScoreDestination to, SparkSession session, TableIdentifier
             ScoreDestination adding =
                     new ScoreDestination(to.table(), to.format(), ScoreDestination.Existing.APPEND, to.partition());
             new CatalogOutput(adding, session, TableDirectories.definition(session, table))
-                    .publish(new TableDirectories(session, written), new Path(written.location()));
+                    .copyFrom(new TableDirectories(session, written), new Path(written.location()));
             filled = true;
         } finally {
             if (!filled) {

@@ -2,6 +2,7 @@ package org.quorumsgd.score;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.quorumsgd.score.Destinations.failing;
 import static org.quorumsgd.score.Destinations.lines;
 import static org.quorumsgd.score.Destinations.to;
@@ -38,6 +39,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.files.HaltingFileSystem;
 import org.quorumsgd.reading.TaskErrors;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.spark.sql.catalyst.catalog.CatalogTable;
 
 /** Writing scores loses neither old scores nor anything else. */
 final class ScoreDestinationTest {
@@ -133,7 +136,11 @@ final class ScoreDestinationTest {
         ExternalCatalogWithListener shared = spark.sharedState().externalCatalog();
         ExternalCatalog real = shared.unwrapped();
         AtomicInteger refused = new AtomicInteger();
-        InvocationHandler likeGlue = (proxy, method, arguments) -> {
+        AtomicBoolean full = new AtomicBoolean();
+InvocationHandler likeGlue = (proxy, method, arguments) -> {
+if (full.get() && method.getName().equals("createTable") && ((CatalogTable) arguments[0]).identifier().table().equals("glued")) {
+throw new IllegalStateException("too many tables");
+}
             if (method.getName().equals("renameTable")) {
                 refused.incrementAndGet();
                 throw new IllegalStateException(new UnsupportedOperationException("Table rename is not supported"));
@@ -165,6 +172,15 @@ final class ScoreDestinationTest {
                     .containsExactly("1 1", "2 2");
             assertThat(spark.catalog().listTables().collectAsList())
                     .noneMatch(table -> table.name().matches("(glued|days)__.*"));
+
+full.set(true);
+Throwable failure = catchThrowable(() -> to("default.glued", OVERWRITE, "").write(row(4)));
+String kept = spark.sql("show tables in default like 'glued__*'").head().getString(1);
+assertThat(failure).hasMessageContainingAll(kept, "too many tables");
+assertThat(lines(spark.table("default." + kept))).containsExactly("4");
+full.set(false);
+to("default.glued", OVERWRITE, "").write(row(5));
+assertThat(spark.catalog().tableExists("default." + kept)).isFalse();
         } finally {
             delegate.set(shared, real);
         }

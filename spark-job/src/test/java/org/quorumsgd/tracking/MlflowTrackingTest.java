@@ -216,7 +216,7 @@ final class MlflowTrackingTest {
     void theModelLoadsFromTheFolderModelAndFromTheRoot() throws IOException {
         run(3, RunStatus.DONE);
         List<String> model =
-                List.of("MLmodel", "serving.onnx", "quorum_serving.py", "conda.yaml", "model.json", "preparation.json");
+                List.of("MLmodel", "serving.onnx", "quorum_serving.py", "quorum_serving_2.py", "conda.yaml", "model.json", "preparation.json");
         for (String file : model) {
             Files.writeString(directory.resolve(file), file);
         }

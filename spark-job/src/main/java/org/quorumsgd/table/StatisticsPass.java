@@ -43,7 +43,8 @@ record StatisticsPass(SelectedColumns columns, boolean countsClasses, LabelRange
                         TableScan::plus);
                 return new Result(scan, vocabularies(selected.sparkSession(), found, scan));
             } finally {
-                found.unpersist(false);
+                // A local context that stops during the removal prints a stack trace.
+                found.unpersist(found.context().isLocal());
             }
         });
     }

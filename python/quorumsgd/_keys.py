@@ -118,6 +118,7 @@ class Keywords(TypedDict, total=False):
     model_batch_norm: bool | None
     model_batch_norm_evaluation: str | None
     class_weights: str | None
+    positive_class: str | None
     time_column: str | None
     entity_column: str | None
     id_column: str | None
@@ -262,6 +263,7 @@ KEYS = (
     Key("model.batch-norm", "model_batch_norm", bool, True, False, "Whether the convolutions of boffi-cnn are followed by batch normalisation. Allowed: true or false."),
     Key("model.batch-norm-evaluation", "model_batch_norm_evaluation", str, "running", False, "Statistics that batch normalisation uses in evaluation: those of the evaluated minibatch, the running ones, or those of one pass over the training images. Allowed: one of batch, running, recalibrated."),
     Key("data.class-weights", "class_weights", str, "none", False, "With balanced, rare classes count as much as common ones in training; table only. Allowed: one of none, balanced."),
+    Key("data.positive-class", "positive_class", str, None, False, "Which of two classes the decision threshold, precision, recall, F1 and average precision refer to. By default it is 1, true or yes, and otherwise the rarer class; with selection.threshold it is the second class. Table only. Allowed: null or a value of the label."),
     Key("data.time-column", "time_column", str, None, False, "Column of dates, timestamps or numbers. The newest rows are then held out for the test, and the next newest for validation. In a table it stays a feature. Allowed: null or a column name."),
     Key("data.entity-column", "entity_column", str, None, False, "Column that names a customer, patient or other group, whose rows are then all in one part of the split. It is a feature only if data.features names it. Allowed: null or a column name."),
     Key("data.id-column", "id_column", str, None, False, "Column that identifies a row. A random split then hashes it alone, and so survives changes to other columns. It is a feature only if data.features names it. Allowed: null or a column name."),
@@ -288,7 +290,7 @@ KEYS = (
     Key("selection.patience", "selection_patience", int, None, False, "Early stopping: the run ends after this many evaluations in a row without a lower validation loss; null never stops early. Unit: evaluations. Allowed: null or a whole number >= 1 and < 2^31."),
     Key("selection.models", "selection_models", int, 1, False, "Number of best models that are delivered as one ensemble, which averages their predictions; more than 1 needs selection.keep = best. Unit: models. Allowed: a whole number >= 1 and < 2^31."),
     Key("selection.metric", "selection_metric", str, "loss", False, "Validation metric that takes the place of the loss in selection.keep = best and selection.patience. Allowed: one of loss, log-loss, accuracy, balanced-accuracy, macro-f1, roc-auc, average-precision, rmse, mae, r2."),
-    Key("selection.threshold", "selection_threshold", float, None, False, "Decision threshold: the second of a table's two classes is predicted from this probability on; null predicts the more probable one. Unit: probability. Allowed: null or a finite number > 0 and < 1."),
+    Key("selection.threshold", "selection_threshold", float, None, False, "Decision threshold: data.positive-class, or else the second of a table's two classes, is predicted from this probability on; null predicts the more probable one. Unit: probability. Allowed: null or a finite number > 0 and < 1."),
     Key("selection.threshold-metric", "selection_threshold_metric", str, None, False, "Chooses the decision threshold at which this metric is best on the validation rows. Allowed: null or one of f1, accuracy, balanced-accuracy."),
     Key("probe.every-epochs", "probe_every_epochs", float, None, True, "Epochs between two measurements of distortion and gradient noise, each of which costs an agent p + 1 gradients; 0 turns them off. Unit: epochs. Allowed: a finite number >= 0."),
     Key("probe.batch-size", "probe_batch_size", int, 256, False, "Size of the fixed probe batch, on which gradients at different parameters are compared; it is divided among the agents. Unit: examples. Allowed: a whole number >= 1 and < 2^31."),

@@ -153,7 +153,9 @@ class _Estimator(KeyParams, Stage, JavaEstimator[M], HasWeightCol, HasValidation
 
     def _fit_locally(self, dataset: DataFrame, warnings: FitWarnings) -> M:
         jvm: Any = dataset.sparkSession._jvm
-        fitted = follow(lambda: jvm.org.quorumsgd.ml.BackgroundFit(self._to_java(), dataset._jdf), warnings.issue, self.progress)
+        fitted = follow(
+            lambda: jvm.org.quorumsgd.ml.BackgroundFit(self._to_java(), dataset._jdf), warnings.issue, self.progress
+        )
         model = self._create_model(fitted)
         model._transfer_params_from_java()
         return model

@@ -71,8 +71,9 @@ def test_the_chosen_threshold_is_saved_and_served(rows, tmp_path, monkeypatch):
     labelled = rows.selectExpr("x", "int(claims > 4) label")
     model = QuorumClassifier(features_col=["x"], selection_threshold_metric="balanced-accuracy", **SMALL).fit(labelled)
     predicted = assert_served_alike(model, labelled, tmp_path, monkeypatch)
-    assert model.decision_threshold < 0.3
-    assert predicted.prediction.tolist() == [each[1] >= model.decision_threshold for each in predicted.probability]
+    threshold = model.decision_threshold
+    assert threshold < 0.3
+    assert predicted.prediction.tolist() == [each[1] >= threshold for each in predicted.probability]
 
 
 def test_a_validation_loss_of_nan_is_named(rows):

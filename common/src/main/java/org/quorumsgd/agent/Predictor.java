@@ -16,10 +16,10 @@ public interface Predictor {
      */
     @SuppressWarnings("ArrayRecordComponent") // no one compares batches
     record Batch(float[] values, float[] targets, float[] weights, float[] offsets, float[] bases) {
-/** Makes a batch without bases. */
-public Batch(float[] values, float[] targets, float[] weights, float[] offsets) {
-this(values, targets, weights, offsets, new float[0]);
-}
+        /** Makes a batch without bases. */
+        public Batch(float[] values, float[] targets, float[] weights, float[] offsets) {
+            this(values, targets, weights, offsets, new float[0]);
+        }
 
         /** Makes a batch without weights and offsets. */
         public Batch(float[] values, float[] targets) {

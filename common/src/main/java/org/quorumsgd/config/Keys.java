@@ -499,10 +499,13 @@ public final class Keys {
     public static final Key<ClassWeights> DATA_CLASS_WEIGHTS = choice("data.class-weights", ClassWeights.NONE)
             .text("With balanced, rare classes count as much as common ones in training; table only.")
             .onlyWith(DATA_FORMAT, DataFormat.TABLE);
-    public static final Key<Optional<String>> DATA_POSITIVE_CLASS = optionalKey("data.positive-class", text("a value of the label", name -> true))
-.text("Which of two classes the decision threshold, precision, recall, F1 and average precision refer to. By default it is 1, true or yes, and otherwise the rarer class; with selection.threshold it is the second class. Table only.")
-.onlyWith(DATA_FORMAT, DataFormat.TABLE).where(MODEL_LOSS, TrainingLoss::isOfClasses);
-public static final Key<Optional<String>> DATA_SPLIT_COLUMN = optionalKey("data.split-column", column())
+    public static final Key<Optional<String>> DATA_POSITIVE_CLASS = optionalKey(
+                    "data.positive-class", text("a value of the label", name -> true))
+            .text(
+                    "Which of two classes the decision threshold, precision, recall, F1 and average precision refer to. By default it is 1, true or yes, and otherwise the rarer class; with selection.threshold it is the second class. Table only.")
+            .onlyWith(DATA_FORMAT, DataFormat.TABLE)
+            .where(MODEL_LOSS, TrainingLoss::isOfClasses);
+    public static final Key<Optional<String>> DATA_SPLIT_COLUMN = optionalKey("data.split-column", column())
             .text("Column that assigns each row to train, validation or test; table only.")
             .onlyWith(DATA_FORMAT, DataFormat.TABLE);
     public static final Key<Optional<String>> DATA_TIME_COLUMN = optionalKey("data.time-column", column())

@@ -29,7 +29,8 @@ final class PythonSettings {
             Keys.DATA_LABEL_COLUMNS,
             Keys.DATA_OFFSET_COLUMN,
             Keys.DATA_EXPOSURE_COLUMN,
-            Keys.DATA_WEIGHT_COLUMN, Keys.DATA_POSITIVE_CLASS,
+            Keys.DATA_WEIGHT_COLUMN,
+            Keys.DATA_POSITIVE_CLASS,
             Keys.DATA_CLASS_WEIGHTS);
 
     private PythonSettings() {}

@@ -18,7 +18,7 @@ final class Warnings {
         }
         Keys.all().forEach(key -> unused(configuration, key).ifPresent(warnings::add));
         warnings.addAll(IdleSettings.of(configuration));
-return List.copyOf(warnings);
+        return List.copyOf(warnings);
     }
 
     /** A coordinate is told about once in 1 / share rounds. Meanwhile pulls take back what is not told, and outer momentum goes on unchecked. */

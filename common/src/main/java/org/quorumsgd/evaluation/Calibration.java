@@ -1,6 +1,10 @@
 package org.quorumsgd.evaluation;
 
+import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.ToDoubleBiFunction;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -10,6 +14,7 @@ import org.quorumsgd.agent.ModelQuestion;
 import org.quorumsgd.agent.Objective;
 import org.quorumsgd.agent.Predictor;
 import org.quorumsgd.agent.Split;
+import org.quorumsgd.config.Behaviour;
 import org.quorumsgd.config.ThresholdMetric;
 import org.quorumsgd.ensemble.Agents;
 import org.quorumsgd.metric.ClassSums;
@@ -18,11 +23,6 @@ import org.quorumsgd.metric.Ranking;
 import org.quorumsgd.task.Classification;
 import org.quorumsgd.task.Regression;
 import org.quorumsgd.task.Targets;
-import java.util.Optional;
-import java.util.Locale;
-import java.util.Comparator;
-import java.util.function.ToDoubleBiFunction;
-import org.quorumsgd.config.Behaviour;
 
 /** Fits what follows a trained network to held-out rows: the shifts of quantiles, and the decision threshold. */
 public final class Calibration {
@@ -41,32 +41,39 @@ public final class Calibration {
     }
 
     /**
- * A task with calibrated quantiles.
- *
- * @param rows the effective number of rows behind them
- */
-public record Quantiles(Regression task, long rows) {
-/** Returns a sentence if the rows are too few for one of the levels. */
-public Optional<String> warning() {
-return task.ofLabel().quantiles().stream()
-.max(Comparator.comparingLong(Distribution::fewestFor))
-.filter(level -> rows < Distribution.fewestFor(level))
-.map(level -> String.format(Locale.ROOT,
-"%,d validation rows%s are too few to calibrate the quantile %s, which needs %,d; intervals may cover less than they say",
-rows, task.isWeighted() ? " (in effect, given their weights)" : "", level, Distribution.fewestFor(level)));
-}
-}
+     * A task with calibrated quantiles.
+     *
+     * @param rows the effective number of rows behind them
+     */
+    public record Quantiles(Regression task, long rows) {
+        /** Returns a sentence if the rows are too few for one of the levels. */
+        public Optional<String> warning() {
+            return task.ofLabel().quantiles().stream()
+                    .max(Comparator.comparingLong(Distribution::fewestFor))
+                    .filter(level -> rows < Distribution.fewestFor(level))
+                    .map(level -> String.format(
+                            Locale.ROOT,
+                            "%,d validation rows%s are too few to calibrate the quantile %s, which needs %,d; intervals may cover less than they say",
+                            rows,
+                            task.isWeighted() ? " (in effect, given their weights)" : "",
+                            level,
+                            Distribution.fewestFor(level)));
+        }
+    }
 
-/**
- * Shifts the output for each level by the {@link Distribution#conformalQuantile} of its residuals on the validation rows. That is conformalized
- * quantile regression, one side at a time (Romano, Patterson and Cand&egrave;s 2019). Before the third behaviour version it takes the plain quantile.
- */
-public static Quantiles ofQuantiles(Regression task, Agents agents, Model model, Behaviour behaviour) {
-List<Distribution> residuals = residuals(agents, new Residuals(Split.VALIDATION, model, task, false));
-return new Quantiles(
-shifted(task, residuals, behaviour.isAtLeast(Behaviour.V3) ? Distribution::conformalQuantile : Distribution::quantile),
-Math.round(residuals.get(0).effectiveSize()));
-}
+    /**
+     * Shifts the output for each level by the {@link Distribution#conformalQuantile} of its residuals on the validation rows. That is conformalized
+     * quantile regression, one side at a time (Romano, Patterson and Cand&egrave;s 2019). Before the third behaviour version it takes the plain quantile.
+     */
+    public static Quantiles ofQuantiles(Regression task, Agents agents, Model model, Behaviour behaviour) {
+        List<Distribution> residuals = residuals(agents, new Residuals(Split.VALIDATION, model, task, false));
+        return new Quantiles(
+                shifted(
+                        task,
+                        residuals,
+                        behaviour.isAtLeast(Behaviour.V3) ? Distribution::conformalQuantile : Distribution::quantile),
+                Math.round(residuals.get(0).effectiveSize()));
+    }
 
     /** Returns the task whose shifts are the quantiles of a split's own targets, less their offsets. A task without quantiles stays. */
     static Regression ofConstant(Regression task, Agents agents, Split split, Model model) {
@@ -87,18 +94,22 @@ Math.round(residuals.get(0).effectiveSize()));
     private static List<Distribution> residuals(Agents agents, Residuals question) {
         List<Distribution[]> answers =
                 agents.ask("quantiles of the residuals on the " + question.split.label() + " split", question);
-        return IntStream.range(0, question.task.loss().outputs()).mapToObj(output -> {
-Distribution all = new Distribution();
-answers.forEach(answer -> all.add(answer[output]));
-return all;
-}).toList();
-}
+        return IntStream.range(0, question.task.loss().outputs())
+                .mapToObj(output -> {
+                    Distribution all = new Distribution();
+                    answers.forEach(answer -> all.add(answer[output]));
+                    return all;
+                })
+                .toList();
+    }
 
-private static Regression shifted(Regression task, List<Distribution> residuals, ToDoubleBiFunction<Distribution, Double> quantile) {
-List<Double> levels = task.ofLabel().quantiles();
-return task.withShifts(IntStream.range(0, residuals.size())
-.mapToObj(output -> quantile.applyAsDouble(residuals.get(output), levels.get(output % levels.size()))).toList());
-}
+    private static Regression shifted(
+            Regression task, List<Distribution> residuals, ToDoubleBiFunction<Distribution, Double> quantile) {
+        List<Double> levels = task.ofLabel().quantiles();
+        return task.withShifts(IntStream.range(0, residuals.size())
+                .mapToObj(output -> quantile.applyAsDouble(residuals.get(output), levels.get(output % levels.size())))
+                .toList());
+    }
 
     /** Asks for the distribution of target minus output, for each output. */
     private record Residuals(Split split, Model model, Regression task, boolean ofConstant)

@@ -68,9 +68,9 @@ final class ClassReport implements ReportSums {
                 calibration.add(
                         Ranking.keyOf(probabilities[shown]), probabilities[shown], shown == actual ? 1 : 0, weight);
                 for (int c = 0; c < classes; c++) {
-if (classes > 2 || c == shown) {
-ranking.add(probabilities[c], c == actual ? 1 : 0, weight);
-}
+                    if (classes > 2 || c == shown) {
+                        ranking.add(probabilities[c], c == actual ? 1 : 0, weight);
+                    }
                 }
             }
         }
@@ -127,7 +127,9 @@ ranking.add(probabilities[c], c == actual ? 1 : 0, weight);
                                 Math.sqrt(Math.max(0, bin.observed() * (1 - bin.observed())) / bin.count())))
                         .toList(),
                 List.of(),
-                importance, null, task.positiveClass());
+                importance,
+                null,
+                task.positiveClass());
     }
 
     /** Returns the curve from (0, 0) to (1, 1). It is empty unless both outcomes occur. */

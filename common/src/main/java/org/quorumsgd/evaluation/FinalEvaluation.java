@@ -73,7 +73,8 @@ public record FinalEvaluation(Task task, RandomStreams streams, int agents, int 
                     objective,
                     split,
                     model,
-                    batch -> evaluator.add(outputs(task, batch), new Targets(batch.targets(), batch.weights(), batch.bases())));
+                    batch -> evaluator.add(
+                            outputs(task, batch), new Targets(batch.targets(), batch.weights(), batch.bases())));
             return evaluator.result();
         }
     }

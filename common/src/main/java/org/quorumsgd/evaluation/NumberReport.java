@@ -70,13 +70,19 @@ final class NumberReport implements ReportSums {
             double bin = Math.rint((target - prediction) / width) + (RESIDUAL_BINS - 1) / 2.0;
             residuals[(int) Math.max(0, Math.min(RESIDUAL_BINS - 1, bin))]++;
             double base = targets.base(at);
-calibration.add(RankedSums.keyOf((float) (base + prediction)), base + prediction, base + target, targets.weight(at));
+            calibration.add(
+                    RankedSums.keyOf((float) (base + prediction)),
+                    base + prediction,
+                    base + target,
+                    targets.weight(at));
         }
     }
 
     /** The baseline predicts the split's mean. With offsets it predicts those, scaled to the training rows, and quantiles come from its shifts. */
     private float[] constantOutputs(Predictor.Batch batch) {
-        if (batch.offsets().length > 0 || task.subtractsOffset() || !task.ofLabel().quantiles().isEmpty()) {
+        if (batch.offsets().length > 0
+                || task.subtractsOffset()
+                || !task.ofLabel().quantiles().isEmpty()) {
             return Calibration.offsetsAlone(batch);
         }
         float[] outputs = new float[batch.values().length];

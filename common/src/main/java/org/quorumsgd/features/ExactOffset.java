@@ -11,32 +11,32 @@ import org.quorumsgd.task.Regression;
  * @param place where the rounded offset stands in a record
  */
 public record ExactOffset(int place, double center) {
-/** Returns the offset of a model whose task {@link Regression#subtractsOffset subtracts} it. */
-public static Optional<ExactOffset> of(Preprocessing preprocessing) {
-return preprocessing.task() instanceof Regression task && task.subtractsOffset()
-? preprocessing.offset().map(offset -> new ExactOffset(preprocessing.numbers() - 1, offset.center()))
-: Optional.empty();
-}
+    /** Returns the offset of a model whose task {@link Regression#subtractsOffset subtracts} it. */
+    public static Optional<ExactOffset> of(Preprocessing preprocessing) {
+        return preprocessing.task() instanceof Regression task && task.subtractsOffset()
+                ? preprocessing.offset().map(offset -> new ExactOffset(preprocessing.numbers() - 1, offset.center()))
+                : Optional.empty();
+    }
 
-/** Returns a copy of a record that ends with the remainder of its offset. */
-public static float[] withRemainder(float[] record, double offset) {
-float[] longer = Arrays.copyOf(record, record.length + 1);
-longer[record.length] = (float) (offset - (float) offset);
-return longer;
-}
+    /** Returns a copy of a record that ends with the remainder of its offset. */
+    public static float[] withRemainder(float[] record, double offset) {
+        float[] longer = Arrays.copyOf(record, record.length + 1);
+        longer[record.length] = (float) (offset - (float) offset);
+        return longer;
+    }
 
-/** Returns 48 bits of the offset whose rounded value stands at this place. */
-public static double value(float[] record, int place) {
-return (double) record[place] + record[record.length - 1];
-}
+    /** Returns 48 bits of the offset whose rounded value stands at this place. */
+    public static double value(float[] record, int place) {
+        return (double) record[place] + record[record.length - 1];
+    }
 
-/** Returns the base of the record that begins at {@code from}. */
-public double base(float[] record, int from) {
-return base(value(record, from + place));
-}
+    /** Returns the base of the record that begins at {@code from}. */
+    public double base(float[] record, int from) {
+        return base(value(record, from + place));
+    }
 
-/** Returns the base of an offset, which is NaN if that is missing or infinite. */
-public double base(double offset) {
-return Double.isFinite(offset) ? offset - center : Double.NaN;
-}
+    /** Returns the base of an offset, which is NaN if that is missing or infinite. */
+    public double base(double offset) {
+        return Double.isFinite(offset) ? offset - center : Double.NaN;
+    }
 }

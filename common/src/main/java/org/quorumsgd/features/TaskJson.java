@@ -22,12 +22,12 @@ final class TaskJson {
         if (task instanceof Classification classification) {
             root.putPOJO("classWeights", classification.classWeights());
             root.put("threshold", classification.threshold());
-root.put("positiveClass", classification.positiveClass());
+            root.put("positiveClass", classification.positiveClass());
         } else if (task instanceof Regression regression) {
             root.putPOJO("lossParameters", regression.ofLabel().parameters());
             root.putPOJO("quantileShifts", regression.shifts());
             root.put("subtractsOffset", regression.subtractsOffset());
-root.putArray("furtherLabels");
+            root.putArray("furtherLabels");
             task.labels().stream()
                     .skip(1)
                     .forEach(label ->
@@ -50,7 +50,8 @@ root.putArray("furtherLabels");
                     numbers(root.path("classWeights")),
                     root.hasNonNull("threshold")
                             ? (Double) root.get("threshold").asDouble()
-                            : null, root.path("positiveClass").textValue());
+                            : null,
+                    root.path("positiveClass").textValue());
         }
         boolean inFloats = root.required("format").asInt() < 3;
         List<Label> labels = new ArrayList<>();
@@ -60,7 +61,8 @@ root.putArray("furtherLabels");
                 Losses.of(loss, numbers(root.path("lossParameters"))),
                 labels,
                 weight,
-                numbers(root.path("quantileShifts")), root.path("subtractsOffset").asBoolean());
+                numbers(root.path("quantileShifts")),
+                root.path("subtractsOffset").asBoolean());
     }
 
     private static Label label(JsonNode node) {

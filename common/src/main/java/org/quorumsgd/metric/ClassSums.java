@@ -20,16 +20,16 @@ public final class ClassSums implements MetricSums {
     private final Ranking ranking = new Ranking();
 
     private final int positive;
-private double logLoss;
+    private double logLoss;
 
     /** Makes sums whose positive class is the second. */
-public ClassSums(int classes) {
-this(classes, 1);
-}
+    public ClassSums(int classes) {
+        this(classes, 1);
+    }
 
-/** @param positive the index of the positive one of two classes */
-public ClassSums(int classes, int positive) {
-this.positive = positive;
+    /** @param positive the index of the positive one of two classes */
+    public ClassSums(int classes, int positive) {
+        this.positive = positive;
         actual = new double[classes];
         predicted = new double[classes];
         right = new double[classes];

@@ -25,7 +25,10 @@ public record DeliveredModel(
         boolean stoppedEarly,
 
         @JsonProperty @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
-        String finalModel, @JsonProperty @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String metric) {
+        String finalModel,
+
+        @JsonProperty @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+        String metric) {
     /** The name of the run, in a run's directory, that repeats it on all rows. */
     public static final String FINAL = "final";
 
@@ -35,11 +38,12 @@ public record DeliveredModel(
     }
 
     /** Describes a model of a run that selects by the loss. */
-public DeliveredModel(long round, double epoch, boolean best, int members, boolean stoppedEarly, @Nullable String finalModel) {
-this(round, epoch, best, members, stoppedEarly, finalModel, null);
-}
+    public DeliveredModel(
+            long round, double epoch, boolean best, int members, boolean stoppedEarly, @Nullable String finalModel) {
+        this(round, epoch, best, members, stoppedEarly, finalModel, null);
+    }
 
-/** Returns the same for a run that ends with a final training on all rows. */
+    /** Returns the same for a run that ends with a final training on all rows. */
     public DeliveredModel withFinalModel() {
         return new DeliveredModel(round, epoch, best, members, stoppedEarly, FINAL, metric);
     }
@@ -52,7 +56,9 @@ this(round, epoch, best, members, stoppedEarly, finalModel, null);
     /** Describes the model in a phrase, such as "epoch 12 (lowest validation loss), ensemble of 4". */
     public String text() {
         return "epoch " + epochText()
-                + (!best ? " (the last)" : metric == null ? " (lowest validation loss)" : " (best validation " + metric + ")")
+                + (!best
+                        ? " (the last)"
+                        : metric == null ? " (lowest validation loss)" : " (best validation " + metric + ")")
                 + (members > 1 ? ", ensemble of " + members : "")
                 + (finalModel == null
                         ? ""

@@ -39,7 +39,10 @@ public record EvaluationReport(
         @JsonProperty @Nullable Importance importance,
 
         @JsonProperty @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
-        OverTime overTime, @JsonProperty @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String positiveClass) {
+        OverTime overTime,
+
+        @JsonProperty @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+        String positiveClass) {
     public static final String FILE = "evaluation.json";
 
     /** The format that this version writes. */
@@ -113,11 +116,34 @@ public record EvaluationReport(
     }
 
     /** Makes a report that names no positive class. */
-public EvaluationReport(int version, String split, long examples, List<Metric> metrics, List<String> classes, List<Cell> confusion, List<RocPoint> roc, List<CalibrationBin> calibration, List<ResidualBin> residuals, @Nullable Importance importance, @Nullable OverTime overTime) {
-this(version, split, examples, metrics, classes, confusion, roc, calibration, residuals, importance, overTime, null);
-}
+    public EvaluationReport(
+            int version,
+            String split,
+            long examples,
+            List<Metric> metrics,
+            List<String> classes,
+            List<Cell> confusion,
+            List<RocPoint> roc,
+            List<CalibrationBin> calibration,
+            List<ResidualBin> residuals,
+            @Nullable Importance importance,
+            @Nullable OverTime overTime) {
+        this(
+                version,
+                split,
+                examples,
+                metrics,
+                classes,
+                confusion,
+                roc,
+                calibration,
+                residuals,
+                importance,
+                overTime,
+                null);
+    }
 
-public EvaluationReport {
+    public EvaluationReport {
         if (metrics.isEmpty()) {
             throw new IllegalArgumentException("no metrics");
         }
@@ -132,7 +158,18 @@ public EvaluationReport {
     /** Returns the report with the loss over time. */
     public EvaluationReport with(OverTime loss) {
         return new EvaluationReport(
-                version, split, examples, metrics, classes, confusion, roc, calibration, residuals, importance, loss, positiveClass);
+                version,
+                split,
+                examples,
+                metrics,
+                classes,
+                confusion,
+                roc,
+                calibration,
+                residuals,
+                importance,
+                loss,
+                positiveClass);
     }
 
     /** Returns whether the first metric is better than its baseline, or null if the examples all have the same label. */

@@ -17,8 +17,8 @@ public record Absolute() implements NetworkLoss {
         return Metric.MAE;
     }
 
-@Override
-public boolean isRobust() {
-return true;
-}
+    @Override
+    public boolean isRobust() {
+        return true;
+    }
 }

@@ -2,13 +2,13 @@ package org.quorumsgd.task;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.EvaluationSums;
 import org.quorumsgd.metric.ClassSums;
 import org.quorumsgd.metric.Metric;
 import org.quorumsgd.metric.MetricSums;
-import java.util.Optional;
 
 /**
  * The prediction of one class among several.
@@ -23,7 +23,9 @@ public record Classification(
         List<String> classes,
         String weightColumn,
         List<Double> classWeights,
-        @Nullable Double threshold, @Nullable String positiveClass) implements Task {
+        @Nullable Double threshold,
+        @Nullable String positiveClass)
+        implements Task {
     public Classification {
         classes = List.copyOf(classes);
         classWeights = List.copyOf(classWeights);
@@ -36,17 +38,19 @@ public record Classification(
 
     public Classification withThreshold(double probability) {
         return new Classification(label, classes, weightColumn, classWeights, probability, positiveClass);
-}
+    }
 
-/** Returns the one of two classes that is positive by convention: true, yes, or 1 if it is the second, unlike in 1 and 2. */
-public static Optional<String> conventional(List<String> classes) {
-return classes.get(1).equals("1") ? Optional.of("1") : classes.stream().filter(name -> name.matches("(?i)true|yes")).findFirst();
-}
+    /** Returns the one of two classes that is positive by convention: true, yes, or 1 if it is the second, unlike in 1 and 2. */
+    public static Optional<String> conventional(List<String> classes) {
+        return classes.get(1).equals("1")
+                ? Optional.of("1")
+                : classes.stream().filter(name -> name.matches("(?i)true|yes")).findFirst();
+    }
 
-/** Returns the index of the positive one of two classes. */
-public int positive() {
-return positiveClass != null && positiveClass.equals(classes.get(0)) ? 0 : 1;
-}
+    /** Returns the index of the positive one of two classes. */
+    public int positive() {
+        return positiveClass != null && positiveClass.equals(classes.get(0)) ? 0 : 1;
+    }
 
     @Override
     public NetworkLoss loss() {
@@ -76,7 +80,9 @@ return positiveClass != null && positiveClass.equals(classes.get(0)) ? 0 : 1;
     /** Returns the index of the class that one example's probabilities predict, or -1 if one of them is NaN. */
     public int predict(float[] probabilities) {
         int best = EvaluationSums.mostProbable(probabilities);
-        return threshold == null || best < 0 ? best : probabilities[positive()] >= threshold.floatValue() ? positive() : 1 - positive();
+        return threshold == null || best < 0
+                ? best
+                : probabilities[positive()] >= threshold.floatValue() ? positive() : 1 - positive();
     }
 
     @Override

@@ -38,11 +38,11 @@ public interface NetworkLoss extends Serializable {
     }
 
     /** Returns whether a label's pull on the model is bounded, however far off it is. */
-default boolean isRobust() {
-return false;
-}
+    default boolean isRobust() {
+        return false;
+    }
 
-/** Returns the numbers that {@link Losses#of} needs to make this loss again. */
+    /** Returns the numbers that {@link Losses#of} needs to make this loss again. */
     default List<Double> parameters() {
         return List.of();
     }

@@ -52,8 +52,8 @@ public record Pinball(List<Double> quantiles) implements NetworkLoss {
         return sum / outputs();
     }
 
-@Override
-public boolean isRobust() {
-return true;
-}
+    @Override
+    public boolean isRobust() {
+        return true;
+    }
 }

@@ -22,7 +22,8 @@ import org.quorumsgd.metric.NumberSums;
  * @param shifts what calibration adds to each output of a quantile model, in the scaled unit; empty for none
  * @param subtractsOffset whether targets and outputs leave out the row's offset, which the caller adds to the predictions
  */
-public record Regression(NetworkLoss ofLabel, List<Label> labels, String weightColumn, List<Double> shifts, boolean subtractsOffset)
+public record Regression(
+        NetworkLoss ofLabel, List<Label> labels, String weightColumn, List<Double> shifts, boolean subtractsOffset)
         implements Task {
     /**
      * A column of predictions.
@@ -172,7 +173,12 @@ public record Regression(NetworkLoss ofLabel, List<Label> labels, String weightC
             LabelSums label = ((NumberSums) sums).labels().get(at % labels.size());
             boolean covered = adjusted[first] <= target && target <= adjusted[first + width - 1];
             double base = targets.base(at / labels.size());
-label.add(base + prediction, base + targets.values()[at], deviance(predictions, targets, at), covered, weight);
+            label.add(
+                    base + prediction,
+                    base + targets.values()[at],
+                    deviance(predictions, targets, at),
+                    covered,
+                    weight);
             if (ofLabel.link() == Link.LOGIT) {
                 label.ranking().add(prediction, target, weight);
             }

@@ -13,17 +13,17 @@ import java.util.stream.IntStream;
 public record Targets(double[] values, float[] weights, float[] bases) {
     /** Takes the targets as training stores them. */
     public Targets(float[] values, float[] weights, float[] bases) {
-this(IntStream.range(0, values.length).mapToDouble(at -> values[at]).toArray(), weights, bases);
-}
+        this(IntStream.range(0, values.length).mapToDouble(at -> values[at]).toArray(), weights, bases);
+    }
 
-/** Does the same for targets without bases. */
-public Targets(float[] values, float[] weights) {
-this(values, weights, new float[0]);
-}
+    /** Does the same for targets without bases. */
+    public Targets(float[] values, float[] weights) {
+        this(values, weights, new float[0]);
+    }
 
-public double base(int example) {
-return bases.length == 0 ? 0 : bases[example];
-}
+    public double base(int example) {
+        return bases.length == 0 ? 0 : bases[example];
+    }
 
     public double weight(int example) {
         return weights.length == 0 ? 1 : weights[example];

@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.TrainingLoss;
+import org.quorumsgd.task.Classification;
 import org.quorumsgd.task.Label;
 import org.quorumsgd.task.Regression;
 import org.quorumsgd.task.Squared;
@@ -114,9 +115,22 @@ final class PreprocessingTest {
     }
 
     @Test
+    void formatThreeKeepsTheSecondClassPositiveAndItsOffsetInTheNetwork() {
+        String json = """
+                {"format": 3, "loss": "LOSS", "label": "y", "classes": ["fraud", "ok"], "threshold": 0.2, "targetMean": 0, "targetDeviation": 1,
+                 "columns": [{"name": "o", "kind": "number", "numbers": 1, "transform": "offset", "logarithm": false, "center": 1, "scale": 2}]}""";
+        var classes = (Classification) Preprocessing.fromJson(json.replace("LOSS", "cross-entropy"), "file")
+                .task();
+        assertThat(classes.predict(new float[] {0.7f, 0.3f})).isEqualTo(1);
+        Preprocessing numbers = Preprocessing.fromJson(json.replace("LOSS", "squared"), "file");
+        assertThat(ExactOffset.of(numbers)).isEmpty();
+        assertThat(numbers.layout().offset(new float[] {5}, 0)).isEqualTo(2);
+    }
+
+    @Test
     void aLaterOrDamagedFileIsRejectedInOneLine() {
-        assertThatThrownBy(() -> Preprocessing.fromJson("{\"format\": 4}", "file"))
-                .hasMessage("Invalid format of file: 4 (expected at most 3)");
+        assertThatThrownBy(() -> Preprocessing.fromJson("{\"format\": 5}", "file"))
+                .hasMessage("Invalid format of file: 5 (expected at most 4)");
         assertThatThrownBy(() -> Preprocessing.fromJson(TABLE.toJson().replace("edges", "other"), "file"))
                 .isInstanceOf(InvalidInputException.class)
                 .hasMessageContaining("edges")

@@ -105,7 +105,10 @@ public final class ArrowTable {
 
     /** Returns what the user should know about the reading and the split. */
     public List<String> notes() {
-        return Stream.concat(opener.notes().stream(), split.warningsFor(trainingRows(), validationRows(), testRows()).stream()).toList();
+        return Stream.concat(
+                        opener.notes().stream(),
+                        split.warningsFor(trainingRows(), validationRows(), testRows()).stream())
+                .toList();
     }
 
     public SplitRule split() {

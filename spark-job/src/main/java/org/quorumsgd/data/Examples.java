@@ -17,10 +17,10 @@ public interface Examples {
         return new float[0];
     }
 
-/** Returns what has been subtracted from these examples' targets in place of an offset; empty if nothing has. */
-default float[] bases(int[] positions) {
-return new float[0];
-}
+    /** Returns what has been subtracted from these examples' targets in place of an offset; empty if nothing has. */
+    default float[] bases(int[] positions) {
+        return new float[0];
+    }
 
     /** Writes the inputs and the targets of the examples at these positions, in their order, into an empty batch. */
     void write(int[] positions, InputBatch batch, float[] targets);

@@ -17,7 +17,8 @@ import org.quorumsgd.features.InputBatch;
  * @param size the number of examples
  */
 @SuppressWarnings("ArrayRecordComponent") // bare arrays go to native memory, and no one compares batches
-public record ExampleBatch(InputBatch inputs, float[] targets, float[] weights, float[] offsets, float[] bases, int size) {
+public record ExampleBatch(
+        InputBatch inputs, float[] targets, float[] weights, float[] offsets, float[] bases, int size) {
     private static final float[] NONE = new float[0];
 
     /** Makes a batch of examples with one label and no offset. */
@@ -54,7 +55,8 @@ public record ExampleBatch(InputBatch inputs, float[] targets, float[] weights, 
                 InputBatch.empty(inputs, positions.length),
                 new float[positions.length * examples.labels()],
                 NONE,
-                examples.offsets(positions), examples.bases(positions),
+                examples.offsets(positions),
+                examples.bases(positions),
                 positions.length);
         examples.write(positions, batch.inputs, batch.targets);
         return batch;

@@ -67,7 +67,8 @@ final class LearningObjective implements Objective {
         for (int begin = 0; begin < shard.size(); begin += problem.evaluationBatchSize()) {
             ExampleBatch batch =
                     problem.toEvaluate(shard, begin, Math.min(shard.size(), begin + problem.evaluationBatchSize()));
-            evaluator.add(computation.outputs(batch, begin), new Targets(batch.targets(), batch.weights(), batch.bases()));
+            evaluator.add(
+                    computation.outputs(batch, begin), new Targets(batch.targets(), batch.weights(), batch.bases()));
         }
         computation.unload();
         return evaluator.result();

@@ -42,10 +42,14 @@ final class Description {
                                         .map(label -> RowFactory.create(label))
                                         .toList(),
                         new StructType().add(ClassLabels.field("label", run.labelType())));
-            case "positive" -> session.createDataFrame(
-((QuorumClassificationModel) model).positiveClass().stream().map(label -> RowFactory.create(label)).toList(),
-new StructType().add(ClassLabels.field("label", run.labelType())));
-default ->
+            case "positive" ->
+                session.createDataFrame(
+                        ((QuorumClassificationModel) model)
+                                .positiveClass().stream()
+                                        .map(label -> RowFactory.create(label))
+                                        .toList(),
+                        new StructType().add(ClassLabels.field("label", run.labelType())));
+            default ->
                 session.createDataFrame(
                         run.files().entrySet().stream()
                                 .filter(file -> part.equals("files") || part.equals(FILE + file.getKey()))

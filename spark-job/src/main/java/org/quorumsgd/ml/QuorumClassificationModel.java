@@ -112,11 +112,13 @@ public final class QuorumClassificationModel extends ProbabilisticClassification
     }
 
     /** Returns the label that the decision threshold, precision and recall refer to, if there are two classes. */
-public Optional<Object> positiveClass() {
-return task().classes().size() == 2 ? Optional.of(classes().get(labels.place(task().positive()))) : Optional.empty();
-}
+    public Optional<Object> positiveClass() {
+        return task().classes().size() == 2
+                ? Optional.of(classes().get(labels.place(task().positive())))
+                : Optional.empty();
+    }
 
-/** Returns the probability from which on the {@link #positiveClass} is predicted, if the fit has set one. The parameter {@code thresholds} overrides it. */
+    /** Returns the probability from which on the {@link #positiveClass} is predicted, if the fit has set one. The parameter {@code thresholds} overrides it. */
     public Optional<Double> decisionThreshold() {
         return Optional.ofNullable(task().threshold());
     }

@@ -137,7 +137,11 @@ public final class QuorumRegressionModel extends RegressionModel<Vector, QuorumR
                     + task.labels().size() + " (expected 1 for predict; transform predicts several)");
         }
         double prediction = task.predict(transformation().outputs(features))[task.centralOutput()];
-return run.model().input().exactOffset().map(offset -> offset.base(features.apply(offset.place())) + prediction).orElse(prediction);
+        return run.model()
+                .input()
+                .exactOffset()
+                .map(offset -> offset.base(features.apply(offset.place())) + prediction)
+                .orElse(prediction);
     }
 
     @Override

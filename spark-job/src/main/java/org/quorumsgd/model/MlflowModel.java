@@ -29,11 +29,10 @@ public final class MlflowModel {
     private static final String MLMODEL = "MLmodel";
     private static final String LOADER = "quorum_serving.py";
 
-    
-/** Python imports a module once, so MLflow loads a copy whose name changes with every change of the loader. */
-private static final String VERSIONED_LOADER = "quorum_serving_2";
+    /** Python imports a module once, so MLflow loads a copy whose name changes with every change of the loader. */
+    private static final String VERSIONED_LOADER = "quorum_serving_2";
 
-private static final String PYTHON = "3.12";
+    private static final String PYTHON = "3.12";
 
     private static final String TEMPLATE = """
             flavors:
@@ -130,10 +129,10 @@ private static final String PYTHON = "3.12";
         ModelWriter loader = (out, parameters, statistics) -> {
             try (InputStream in = MlflowModel.class.getResourceAsStream(LOADER)) {
                 Objects.requireNonNull(in, LOADER).transferTo(out);
-}
-};
-files.put(LOADER, loader);
-files.put(VERSIONED_LOADER + ".py", loader);
+            }
+        };
+        files.put(LOADER, loader);
+        files.put(VERSIONED_LOADER + ".py", loader);
         files.putAll(environment(PYTHON, List.of("numpy", "onnxruntime", "pandas>=2")));
         files.put(
                 MLMODEL,

@@ -2,14 +2,14 @@ package org.quorumsgd.model;
 
 import java.io.Serializable;
 import java.util.List;
+import java.util.Optional;
 import org.quorumsgd.data.image.Normalisation;
+import org.quorumsgd.features.ExactOffset;
 import org.quorumsgd.features.FeatureWriter;
 import org.quorumsgd.features.InputBatch;
 import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.features.RecordLayout;
 import org.quorumsgd.learning.ExampleBatch;
-import java.util.Optional;
-import org.quorumsgd.features.ExactOffset;
 
 /** How the numbers of a row become what a network takes. */
 public sealed interface ModelInput extends Serializable {
@@ -20,11 +20,11 @@ public sealed interface ModelInput extends Serializable {
     ExampleBatch batch(List<float[]> rows);
 
     /** Returns the offset that the outputs for a batch leave out, if there is one. */
-default Optional<ExactOffset> exactOffset() {
-return Optional.empty();
-}
+    default Optional<ExactOffset> exactOffset() {
+        return Optional.empty();
+    }
 
-/** Pixels of images. */
+    /** Pixels of images. */
     record Pixels(Normalisation normalisation, int numbers) implements ModelInput {
         @Override
         public ExampleBatch batch(List<float[]> rows) {
@@ -44,10 +44,10 @@ return Optional.empty();
             return preparation.numbers();
         }
 
-@Override
-public Optional<ExactOffset> exactOffset() {
-return ExactOffset.of(preparation);
-}
+        @Override
+        public Optional<ExactOffset> exactOffset() {
+            return ExactOffset.of(preparation);
+        }
 
         @Override
         public ExampleBatch batch(List<float[]> rows) {

@@ -13,9 +13,9 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.quorumsgd.features.Column;
+import org.quorumsgd.features.ExactOffset;
 import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.features.Transform;
-import org.quorumsgd.features.ExactOffset;
 
 /**
  * A {@link Preprocessing} as nodes of an ONNX graph; {@link FeatureWriter} is its counterpart in the JVM. The graph's input
@@ -66,8 +66,9 @@ final class OnnxColumns {
         OnnxColumns features = new OnnxColumns(graph, any, inputName);
         int first = 0;
         int firstLookup = 0;
-        int used = preprocessing.columns().size() - (ExactOffset.of(preprocessing).isPresent() ? 1 : 0);
-for (int i = 0; i < used; i++) {
+        int used =
+                preprocessing.columns().size() - (ExactOffset.of(preprocessing).isPresent() ? 1 : 0);
+        for (int i = 0; i < used; i++) {
             Column column = preprocessing.columns().get(i);
             features.add(column, Preprocessing.ownInput(i), first, firstLookup);
             first += column.numbers();

@@ -7,16 +7,16 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.quorumsgd.data.image.Normalisation;
+import org.quorumsgd.features.ExactOffset;
 import org.quorumsgd.features.Input;
 import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.task.Label;
 import org.quorumsgd.task.NetworkLoss;
 import org.quorumsgd.task.Regression;
-import org.quorumsgd.features.ExactOffset;
-import java.util.function.Supplier;
-import java.util.stream.LongStream;
 
 /**
  * A described model as an ONNX graph from the raw data to the prediction: preprocessing, the network without dropout, and the conversion
@@ -53,9 +53,14 @@ final class OnnxModel {
 
             String prediction = predict(graph, OnnxColumns.features(graph, preparation), members, loss);
             if (preparation.task() instanceof Regression task) {
-                String labels = withBase(graph, labels(graph, prediction, task), preparation,
-() -> graph.cast(graph.columns(INPUT, LongStream.of(preparation.numbers() - 1L)), OnnxProto.Type.DOUBLE));
-graph.cast(labels, OnnxProto.Type.FLOAT);
+                String labels = withBase(
+                        graph,
+                        labels(graph, prediction, task),
+                        preparation,
+                        () -> graph.cast(
+                                graph.columns(INPUT, LongStream.of(preparation.numbers() - 1L)),
+                                OnnxProto.Type.DOUBLE));
+                graph.cast(labels, OnnxProto.Type.FLOAT);
             }
         } else {
             List<Integer> shape = Input.dense(members.architecture().inputs()).shape();
@@ -114,19 +119,21 @@ graph.cast(labels, OnnxProto.Type.FLOAT);
     }
 
     /**
- * Adds the base of an {@link ExactOffset} to the {@link #labels}, if the model has one.
- *
- * @param offsets adds the doubles of shape [batch, 1]
- */
-static String withBase(OnnxGraph graph, String labels, Preprocessing preprocessing, Supplier<String> offsets) {
-return ExactOffset.of(preprocessing).map(offset -> {
-String base = graph.apply("Sub", offsets.get(), graph.doubles(offset.center()));
-String nanIfInfinite = graph.apply("Sub", base, base);
-return graph.apply("Add", labels, graph.apply("Add", base, nanIfInfinite));
-}).orElse(labels);
-}
+     * Adds the base of an {@link ExactOffset} to the {@link #labels}, if the model has one.
+     *
+     * @param offsets adds the doubles of shape [batch, 1]
+     */
+    static String withBase(OnnxGraph graph, String labels, Preprocessing preprocessing, Supplier<String> offsets) {
+        return ExactOffset.of(preprocessing)
+                .map(offset -> {
+                    String base = graph.apply("Sub", offsets.get(), graph.doubles(offset.center()));
+                    String nanIfInfinite = graph.apply("Sub", base, base);
+                    return graph.apply("Add", labels, graph.apply("Add", base, nanIfInfinite));
+                })
+                .orElse(labels);
+    }
 
-private static String normalize(OnnxGraph graph, String pixels, Normalisation normalisation) {
+    private static String normalize(OnnxGraph graph, String pixels, Normalisation normalisation) {
         int channels = normalisation.channels();
         float[] mean = new float[channels];
         float[] deviation = new float[channels];

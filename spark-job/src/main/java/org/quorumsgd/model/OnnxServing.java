@@ -79,7 +79,11 @@ final class OnnxServing {
     private void outputs(String output) {
         if (preprocessing.task() instanceof Regression regression) {
             Column last = preprocessing.columns().get(preprocessing.columns().size() - 1);
-String labels = OnnxModel.withBase(graph, OnnxModel.labels(graph, output, regression), preprocessing, () -> graph.apply("Unsqueeze", schema.input(last), graph.whole(1)));
+            String labels = OnnxModel.withBase(
+                    graph,
+                    OnnxModel.labels(graph, output, regression),
+                    preprocessing,
+                    () -> graph.apply("Unsqueeze", schema.input(last), graph.whole(1)));
             for (Regression.Output column : regression.outputs()) {
                 flat(graph.columns(labels, LongStream.of(column.output())));
                 graph.output(ServingSchema.PREDICTION + column.suffix(), DOUBLE);
@@ -88,7 +92,7 @@ String labels = OnnxModel.withBase(graph, OnnxModel.labels(graph, output, regres
         }
         List<String> classes = preprocessing.classes();
         Classification task = (Classification) preprocessing.task();
-Double threshold = task.threshold();
+        Double threshold = task.threshold();
         String best = threshold == null
                 ? graph.node("ArgMax", List.of(output), integer("axis", 1), integer("keepdims", 0))
                 : graph.cast(

@@ -79,7 +79,8 @@ public record Delivery(PythonProblem problem) implements Serializable {
         } else if (compares
                 && fresh.errors() >= 0
                 && Math.abs(fresh.errors() - reported.errors()) > 1 + TIES * reported.count()) {
-            lines.add(mismatch("error", (double) fresh.errors() / fresh.count(), (double) reported.errors() / reported.count()));
+            lines.add(mismatch(
+                    "error", (double) fresh.errors() / fresh.count(), (double) reported.errors() / reported.count()));
         }
         return lines;
     }

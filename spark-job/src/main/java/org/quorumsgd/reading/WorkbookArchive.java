@@ -23,9 +23,9 @@ final class WorkbookArchive {
     private static final Pattern END_OF_TYPES = Pattern.compile("</(\\w+:)?Types>");
 
     /** Only the stored results are read. fastexcel mistakes names in shared formulas for cells, and is slow with array formulas. */
-private static final Pattern FORMULA = Pattern.compile("<((?:\\w+:)?f)(?:\\s[^<>]*)?(?:/>|>[^<]*+</\\1\\s*>)");
+    private static final Pattern FORMULA = Pattern.compile("<((?:\\w+:)?f)(?:\\s[^<>]*)?(?:/>|>[^<]*+</\\1\\s*>)");
 
-private WorkbookArchive() {}
+    private WorkbookArchive() {}
 
     static byte[] repacked(InputStream in) throws IOException {
         ZipArchiveInputStream zip = new ZipArchiveInputStream(in, "UTF-8", true, true);
@@ -55,9 +55,11 @@ private WorkbookArchive() {}
             String styles = "<Override PartName='/" + NO_STYLES + "' ContentType='" + STYLES_TYPE + "'/>$0";
             return xml.contains(STYLES_TYPE) ? xml : END_OF_TYPES.matcher(xml).replaceFirst(styles);
         }
-        String transitional = FORMULA.matcher(xml).replaceAll("").replace(
-                "http://purl.oclc.org/ooxml/officeDocument/relationships",
-                "http://schemas.openxmlformats.org/officeDocument/2006/relationships");
+        String transitional = FORMULA.matcher(xml)
+                .replaceAll("")
+                .replace(
+                        "http://purl.oclc.org/ooxml/officeDocument/relationships",
+                        "http://schemas.openxmlformats.org/officeDocument/2006/relationships");
         return PHONETIC_GUIDE
                 .matcher(ISO_DATE_CELL.matcher(transitional).replaceAll("$1'str'"))
                 .replaceAll("");

@@ -144,20 +144,20 @@ final class CatalogOutput implements Output {
     }
 
     /** Adds copies of the files of a temporary table with the same definition, which stays whole whatever fails. */
-void copyFrom(TableDirectories staging, Path work) throws IOException {
-table.addPartitionsOf(staging);
-Map<Spec, Path> homes = affected();
-for (Map.Entry<Spec, Path> directory : staging.locations().entrySet()) {
-Path target = Footprint.resolved(Objects.requireNonNull(homes.get(directory.getKey())), hadoop);
-try (StagedDirectory staged = StagedDirectory.open(files(target), target, true)) {
-new LocationSwitch(table, hadoop, work).copy(directory.getValue(), staged.content());
-staged.append();
-}
-}
-}
+    void copyFrom(TableDirectories staging, Path work) throws IOException {
+        table.addPartitionsOf(staging);
+        Map<Spec, Path> homes = affected();
+        for (Map.Entry<Spec, Path> directory : staging.locations().entrySet()) {
+            Path target = Footprint.resolved(Objects.requireNonNull(homes.get(directory.getKey())), hadoop);
+            try (StagedDirectory staged = StagedDirectory.open(files(target), target, true)) {
+                new LocationSwitch(table, hadoop, work).copy(directory.getValue(), staged.content());
+                staged.append();
+            }
+        }
+    }
 
-/** Moves the files of a temporary table with the same definition into this one. */
-private void publish(TableDirectories staging, Path work) throws IOException {
+    /** Moves the files of a temporary table with the same definition into this one. */
+    private void publish(TableDirectories staging, Path work) throws IOException {
         Map<Spec, Path> written = staging.locations();
         table.addPartitionsOf(staging); // empty, until their files are moved in
         Map<Spec, Path> homes = affected();

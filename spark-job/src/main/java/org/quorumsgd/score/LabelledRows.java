@@ -27,7 +27,7 @@ final class LabelledRows {
 
     private final double[] targets;
     private final float[] weights;
-private final float[] bases;
+    private final float[] bases;
     private int evaluated;
     private int inBatch;
 
@@ -44,7 +44,7 @@ private final float[] bases;
         this.places = new int[model.batchSize()];
         this.targets = new double[model.batchSize() * labels.size()];
         this.weights = new float[model.batchSize()];
-this.bases = new float[model.batchSize()];
+        this.bases = new float[model.batchSize()];
     }
 
     /** Takes in the next row of a batch. A row without a usable offset is not predictable. */
@@ -60,7 +60,7 @@ this.bases = new float[model.batchSize()];
         }
         double ofClass = task instanceof Classification classes ? classes.classWeight((int) targets[evaluated]) : 1;
         bases[evaluated] = (float) (base / scalings.get(0).scale());
-weights[evaluated++] = (float) (weight * ofClass);
+        weights[evaluated++] = (float) (weight * ofClass);
     }
 
     private boolean readTargets(InternalRow row, double base) {

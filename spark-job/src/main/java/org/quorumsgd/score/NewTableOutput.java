@@ -73,10 +73,10 @@ record NewTableOutput(ScoreDestination to, SparkSession session, TableIdentifier
                     catalog.renameTable(written, table);
                 }
             } else if (replacing) {
-replaceFrom(temporary);
-} else {
-createFrom(temporary.definition(), temporary);
-}
+                replaceFrom(temporary);
+            } else {
+                createFrom(temporary.definition(), temporary);
+            }
             session.catalog().refreshTable(table.quotedString());
         } finally {
             temporary.cleanUp(() -> recover(to, session, table));
@@ -99,18 +99,21 @@ createFrom(temporary.definition(), temporary);
     }
 
     /** Once the old table is dropped, the staged rows are the only ones, so they outlive a failure. */
-private void replaceFrom(TemporaryTables temporary) throws IOException {
-CatalogTable written = temporary.definition();
-try {
-temporary.drop(table);
-createFrom(written, temporary);
-} catch (Exception e) { // Spark throws checked exceptions that it does not declare
-temporary.keep();
-throw new IOException("the old table may be gone, and the new rows stay in " + written.identifier().unquotedString() + " until the next score to it: " + e.getMessage(), e);
-}
-}
+    private void replaceFrom(TemporaryTables temporary) throws IOException {
+        CatalogTable written = temporary.definition();
+        try {
+            temporary.drop(table);
+            createFrom(written, temporary);
+        } catch (Exception e) { // Spark throws checked exceptions that it does not declare
+            temporary.keep();
+            throw new IOException(
+                    "the old table may be gone, and the new rows stay in "
+                            + written.identifier().unquotedString() + " until the next score to it: " + e.getMessage(),
+                    e);
+        }
+    }
 
-private void createFrom(CatalogTable written, TemporaryTables temporary) throws IOException {
+    private void createFrom(CatalogTable written, TemporaryTables temporary) throws IOException {
         session.sql("CREATE TABLE " + CatalogOutput.twoParts(table) + " LIKE "
                 + CatalogOutput.twoParts(written.identifier()));
         boolean filled = false;

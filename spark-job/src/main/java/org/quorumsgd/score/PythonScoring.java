@@ -23,7 +23,7 @@ import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.functions;
 import org.apache.spark.sql.types.DataTypes;
-import org.apache.spark.sql.types.IntegralType;
+import org.apache.spark.sql.types.NumericType;
 import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
 import org.apache.spark.util.CollectionAccumulator;
@@ -41,7 +41,6 @@ import org.quorumsgd.python.TrainedModule;
 import org.quorumsgd.reading.ColumnType;
 import org.quorumsgd.reading.OpenedTable;
 import org.quorumsgd.reading.TableOpener;
-import org.apache.spark.sql.types.NumericType;
 
 /** Applies the model of a run with {@code model.python} to a table, and counts the rows and a classifier's errors. */
 public final class PythonScoring {
@@ -146,7 +145,9 @@ public final class PythonScoring {
         problems.throwIfAny();
         Column label = Optional.ofNullable(trained.model().layout().label())
                 .filter(name -> List.of(rows.columns()).contains(name)
-                        && rows.schema().apply(name).dataType() instanceof NumericType).map(name -> Names.column(name).cast("double")).map(number -> functions.when(number.mod(1).equalTo(0), number))
+                        && rows.schema().apply(name).dataType() instanceof NumericType)
+                .map(name -> Names.column(name).cast("double"))
+                .map(number -> functions.when(number.mod(1).equalTo(0), number))
                 .orElse(functions.lit(null));
         List<Column> kept = new ArrayList<>(List.of(label.cast("long").as(LABEL)));
         names.stream().distinct().map(asWritten::get).forEach(kept::add);

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
+import java.util.Optional;
 import java.util.function.Function;
 import org.apache.spark.TaskContext;
 import org.apache.spark.rdd.InputFileBlockHolder$;
@@ -15,10 +16,9 @@ import org.apache.spark.unsafe.types.UTF8String;
 import org.apache.spark.util.TaskCompletionListener;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.engine.AssignedGpu;
+import org.quorumsgd.features.ExactOffset;
 import org.quorumsgd.learning.NetworkComputation;
 import org.quorumsgd.model.TrainedModel;
-import java.util.Optional;
-import org.quorumsgd.features.ExactOffset;
 
 /** The rows of one partition with a model's predictions, computed batch by batch. The network is opened once, for the first batch. */
 final class ScoredRows implements Iterator<InternalRow> {
@@ -36,8 +36,8 @@ final class ScoredRows implements Iterator<InternalRow> {
     private final List<InternalRow> batch = new ArrayList<>();
     private final List<Source> sources = new ArrayList<>();
     private final Optional<ExactOffset> offset;
-private final double[] bases;
-private @Nullable NetworkComputation computation;
+    private final double[] bases;
+    private @Nullable NetworkComputation computation;
     private float[] outputs = new float[0];
     private float[] ofRow = new float[0];
     private Source reading = Source.current();
@@ -75,8 +75,8 @@ private @Nullable NetworkComputation computation;
         this.model = pass.model().value();
         this.reader = pass.reader().open(model);
         this.offset = model.input().exactOffset();
-this.bases = new double[model.batchSize()];
-this.inputs = inputs;
+        this.bases = new double[model.batchSize()];
+        this.inputs = inputs;
         this.result = result;
         this.values = new Object[width];
         this.added = new GenericInternalRow(values);
@@ -113,7 +113,7 @@ this.inputs = inputs;
             InternalRow row = rows.next();
             InternalRow read = inputs.apply(row);
             float[] record = reader.apply(read);
-bases[batch.size()] = offset.isPresent() ? offset.get().base(record, 0) : 0;
+            bases[batch.size()] = offset.isPresent() ? offset.get().base(record, 0) : 0;
             if (tally != null) {
                 tally.count(record, bases[batch.size()], read);
             }

@@ -94,7 +94,10 @@ final class Tally implements Serializable {
                         column * STATUSES + layout.status(column, record, 0).ordinal()]++;
             }
             if (labelled != null) {
-                labelled.add(inputs, base, layout == null || !layout.hasOffset() || Float.isFinite(layout.offset(record, 0)));
+                labelled.add(
+                        inputs,
+                        base,
+                        layout == null || !layout.hasOffset() || Float.isFinite(layout.offset(record, 0)));
             }
         }
 

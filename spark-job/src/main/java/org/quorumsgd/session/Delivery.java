@@ -30,33 +30,41 @@ record Delivery(Optional<Task> task, EvaluationSums validation, EvaluationSums t
                 .orElse(this);
     }
 
-    private Optional<Task> calibrated(Task trained, Configuration configuration, Agents agents, Model model, RunWarnings warnings) {
+    private Optional<Task> calibrated(
+            Task trained, Configuration configuration, Agents agents, Model model, RunWarnings warnings) {
         List<Double> shifts = configuration.value(Keys.SELECTION_QUANTILE_SHIFTS);
         if (trained instanceof Regression regression && !shifts.isEmpty()) {
             return Optional.of(regression.withUnscaledShifts(shifts));
         }
         if (trained instanceof Regression regression) {
-return regression.ofLabel().quantiles().isEmpty() ? Optional.empty() : withQuantiles(regression, configuration, agents, model, warnings);
-}
-return configuration.value(Keys.SELECTION_THRESHOLD_METRIC).map(metric -> {
-Classification fitted = Calibration.ofThreshold((Classification) trained, validation, metric);
-if (fitted.threshold() == null) {
-warnings.add(Keys.SELECTION_THRESHOLD_METRIC.name() + " could not choose a threshold, because the validation rows lack one of the classes; the more probable class is predicted");
-}
-return fitted;
-});
-}
+            return regression.ofLabel().quantiles().isEmpty()
+                    ? Optional.empty()
+                    : withQuantiles(regression, configuration, agents, model, warnings);
+        }
+        return configuration.value(Keys.SELECTION_THRESHOLD_METRIC).map(metric -> {
+            Classification fitted = Calibration.ofThreshold((Classification) trained, validation, metric);
+            if (fitted.threshold() == null) {
+                warnings.add(
+                        Keys.SELECTION_THRESHOLD_METRIC.name()
+                                + " could not choose a threshold, because the validation rows lack one of the classes; the more probable class is predicted");
+            }
+            return fitted;
+        });
+    }
 
-private Optional<Task> withQuantiles(Regression trained, Configuration configuration, Agents agents, Model model, RunWarnings warnings) {
-if (validation.count() == 0) {
-warnings.addUnlessNested("The quantiles are not calibrated, because there are no validation rows");
-return Optional.empty();
-}
-Calibration.Quantiles calibrated = Calibration.ofQuantiles(trained, agents, model, configuration.behaviour());
-calibrated.warning().ifPresent(warnings::add);
-if (test.count() == 0 && trained.ofLabel().quantiles().size() > 1) {
-warnings.addUnlessNested("The reported coverage is that of the validation rows, which calibrated the quantiles; only test rows (" + Keys.DATA_TEST_FRACTION.name() + ") measure it on new data");
-}
-return Optional.of(calibrated.task());
-}
+    private Optional<Task> withQuantiles(
+            Regression trained, Configuration configuration, Agents agents, Model model, RunWarnings warnings) {
+        if (validation.count() == 0) {
+            warnings.addUnlessNested("The quantiles are not calibrated, because there are no validation rows");
+            return Optional.empty();
+        }
+        Calibration.Quantiles calibrated = Calibration.ofQuantiles(trained, agents, model, configuration.behaviour());
+        calibrated.warning().ifPresent(warnings::add);
+        if (test.count() == 0 && trained.ofLabel().quantiles().size() > 1) {
+            warnings.addUnlessNested(
+                    "The reported coverage is that of the validation rows, which calibrated the quantiles; only test rows ("
+                            + Keys.DATA_TEST_FRACTION.name() + ") measure it on new data");
+        }
+        return Optional.of(calibrated.task());
+    }
 }

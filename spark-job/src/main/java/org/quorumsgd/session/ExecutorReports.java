@@ -13,12 +13,10 @@ import org.quorumsgd.ensemble.RoundRecord;
 import org.quorumsgd.experiment.Experiment;
 import org.quorumsgd.preflight.GrantedCompute;
 import org.quorumsgd.run.Manifest;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Watches where the agents of a run compute, and warns of GPUs that stay idle and of processors that round differently. */
 final class ExecutorReports {
-    
+
     private final boolean isNative;
     private final String remedy;
     private final RunWarnings warnings;
@@ -26,7 +24,7 @@ final class ExecutorReports {
     private final Set<Place> seen = new HashSet<>();
 
     ExecutorReports(Experiment experiment, RunWarnings warnings) {
-        
+
         this.isNative = experiment.workload().agentMemory().isNative();
         this.remedy = GrantedCompute.gpuRemedy(experiment.configuration());
         this.warnings = warnings;
@@ -77,6 +75,4 @@ final class ExecutorReports {
     private static String kernels(Place place) {
         return place.device().equals("cpu") ? place.kernels() : "GPU " + place.device();
     }
-
-    
 }

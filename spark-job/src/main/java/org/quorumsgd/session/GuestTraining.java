@@ -11,6 +11,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.Path;
@@ -27,10 +28,7 @@ import org.quorumsgd.driver.Interruption;
 import org.quorumsgd.engine.SparkDefaults;
 import org.quorumsgd.engine.StandInJob;
 import org.quorumsgd.files.Scratch;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import scala.Tuple2;
-import java.util.function.Consumer;
 
 /**
  * Training inside the Spark application of a caller, such as the program that calls {@code fit}.
@@ -39,7 +37,7 @@ import java.util.function.Consumer;
  * nothing that it changes is seen by the caller, except for {@link UnlimitedResults}. Training stops if the caller's thread is interrupted or its jobs are cancelled.
  */
 public final class GuestTraining {
-    
+
     private static final long POLL_MILLIS = 100;
 
     /** How long training may take to stop after its round before it is stopped in the middle of it. */
@@ -59,10 +57,10 @@ public final class GuestTraining {
     private final Map<String, String> settings;
     private final String tag = "quorum-" + UUID.randomUUID();
     private final RunConsole console;
-private volatile boolean stopping;
+    private volatile boolean stopping;
 
     private GuestTraining(SparkSession caller, RunConsole console) {
-this.console = console;
+        this.console = console;
         this.context = JavaSparkContext.fromSparkContext(caller.sparkContext());
         this.session = caller.newSession();
         this.settings = sqlSettings(caller);
@@ -90,16 +88,16 @@ this.console = console;
      * @throws CancellationException if it was stopped; a thread that was interrupted stays interrupted
      */
     public static <T> T run(SparkSession caller, Work<T> work) {
-return run(caller, RunConsole.silent(), work);
-}
+        return run(caller, RunConsole.silent(), work);
+    }
 
-/** Does the same, and hands warnings and choices to the caller in place of the log, line by line. */
-public static <T> T run(SparkSession caller, Consumer<String> notes, Work<T> work) {
-return run(caller, RunConsole.brief(notes), work);
-}
+    /** Does the same, and hands warnings and choices to the caller in place of the log, line by line. */
+    public static <T> T run(SparkSession caller, Consumer<String> notes, Work<T> work) {
+        return run(caller, RunConsole.brief(notes), work);
+    }
 
-private static <T> T run(SparkSession caller, RunConsole console, Work<T> work) {
-GuestTraining training = new GuestTraining(caller, console);
+    private static <T> T run(SparkSession caller, RunConsole console, Work<T> work) {
+        GuestTraining training = new GuestTraining(caller, console);
         FutureTask<T> task = new FutureTask<>(() -> {
             SparkSession.setActiveSession(training.session);
             // Code in a task reads SQL settings from the local properties of its job.
@@ -138,7 +136,8 @@ GuestTraining training = new GuestTraining(caller, console);
         if (stopping) {
             return ExitCode.INTERRUPTED;
         }
-        RunWarnings.among(RunLauncher.announcements(run.experiment())).forEach(warning -> console.warn(run.id(), warning));
+        RunWarnings.among(RunLauncher.announcements(run.experiment()))
+                .forEach(warning -> console.warn(run.id(), warning));
         try (Scratch scratch = run.scratch()) {
             try {
                 return new RunLauncher(context, Interruption.when(() -> stopping), console, scratch)

@@ -10,10 +10,10 @@ import org.slf4j.LoggerFactory;
 public final class RunConsole {
     private final @Nullable Consumer<String> out;
     private final @Nullable Consumer<String> notes;
-private final boolean here;
+    private final boolean here;
 
     private RunConsole(@Nullable Consumer<String> out, @Nullable Consumer<String> notes, boolean here) {
-this.notes = notes;
+        this.notes = notes;
         this.out = out;
         this.here = here;
     }
@@ -29,28 +29,28 @@ this.notes = notes;
 
     public static RunConsole silent() {
         return new RunConsole(null, null, true);
-}
+    }
 
-/** For a run in a caller's program: only warnings and choices. */
-static RunConsole brief(Consumer<String> notes) {
-return new RunConsole(null, notes, true);
-}
+    /** For a run in a caller's program: only warnings and choices. */
+    static RunConsole brief(Consumer<String> notes) {
+        return new RunConsole(null, notes, true);
+    }
 
-/** Tells of a choice that the user should know. */
-void note(String text) {
-if (notes != null) {
-notes.accept(Secrets.masked(text));
-}
-}
+    /** Tells of a choice that the user should know. */
+    void note(String text) {
+        if (notes != null) {
+            notes.accept(Secrets.masked(text));
+        }
+    }
 
-/** Shows a warning, or logs it if nobody reads this console. */
-void warn(String runId, String warning) {
-if (notes == null) {
-LoggerFactory.getLogger(RunConsole.class).warn("{}: {}", runId, warning);
-} else {
-note(RunWarnings.PREFIX + warning);
-}
-}
+    /** Shows a warning, or logs it if nobody reads this console. */
+    void warn(String runId, String warning) {
+        if (notes == null) {
+            LoggerFactory.getLogger(RunConsole.class).warn("{}: {}", runId, warning);
+        } else {
+            note(RunWarnings.PREFIX + warning);
+        }
+    }
 
     boolean isSilent() {
         return out == null;

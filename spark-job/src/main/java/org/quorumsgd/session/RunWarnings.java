@@ -3,13 +3,13 @@ package org.quorumsgd.session;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.util.Set;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import org.apache.hadoop.fs.Path;
-import org.quorumsgd.files.RunDirectory;
-import org.quorumsgd.config.Secrets;
 import org.quorumsgd.config.PlainLine;
+import org.quorumsgd.config.Secrets;
+import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.run.DeliveredModel;
 
 /**
@@ -17,71 +17,77 @@ import org.quorumsgd.run.DeliveredModel;
  * another, as its final training is, adds to the file of that one.
  */
 public final class RunWarnings {
-/** A run without warnings has no such file. */
-public static final String FILE = "warnings.txt";
+    /** A run without warnings has no such file. */
+    public static final String FILE = "warnings.txt";
 
-static final String PREFIX = "Warning: ";
+    static final String PREFIX = "Warning: ";
 
-private static final List<String> NESTED = List.of(DeliveredModel.FINAL, "tuning");
+    private static final List<String> NESTED = List.of(DeliveredModel.FINAL, "tuning");
 
-private final String id;
-private final RunConsole console;
-private final boolean nested;
-private final RunDirectory directory;
-private final Set<String> warnings = new LinkedHashSet<>();
+    private final String id;
+    private final RunConsole console;
+    private final boolean nested;
+    private final RunDirectory directory;
+    private final Set<String> warnings = new LinkedHashSet<>();
 
-RunWarnings(PlannedRun plan, RunDirectory own, RunConsole console) throws IOException {
-Path outer = own.path().getParent();
-this.id = plan.id();
-this.console = console;
-this.nested = NESTED.contains(id) && !outer.isRoot() && outer.getFileSystem(plan.hadoop()).exists(new Path(outer, "manifest.json"));
-this.directory = nested ? RunDirectory.open(plan.hadoop(), outer.getParent().toString(), outer.getName()) : own;
-}
+    RunWarnings(PlannedRun plan, RunDirectory own, RunConsole console) throws IOException {
+        Path outer = own.path().getParent();
+        this.id = plan.id();
+        this.console = console;
+        this.nested = NESTED.contains(id)
+                && !outer.isRoot()
+                && outer.getFileSystem(plan.hadoop()).exists(new Path(outer, "manifest.json"));
+        this.directory =
+                nested ? RunDirectory.open(plan.hadoop(), outer.getParent().toString(), outer.getName()) : own;
+    }
 
-/** Returns whether the run is part of another, whose settings and data have been warned of already. */
-boolean isNested() {
-return nested;
-}
+    /** Returns whether the run is part of another, whose settings and data have been warned of already. */
+    boolean isNested() {
+        return nested;
+    }
 
-/** Shows and keeps a warning. */
-void add(String warning) {
-if (warnings.add(line(warning))) {
-console.warn(id, line(warning));
-}
-}
+    /** Shows and keeps a warning. */
+    void add(String warning) {
+        if (warnings.add(line(warning))) {
+            console.warn(id, line(warning));
+        }
+    }
 
-void addUnlessNested(String warning) {
-if (!nested) {
-add(warning);
-}
-}
+    void addUnlessNested(String warning) {
+        if (!nested) {
+            add(warning);
+        }
+    }
 
-/** Keeps a warning about the settings, data or figures of the outermost run, which others show. */
-void keep(String warning) {
-if (!nested) {
-warnings.add(line(warning));
-}
-}
+    /** Keeps a warning about the settings, data or figures of the outermost run, which others show. */
+    void keep(String warning) {
+        if (!nested) {
+            warnings.add(line(warning));
+        }
+    }
 
-/** Returns the warnings among lines for the console, without their prefix. */
-static List<String> among(List<String> lines) {
-return lines.stream().filter(line -> line.startsWith(PREFIX)).map(line -> line(line.substring(PREFIX.length()))).toList();
-}
+    /** Returns the warnings among lines for the console, without their prefix. */
+    static List<String> among(List<String> lines) {
+        return lines.stream()
+                .filter(line -> line.startsWith(PREFIX))
+                .map(line -> line(line.substring(PREFIX.length())))
+                .toList();
+    }
 
-private static String line(String warning) {
-return PlainLine.of(Secrets.masked(warning));
-}
+    private static String line(String warning) {
+        return PlainLine.of(Secrets.masked(warning));
+    }
 
-/** Adds the warnings to the file, which may have those from before a resume. */
-void write() throws IOException {
-Set<String> all = new LinkedHashSet<>();
-if (!warnings.isEmpty() && directory.files().has(FILE)) {
-try (InputStream in = directory.files().open(FILE)) {
-new String(in.readAllBytes(), StandardCharsets.UTF_8).lines().forEach(all::add);
-}
-}
-if (all.addAll(warnings)) {
-directory.write(FILE, out -> out.write((String.join("\n", all) + "\n").getBytes(StandardCharsets.UTF_8)));
-}
-}
+    /** Adds the warnings to the file, which may have those from before a resume. */
+    void write() throws IOException {
+        Set<String> all = new LinkedHashSet<>();
+        if (!warnings.isEmpty() && directory.files().has(FILE)) {
+            try (InputStream in = directory.files().open(FILE)) {
+                new String(in.readAllBytes(), StandardCharsets.UTF_8).lines().forEach(all::add);
+            }
+        }
+        if (all.addAll(warnings)) {
+            directory.write(FILE, out -> out.write((String.join("\n", all) + "\n").getBytes(StandardCharsets.UTF_8)));
+        }
+    }
 }

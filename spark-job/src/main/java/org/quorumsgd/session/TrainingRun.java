@@ -79,7 +79,7 @@ final class TrainingRun {
     private final long probeEverySteps;
     private final long pauseAfter;
     private final Interruption interruption;
-private final RunWarnings warnings;
+    private final RunWarnings warnings;
     private final int roundsBefore;
     private final double wallSecondsBefore;
     /** What the configuration says of a run that diverges. */
@@ -99,7 +99,9 @@ private final RunWarnings warnings;
             Experiment experiment,
             Selection resumed,
             long pauseAfter,
-            Interruption interruption, RunWarnings warnings, double wallSecondsBefore) {
+            Interruption interruption,
+            RunWarnings warnings,
+            double wallSecondsBefore) {
         this.configuration = experiment.configuration();
         this.task = loaded.task();
         this.exchange = exchange;
@@ -117,7 +119,7 @@ private final RunWarnings warnings;
         this.probeEverySteps = probeEveryEpochs > 0 ? length.steps(probeEveryEpochs) : Long.MAX_VALUE;
         this.pauseAfter = pauseAfter;
         this.interruption = interruption;
-this.warnings = warnings;
+        this.warnings = warnings;
         this.instability = configuration.instability().map(why -> ". " + why).orElse("");
         this.roundsBefore = loop.rounds();
         this.wallSecondsBefore = wallSecondsBefore;
@@ -220,12 +222,14 @@ this.warnings = warnings;
     private DeliveredModel delivery(Model model, RunStatus status) {
         Optional<Candidate> best = selection.best().stream().findFirst();
         SelectionMetric metric = configuration.value(Keys.SELECTION_METRIC);
-return new DeliveredModel(
+        return new DeliveredModel(
                 best.map(Candidate::round).orElse(loop.rounds()),
                 length.epochs(best.map(Candidate::step).orElse(loop.step())),
                 best.isPresent(),
                 model.parameters().length() / dimension,
-                status == RunStatus.DONE && loop.rounds() < plannedRounds, null, metric == SelectionMetric.LOSS ? null : metric.label());
+                status == RunStatus.DONE && loop.rounds() < plannedRounds,
+                null,
+                metric == SelectionMetric.LOSS ? null : metric.label());
     }
 
     private boolean completesPeriod(RoundRecord record, long everySteps) {

@@ -1,11 +1,13 @@
 package org.quorumsgd.session;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.quorumsgd.agent.EvaluationSums;
 import org.quorumsgd.agent.Split;
 import org.quorumsgd.config.Configuration;
+import org.quorumsgd.config.DataFormat;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.PlainLine;
 import org.quorumsgd.driver.ExitCode;
@@ -23,17 +25,15 @@ import org.quorumsgd.files.ReportWriter;
 import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.preflight.MemoryPreflight;
 import org.quorumsgd.random.RandomStreams;
+import org.quorumsgd.run.EvaluationReport;
 import org.quorumsgd.run.Forecast;
 import org.quorumsgd.run.Row;
 import org.quorumsgd.run.RunStatus;
 import org.quorumsgd.selection.Selection;
+import org.quorumsgd.task.Classification;
 import org.quorumsgd.task.Task;
 import org.quorumsgd.vector.VectorStore;
 import org.quorumsgd.workload.LoadedWorkload;
-import java.util.List;
-import org.quorumsgd.task.Classification;
-import org.quorumsgd.config.DataFormat;
-import org.quorumsgd.run.EvaluationReport;
 
 /** One training run inside a Spark context, from its first job to its last file. */
 final class TrainingSession {
@@ -47,7 +47,7 @@ final class TrainingSession {
     private final PlannedRun plan;
     private final ResumePoint from;
     private final RunConsole console;
-private final RunWarnings warnings;
+    private final RunWarnings warnings;
 
     /** It follows every coordinate, so not in a sharded run. */
     private Optional<LoadedWorkload.Comparison> theory = Optional.empty();
@@ -59,7 +59,8 @@ private final RunWarnings warnings;
             RunDirectory directory,
             Checkpoints checkpoints,
             ResumePoint from,
-            RunConsole console) throws IOException {
+            RunConsole console)
+            throws IOException {
         this.home = home;
         this.plan = plan;
         this.experiment = plan.experiment();
@@ -68,7 +69,7 @@ private final RunWarnings warnings;
         this.directory = directory;
         this.checkpoints = checkpoints;
         this.warnings = new RunWarnings(plan, directory, console);
-this.record = new RunRecord(directory, experiment, loaded, home, plan.id(), from, plan.replay(), warnings);
+        this.record = new RunRecord(directory, experiment, loaded, home, plan.id(), from, plan.replay(), warnings);
         this.from = from;
         this.console = console;
     }
@@ -86,11 +87,11 @@ this.record = new RunRecord(directory, experiment, loaded, home, plan.id(), from
         plan.replay().ifPresent(replay -> console.println("Replaying the order of " + replay.run()));
         try {
             if (!warnings.isNested()) {
-keepFirstWarnings();
-loaded.task().ifPresent(this::tellPositiveClass);
-warnings.write();
-}
-return train(interruption);
+                keepFirstWarnings();
+                loaded.task().ifPresent(this::tellPositiveClass);
+                warnings.write();
+            }
+            return train(interruption);
         } catch (Throwable e) { // Spark's exceptions are checked but not declared, and no memory left is an Error
             if (!(e instanceof ShardsLostException && from.mayBeReturnedTo())) {
                 record.fail(e);
@@ -103,29 +104,33 @@ return train(interruption);
     }
 
     /** Whoever started the run has shown these. A run that is one task cannot judge the cluster. */
-private void keepFirstWarnings() {
-configuration.warnings().forEach(warnings::keep);
-(home instanceof DriverHome ? RunLauncher.warnings(experiment) : experiment.workload().warnings()).forEach(warnings::keep);
-RunWarnings.among(experiment.workload().enable()).forEach(warnings::keep);
-}
+    private void keepFirstWarnings() {
+        configuration.warnings().forEach(warnings::keep);
+        (home instanceof DriverHome
+                        ? RunLauncher.warnings(experiment)
+                        : experiment.workload().warnings())
+                .forEach(warnings::keep);
+        RunWarnings.among(experiment.workload().enable()).forEach(warnings::keep);
+    }
 
-private void tellPositiveClass(Task task) {
-if (!(task instanceof Classification classification) || configuration.value(Keys.DATA_FORMAT) != DataFormat.TABLE) {
-return;
-}
-List<String> classes = task.classes();
-String key = Keys.DATA_POSITIVE_CLASS.name();
-if (classes.size() == 2) {
-String positive = classes.get(classification.positive());
-if (!Classification.conventional(classes).equals(Optional.of(positive))) {
-console.note(PlainLine.of("Positive class: " + positive + " (" + key + " sets it)"));
-}
-} else if (configuration.value(Keys.DATA_POSITIVE_CLASS).isPresent()) {
-warnings.add(key + " has no effect with " + classes.size() + " classes");
-}
-}
+    private void tellPositiveClass(Task task) {
+        if (!(task instanceof Classification classification)
+                || configuration.value(Keys.DATA_FORMAT) != DataFormat.TABLE) {
+            return;
+        }
+        List<String> classes = task.classes();
+        String key = Keys.DATA_POSITIVE_CLASS.name();
+        if (classes.size() == 2) {
+            String positive = classes.get(classification.positive());
+            if (!Classification.conventional(classes).equals(Optional.of(positive))) {
+                console.note(PlainLine.of("Positive class: " + positive + " (" + key + " sets it)"));
+            }
+        } else if (configuration.value(Keys.DATA_POSITIVE_CLASS).isPresent()) {
+            warnings.add(key + " has no effect with " + classes.size() + " classes");
+        }
+    }
 
-private ExitCode train(Interruption interruption) throws IOException {
+    private ExitCode train(Interruption interruption) throws IOException {
         Ensembles inSpark = home.ensembles(labels(), experiment, directory.lineage());
         TrainingRun.Outcome outcome;
         TrainingLoop loop;
@@ -150,8 +155,8 @@ private ExitCode train(Interruption interruption) throws IOException {
         }
         if (outcome.status() == RunStatus.DONE) {
             List<String> lines = experiment.workload().deliver(loaded, directory, outcome.validation());
-lines.stream().filter(line -> !line.startsWith(RunWarnings.PREFIX)).forEach(console::println);
-RunWarnings.among(lines).forEach(warnings::add);
+            lines.stream().filter(line -> !line.startsWith(RunWarnings.PREFIX)).forEach(console::println);
+            RunWarnings.among(lines).forEach(warnings::add);
         }
         return end(outcome, loop, interruption);
     }
@@ -170,14 +175,14 @@ RunWarnings.among(lines).forEach(warnings::add);
                             outcome.delivery().members(),
                             experiment.workload().time())
                     .of(exchange.agents(), outcome.model(), split, known);
-record.evaluated(report);
-report.warning().ifPresent(warnings::keep);
+            record.evaluated(report);
+            report.warning().ifPresent(warnings::keep);
         }
     }
 
     private ExitCode end(TrainingRun.Outcome outcome, TrainingLoop loop, Interruption interruption) throws IOException {
         warnings.write();
-record.end(outcome, loop);
+        record.end(outcome, loop);
         // A run that only pauses is told of when it has ended.
         if (outcome.status() != RunStatus.INTERRUPTED || interruption.requested()) {
             ReportWriter.tryWrite(directory.files());
@@ -238,7 +243,9 @@ record.end(outcome, loop);
                     experiment,
                     from.checkpoint().map(Checkpoint::selection).orElse(Selection.START),
                     plan.pauseAfter(),
-                    interruption, warnings, tables.wallSecondsBefore());
+                    interruption,
+                    warnings,
+                    tables.wallSecondsBefore());
             TrainingRun.Outcome outcome = training.run(round -> {
                 theory.ifPresent(comparison -> comparison.completed(round.record(), loop.quorum()));
                 record.completed(round.record());

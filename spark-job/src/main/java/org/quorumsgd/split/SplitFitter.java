@@ -111,8 +111,10 @@ public final class SplitFitter {
                 .filter(name -> rule.by() != SplitBy.NONE)
                 .map(name -> new TimeColumn(
                         name, Positions.isDate(table.schema().apply(name).dataType())));
-        boolean aimsAtShares = rule.by() == SplitBy.FEATURES ? column.isEmpty() && !hasTestFile : rule.by() != SplitBy.TIME || earlier.isEmpty();
-return new TableSplit(rule, column, hasTestFile, time, aimsAtShares, List.copyOf(warnings));
+        boolean aimsAtShares = rule.by() == SplitBy.FEATURES
+                ? column.isEmpty() && !hasTestFile
+                : rule.by() != SplitBy.TIME || earlier.isEmpty();
+        return new TableSplit(rule, column, hasTestFile, time, aimsAtShares, List.copyOf(warnings));
     }
 
     private boolean isBasic() {

@@ -6,6 +6,7 @@ import static org.apache.spark.sql.functions.when;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
@@ -15,7 +16,6 @@ import org.quorumsgd.reading.TableReading;
 import org.quorumsgd.run.Part;
 import org.quorumsgd.run.SplitRule;
 import org.quorumsgd.run.TimeColumn;
-import java.util.stream.Stream;
 
 /**
  * The split of one table, for presets and Python models alike. {@link SplitFitter} makes it.
@@ -31,17 +31,21 @@ public record TableSplit(
         Optional<String> column,
         boolean hasTestFile,
         Optional<TimeColumn> time,
-        boolean aimsAtShares, List<String> warnings) {
+        boolean aimsAtShares,
+        List<String> warnings) {
     private static final String PART = "_quorum_part";
     private static final String POSITION = "_quorum_position";
     private static final String TIME = "_quorum_time";
 
     /** Returns the warnings once the rows of each part have been counted. */
-public List<String> warningsFor(long training, long validation, long test) {
-return Stream.concat(warnings.stream(), SplitShares.warning(rule, training, validation, test).filter(far -> aimsAtShares).stream()).toList();
-}
+    public List<String> warningsFor(long training, long validation, long test) {
+        return Stream.concat(
+                        warnings.stream(),
+                        SplitShares.warning(rule, training, validation, test).filter(far -> aimsAtShares).stream())
+                .toList();
+    }
 
-/** Adds the name of each row's part to the training table, as far as {@link SplitRule#part} needs it, and the row's time. */
+    /** Adds the name of each row's part to the training table, as far as {@link SplitRule#part} needs it, and the row's time. */
     public Dataset<Row> assigned(Dataset<Row> table) {
         return timed(withParts(table));
     }

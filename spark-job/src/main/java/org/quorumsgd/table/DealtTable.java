@@ -16,13 +16,13 @@ import org.quorumsgd.data.Examples;
 import org.quorumsgd.data.image.AgentImages;
 import org.quorumsgd.data.io.HadoopFiles;
 import org.quorumsgd.features.Column;
+import org.quorumsgd.features.ExactOffset;
 import org.quorumsgd.features.Input;
 import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.random.Purpose;
 import org.quorumsgd.random.RandomStreams;
 import org.quorumsgd.task.NetworkLoss;
 import org.quorumsgd.task.Task;
-import org.quorumsgd.features.ExactOffset;
 
 /**
  * A table's rows in files, some for each agent.
@@ -116,7 +116,7 @@ public record DealtTable(
     /** Returns the length of the records in the files; see {@link RecordFile}. */
     static int length(Preprocessing preprocessing, RecordHeader header) {
         int remainder = ExactOffset.of(preprocessing).isPresent() ? 1 : 0;
-return preprocessing.hasEntries() ? RecordFile.VARYING : header.length() + preprocessing.numbers() + remainder;
+        return preprocessing.hasEntries() ? RecordFile.VARYING : header.length() + preprocessing.numbers() + remainder;
     }
 
     @Override

@@ -15,10 +15,10 @@ import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.features.Column;
+import org.quorumsgd.features.ExactOffset;
 import org.quorumsgd.features.HashedWords;
 import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.features.Transform;
-import org.quorumsgd.features.ExactOffset;
 
 /** Turns the feature columns of Spark's rows into records (see {@link Column}). Training and scoring both use it. */
 public final class FeatureCoder implements Serializable {
@@ -26,7 +26,7 @@ public final class FeatureCoder implements Serializable {
 
     private final Column[] columns;
     private final int numbers;
-private final boolean hasExactOffset;
+    private final boolean hasExactOffset;
 
     /** It is built where it is used, because a column may have millions of categories. */
     private transient volatile @Nullable List<Map<UTF8String, Integer>> indices;
@@ -34,7 +34,7 @@ private final boolean hasExactOffset;
     public FeatureCoder(Preprocessing preprocessing) {
         columns = preprocessing.columns().toArray(Column[]::new);
         numbers = preprocessing.numbers();
-hasExactOffset = ExactOffset.of(preprocessing).isPresent();
+        hasExactOffset = ExactOffset.of(preprocessing).isPresent();
     }
 
     /**
@@ -57,9 +57,9 @@ hasExactOffset = ExactOffset.of(preprocessing).isPresent();
             }
         }
         problems.throwIfAny();
-if (hasExactOffset) {
-selected.add(SelectedColumns.number(schema, columns[columns.length - 1].name(), "double"));
-}
+        if (hasExactOffset) {
+            selected.add(SelectedColumns.number(schema, columns[columns.length - 1].name(), "double"));
+        }
         return selected;
     }
 
@@ -113,7 +113,9 @@ selected.add(SelectedColumns.number(schema, columns[columns.length - 1].name(), 
             at += column.numbers();
         }
         int offset = first + columns.length;
-return hasExactOffset ? ExactOffset.withRemainder(record, row.isNullAt(offset) ? Double.NaN : row.getDouble(offset)) : record;
+        return hasExactOffset
+                ? ExactOffset.withRemainder(record, row.isNullAt(offset) ? Double.NaN : row.getDouble(offset))
+                : record;
     }
 
     private List<Map<UTF8String, Integer>> indices() {

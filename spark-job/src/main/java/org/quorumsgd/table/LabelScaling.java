@@ -3,12 +3,12 @@ package org.quorumsgd.table;
 import java.io.Serializable;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.quorumsgd.features.ExactOffset;
 import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.features.Transform;
 import org.quorumsgd.task.Label;
 import org.quorumsgd.task.Link;
 import org.quorumsgd.task.Regression;
-import org.quorumsgd.features.ExactOffset;
 
 /**
  * The weighted moments of the training rows' labels and offsets, from which their scaling follows. It is chosen so that a network whose
@@ -30,18 +30,18 @@ final class LabelScaling implements Serializable {
 
     private final boolean subtractsOffset;
 
-/** Of each label, less the offset. */
-private final LabelSample sample;
+    /** Of each label, less the offset. */
+    private final LabelSample sample;
 
-/** Makes the sum to which those of the pieces are added. */
-LabelScaling(RecordHeader header, Preprocessing preprocessing) {
-this(header, preprocessing, 0);
-}
+    /** Makes the sum to which those of the pieces are added. */
+    LabelScaling(RecordHeader header, Preprocessing preprocessing) {
+        this(header, preprocessing, 0);
+    }
 
-/** @param sampled how many rows are kept to find outliers; with 0, outliers count like other labels */
-LabelScaling(RecordHeader header, Preprocessing preprocessing, int sampled) {
-this.sample = new LabelSample(sampled);
-this.subtractsOffset = ExactOffset.of(preprocessing).isPresent();
+    /** @param sampled how many rows are kept to find outliers; with 0, outliers count like other labels */
+    LabelScaling(RecordHeader header, Preprocessing preprocessing, int sampled) {
+        this.sample = new LabelSample(sampled);
+        this.subtractsOffset = ExactOffset.of(preprocessing).isPresent();
         this.header = header;
         this.link = preprocessing.task().loss().link();
         this.hasOffset = preprocessing.offset().isPresent();
@@ -55,23 +55,23 @@ this.subtractsOffset = ExactOffset.of(preprocessing).isPresent();
     void add(float[] row) {
         double weight = header.precise() ? row[RecordHeader.WEIGHT] : 1;
         double[] sampled = new double[header.labels() + 1];
-sampled[header.labels()] = weight;
-for (int label = 0; label < header.labels(); label++) {
+        sampled[header.labels()] = weight;
+        for (int label = 0; label < header.labels(); label++) {
             sampled[label] = header.label(row, label);
-moments.add(label, sampled[label], weight);
+            moments.add(label, sampled[label], weight);
         }
         if (hasOffset) {
             double offset = subtractsOffset ? ExactOffset.value(row, offsetPlace) : row[offsetPlace];
-sampled[0] -= offset;
+            sampled[0] -= offset;
             moments.add(header.labels(), link == Link.LOG && !isExposure ? StrictMath.exp(offset) : offset, weight);
             moments.add(header.labels() + 1, sampled[0], weight);
-}
-sample.add(sampled);
+        }
+        sample.add(sampled);
     }
 
     void add(LabelScaling other) {
         moments.add(other.moments);
-sample.add(other.sample);
+        sample.add(other.sample);
     }
 
     /** Returns the preprocessing with its labels and its offset scaled. That of a classifier stays as it is. */
@@ -104,13 +104,14 @@ sample.add(other.sample);
         };
     }
 
-/** The moments of all rows are more exact than the sample's, so they stay unless outliers have doubled the deviation. */
-private Label standardized(String name, int label, double mean) {
-int learnt = hasOffset ? header.labels() + 1 : label;
-double center = subtractsOffset ? moments.mean(header.labels()) : 0;
-return sample.withoutOutliers(label)
-.filter(bulk -> 2 * bulk.deviation(0) < moments.deviation(learnt))
-.map(bulk -> new Label(name, center + bulk.exactMean(0), bulk.deviation(0)))
-.orElseGet(() -> new Label(name, subtractsOffset ? center + moments.exactMean(learnt) : mean, moments.deviation(learnt)));
-}
+    /** The moments of all rows are more exact than the sample's, so they stay unless outliers have doubled the deviation. */
+    private Label standardized(String name, int label, double mean) {
+        int learnt = hasOffset ? header.labels() + 1 : label;
+        double center = subtractsOffset ? moments.mean(header.labels()) : 0;
+        return sample.withoutOutliers(label)
+                .filter(bulk -> 2 * bulk.deviation(0) < moments.deviation(learnt))
+                .map(bulk -> new Label(name, center + bulk.exactMean(0), bulk.deviation(0)))
+                .orElseGet(() -> new Label(
+                        name, subtractsOffset ? center + moments.exactMean(learnt) : mean, moments.deviation(learnt)));
+    }
 }

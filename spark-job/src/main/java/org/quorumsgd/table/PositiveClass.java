@@ -1,63 +1,78 @@
 package org.quorumsgd.table;
 
-import java.util.List;
-import java.util.Optional;
-import java.util.Locale;
-import java.util.function.ToLongFunction;
 import java.time.LocalDate;
 import java.time.format.DateTimeParseException;
-import org.quorumsgd.config.Configuration;
-import org.quorumsgd.config.Keys;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.ToLongFunction;
 import org.quorumsgd.config.Behaviour;
+import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.PlainLine;
-import org.quorumsgd.task.Task;
-import org.quorumsgd.task.Classification;
 import org.quorumsgd.data.ComposedText;
+import org.quorumsgd.task.Classification;
+import org.quorumsgd.task.Task;
 
 /** Decides which of a table's two classes is the one to be found. */
 final class PositiveClass {
-private PositiveClass() {}
+    private PositiveClass() {}
 
-/**
- * Returns the class that is named, or else that of the earlier model, a conventional one, or the rarer one. It returns nothing unless there are two
- * classes, and where the second one is positive by definition.
- *
- * @param rows counts the training rows of a class
- * @param earlier the task that a warm start continues
- * @throws InvalidInputException if the name is that of no class
- */
-static Optional<String> of(Configuration configuration, List<String> classes, ToLongFunction<String> rows, Optional<Task> earlier) {
-if (classes.size() != 2) {
-return Optional.empty();
-}
-Optional<String> named = configuration.value(Keys.DATA_POSITIVE_CLASS).map(name -> find(name, classes));
-if (named.isPresent() || configuration.value(Keys.SELECTION_THRESHOLD).isPresent() || !configuration.behaviour().isAtLeast(Behaviour.V3)) {
-return named;
-}
-return earlier.flatMap(task -> task instanceof Classification before ? Optional.ofNullable(before.positiveClass()) : Optional.<String>empty())
-.filter(classes::contains)
-.or(() -> Classification.conventional(classes))
-.or(() -> Optional.of(classes.get(rows.applyAsLong(classes.get(0)) < rows.applyAsLong(classes.get(1)) ? 0 : 1)));
-}
+    /**
+     * Returns the class that is named, or else that of the earlier model, a conventional one, or the rarer one. It returns nothing unless there are two
+     * classes, and where the second one is positive by definition.
+     *
+     * @param rows counts the training rows of a class
+     * @param earlier the task that a warm start continues
+     * @throws InvalidInputException if the name is that of no class
+     */
+    static Optional<String> of(
+            Configuration configuration, List<String> classes, ToLongFunction<String> rows, Optional<Task> earlier) {
+        if (classes.size() != 2) {
+            return Optional.empty();
+        }
+        Optional<String> named = configuration.value(Keys.DATA_POSITIVE_CLASS).map(name -> find(name, classes));
+        if (named.isPresent()
+                || configuration.value(Keys.SELECTION_THRESHOLD).isPresent()
+                || !configuration.behaviour().isAtLeast(Behaviour.V3)) {
+            return named;
+        }
+        return earlier.flatMap(task -> task instanceof Classification before
+                        ? Optional.ofNullable(before.positiveClass())
+                        : Optional.<String>empty())
+                .filter(classes::contains)
+                .or(() -> Classification.conventional(classes))
+                .or(() -> Optional.of(
+                        classes.get(rows.applyAsLong(classes.get(0)) < rows.applyAsLong(classes.get(1)) ? 0 : 1)));
+    }
 
-private static String find(String name, List<String> classes) {
-String composed = ComposedText.of(name);
-return classes.contains(composed) ? composed : classes.stream().filter(each -> plain(each).equals(plain(composed))).findFirst()
-.orElseThrow(() -> InvalidInputException.of(PlainLine.of("Invalid " + Keys.DATA_POSITIVE_CLASS.name() + ": " + name + " (expected " + String.join(" or ", classes) + ")")));
-}
+    private static String find(String name, List<String> classes) {
+        String composed = ComposedText.of(name);
+        return classes.contains(composed)
+                ? composed
+                : classes.stream()
+                        .filter(each -> plain(each).equals(plain(composed)))
+                        .findFirst()
+                        .orElseThrow(
+                                () -> InvalidInputException.of(PlainLine.of("Invalid " + Keys.DATA_POSITIVE_CLASS.name()
+                                        + ": " + name + " (expected " + String.join(" or ", classes) + ")")));
+    }
 
-/** Training names booleans 0 and 1, dates by their days since 1970, and numbers without needless digits. */
-private static String plain(String name) {
-String lower = name.toLowerCase(Locale.ROOT);
-try {
-return switch (lower) {
-case "true", "yes" -> "1";
-case "false", "no" -> "0";
-default -> lower.matches("\\d+-\\d+-\\d+") ? Long.toString(LocalDate.parse(lower).toEpochDay()) : LabelName.of(Double.valueOf(lower));
-};
-} catch (NumberFormatException | DateTimeParseException e) {
-return lower;
-}
-}
+    /** Training names booleans 0 and 1, dates by their days since 1970, and numbers without needless digits. */
+    private static String plain(String name) {
+        String lower = name.toLowerCase(Locale.ROOT);
+        try {
+            return switch (lower) {
+                case "true", "yes" -> "1";
+                case "false", "no" -> "0";
+                default ->
+                    lower.matches("\\d+-\\d+-\\d+")
+                            ? Long.toString(LocalDate.parse(lower).toEpochDay())
+                            : LabelName.of(Double.valueOf(lower));
+            };
+        } catch (NumberFormatException | DateTimeParseException e) {
+            return lower;
+        }
+    }
 }

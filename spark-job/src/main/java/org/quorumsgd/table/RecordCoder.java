@@ -19,7 +19,7 @@ import org.quorumsgd.features.Transform;
 final class RecordCoder implements Serializable {
     private static final long serialVersionUID = 1L;
 
-private static final int SAMPLED_LABELS = 1 << 15;
+    private static final int SAMPLED_LABELS = 1 << 15;
 
     private final RecordHeader header;
     private final Preprocessing preprocessing;
@@ -57,8 +57,9 @@ private static final int SAMPLED_LABELS = 1 << 15;
     }
 
     /** Returns empty moments of the labels in one of so many pieces of the table. */
-LabelScaling labelScaling(int pieces) {
-return new LabelScaling(header, preprocessing, columns.roles().scalesRobustly() ? Math.max(2, SAMPLED_LABELS / pieces) : 0);
+    LabelScaling labelScaling(int pieces) {
+        return new LabelScaling(
+                header, preprocessing, columns.roles().scalesRobustly() ? Math.max(2, SAMPLED_LABELS / pieces) : 0);
     }
 
     /** Decodes what {@link #bytes} returns. */

@@ -27,7 +27,14 @@ import org.quorumsgd.task.Losses;
  * @param subtractsOffset whether the offset is an {@link org.quorumsgd.features.ExactOffset}
  * @param scalesRobustly whether outliers are left out of the labels' scaling
  */
-record Roles(List<String> labels, String weight, String offset, boolean isExposure, boolean skipsWeightless, boolean subtractsOffset, boolean scalesRobustly)
+record Roles(
+        List<String> labels,
+        String weight,
+        String offset,
+        boolean isExposure,
+        boolean skipsWeightless,
+        boolean subtractsOffset,
+        boolean scalesRobustly)
         implements Serializable {
     Roles {
         labels = List.copyOf(labels);
@@ -43,16 +50,20 @@ record Roles(List<String> labels, String weight, String offset, boolean isExposu
         List<String> several = configuration.value(Keys.DATA_LABEL_COLUMNS);
         boolean isExposure = configuration.value(Keys.DATA_EXPOSURE_COLUMN).isPresent();
         Key<Optional<String>> offsetKey = isExposure ? Keys.DATA_EXPOSURE_COLUMN : Keys.DATA_OFFSET_COLUMN;
-        boolean isCurrentRegression = configuration.behaviour().isAtLeast(Behaviour.V3) && !configuration.value(Keys.MODEL_LOSS).isOfClasses();
-Roles roles = new Roles(
+        boolean isCurrentRegression = configuration.behaviour().isAtLeast(Behaviour.V3)
+                && !configuration.value(Keys.MODEL_LOSS).isOfClasses();
+        Roles roles = new Roles(
                 (several.isEmpty() ? Stream.of(configuration.value(Keys.DATA_LABEL_COLUMN)) : several.stream())
                         .map(ComposedText::of)
                         .toList(),
                 ComposedText.of(configuration.value(Keys.DATA_WEIGHT_COLUMN).orElse("")),
                 ComposedText.of(configuration.value(offsetKey).orElse("")),
                 isExposure,
-                configuration.behaviour().isAtLeast(Behaviour.V2), isCurrentRegression && configuration.value(Keys.DATA_OFFSET_COLUMN).isPresent() && Losses.of(configuration).link() == Link.IDENTITY,
-isCurrentRegression && Losses.of(configuration).isRobust());
+                configuration.behaviour().isAtLeast(Behaviour.V2),
+                isCurrentRegression
+                        && configuration.value(Keys.DATA_OFFSET_COLUMN).isPresent()
+                        && Losses.of(configuration).link() == Link.IDENTITY,
+                isCurrentRegression && Losses.of(configuration).isRobust());
         for (String label : roles.labels) {
             type(schema, several.isEmpty() ? Keys.DATA_LABEL_COLUMN : Keys.DATA_LABEL_COLUMNS, label, problems)
                     .ifPresent(type -> checkLabel(label, type, several.size() > 1, problems));

@@ -43,11 +43,7 @@ record RowHash(long key, SelectedColumns columns, boolean numbered, List<Integer
                 case TEXT -> row.isNullAt(place) ? missing(hash) : text(hash, row.getUTF8String(place));
             };
         }
-        return numbered
-                ? RandomStreams.absorb(
-                        hash,
-                        row.getInt(row.numFields() - 1))
-                : hash;
+        return numbered ? RandomStreams.absorb(hash, row.getInt(row.numFields() - 1)) : hash;
     }
 
     /** Appends a column that numbers the copies of each row from 1, in the order of time. Otherwise they are alike, so their order cannot matter. */

@@ -271,9 +271,9 @@ record SelectedColumns(Roles roles, boolean labelIsText, String split, List<Feat
             columns.add(column(table.schema(), feature));
         }
         if (roles.subtractsOffset()) {
-columns.add(number(table.schema(), roles.offset(), "double"));
-}
-List<Column> named = new ArrayList<>();
+            columns.add(number(table.schema(), roles.offset(), "double"));
+        }
+        List<Column> named = new ArrayList<>();
         for (int i = 0; i < columns.size(); i++) {
             named.add(columns.get(i).as("c" + i));
         }

@@ -2,16 +2,16 @@ package org.quorumsgd.table;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.IntFunction;
 import org.quorumsgd.data.Examples;
 import org.quorumsgd.features.Column;
+import org.quorumsgd.features.ExactOffset;
 import org.quorumsgd.features.FeatureWriter;
 import org.quorumsgd.features.InputBatch;
 import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.features.RecordLayout;
 import org.quorumsgd.task.Label;
-import java.util.Optional;
-import org.quorumsgd.features.ExactOffset;
 
 /**
  * Rows of a table as examples.
@@ -47,7 +47,7 @@ record TableRows(
     public void write(int[] positions, InputBatch batch, float[] targets) {
         FeatureWriter writer = layout.writer(batch);
         List<Label> labels = preprocessing.task().labels();
-Optional<ExactOffset> offset = ExactOffset.of(preprocessing);
+        Optional<ExactOffset> offset = ExactOffset.of(preprocessing);
         for (int b = 0; b < positions.length; b++) {
             float[] row = rows.apply(positions[b]);
             writer.write(row, header.length());
@@ -64,22 +64,24 @@ Optional<ExactOffset> offset = ExactOffset.of(preprocessing);
 
     @Override
     public float[] offsets(int[] positions) {
-return ExactOffset.of(preprocessing).isPresent() ? new float[0] : scaledOffsets(positions);
-}
+        return ExactOffset.of(preprocessing).isPresent() ? new float[0] : scaledOffsets(positions);
+    }
 
-@Override
-public float[] bases(int[] positions) {
-return ExactOffset.of(preprocessing).map(offset -> {
-double scale = preprocessing.task().labels().get(0).scale();
-float[] bases = new float[positions.length];
-for (int b = 0; b < bases.length; b++) {
-bases[b] = (float) (offset.base(rows.apply(positions[b]), header.length()) / scale);
-}
-return bases;
-}).orElseGet(() -> new float[0]);
-}
+    @Override
+    public float[] bases(int[] positions) {
+        return ExactOffset.of(preprocessing)
+                .map(offset -> {
+                    double scale = preprocessing.task().labels().get(0).scale();
+                    float[] bases = new float[positions.length];
+                    for (int b = 0; b < bases.length; b++) {
+                        bases[b] = (float) (offset.base(rows.apply(positions[b]), header.length()) / scale);
+                    }
+                    return bases;
+                })
+                .orElseGet(() -> new float[0]);
+    }
 
-private float[] scaledOffsets(int[] positions) {
+    private float[] scaledOffsets(int[] positions) {
         float[] offsets = new float[layout.hasOffset() ? positions.length : 0];
         for (int b = 0; b < offsets.length; b++) {
             offsets[b] = layout.offset(rows.apply(positions[b]), header.length());
@@ -90,11 +92,13 @@ private float[] scaledOffsets(int[] positions) {
     @Override
     public float target(int position) {
         return target(rows.apply(position), 0, preprocessing.task().labels().get(0), ExactOffset.of(preprocessing));
-}
+    }
 
-private float target(float[] row, int label, Label scaling, Optional<ExactOffset> offset) {
-return offset.isPresent() ? scaling.target(header.label(row, label) - offset.get().base(row, header.length())) : header.target(row, label, scaling);
-}
+    private float target(float[] row, int label, Label scaling, Optional<ExactOffset> offset) {
+        return offset.isPresent()
+                ? scaling.target(header.label(row, label) - offset.get().base(row, header.length()))
+                : header.target(row, label, scaling);
+    }
 
     @Override
     public float weight(int position) {

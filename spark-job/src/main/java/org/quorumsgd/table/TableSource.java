@@ -167,7 +167,8 @@ record TableSource(
     /** Returns what the user should know about the reading and the split, one line each. */
     List<String> notes() {
         List<String> notes = new ArrayList<>(reader.notes());
-        notes.addAll(split.warningsFor(scan().count(Part.TRAINING), scan().count(Part.VALIDATION), scan().count(Part.TEST)));
+        notes.addAll(
+                split.warningsFor(scan().count(Part.TRAINING), scan().count(Part.VALIDATION), scan().count(Part.TEST)));
         if (hash.numbered() && hash.features().size() < columns.features().size()) {
             notes.add("The split of the earlier run is only partly inherited, because most of its rows were copies;"
                     + " the validation and test figures may be too good");

@@ -1,6 +1,7 @@
 package org.quorumsgd.table;
 
 import java.util.List;
+import java.util.Optional;
 import org.quorumsgd.config.Behaviour;
 import org.quorumsgd.config.ClassWeights;
 import org.quorumsgd.config.Configuration;
@@ -16,7 +17,6 @@ import org.quorumsgd.task.Losses;
 import org.quorumsgd.task.NetworkLoss;
 import org.quorumsgd.task.Regression;
 import org.quorumsgd.task.Task;
-import java.util.Optional;
 
 /** What a configuration asks a model to predict for a scanned table. Under the first behaviour version, only training is weighted. */
 record TableTask(Configuration configuration, SelectedColumns columns, TableScan scan, boolean timed) {
@@ -37,16 +37,21 @@ record TableTask(Configuration configuration, SelectedColumns columns, TableScan
 
     /** Returns the task, with its labels not scaled yet. */
     Task task() {
-return task(Optional.empty());
-}
+        return task(Optional.empty());
+    }
 
-/** Does the same for a run that may continue an earlier task, whose positive class it keeps. */
-Task task(Optional<Task> earlier) {
+    /** Does the same for a run that may continue an earlier task, whose positive class it keeps. */
+    Task task(Optional<Task> earlier) {
         String weight = isCurrent() ? columns.weight() : "";
         if (!isOfClasses()) {
             List<Label> labels =
                     columns.labels().stream().map(name -> new Label(name, 0, 1)).toList();
-            return new Regression(Losses.of(configuration), labels, weight, List.of(), columns.roles().subtractsOffset());
+            return new Regression(
+                    Losses.of(configuration),
+                    labels,
+                    weight,
+                    List.of(),
+                    columns.roles().subtractsOffset());
         }
         for (Key<?> key : List.of(Keys.SELECTION_THRESHOLD, Keys.SELECTION_THRESHOLD_METRIC)) {
             if (scan.labels().size() != 2 && !configuration.value(key).equals(key.defaultValue())) {
@@ -59,7 +64,9 @@ Task task(Optional<Task> earlier) {
                 scan.labels(),
                 weight,
                 isCurrent() ? classWeights() : List.of(),
-                configuration.value(Keys.SELECTION_THRESHOLD).orElse(null), PositiveClass.of(configuration, scan.labels(), scan::rows, earlier).orElse(null));
+                configuration.value(Keys.SELECTION_THRESHOLD).orElse(null),
+                PositiveClass.of(configuration, scan.labels(), scan::rows, earlier)
+                        .orElse(null));
     }
 
     /** Returns the loss that agents train by. */

@@ -62,7 +62,7 @@ final class ObjectivesTest {
                 "exposure",
                 "model.loss = tweedie, model.tweedie-power = 1.2, data { label-column = count, exposure-column = years }");
         CASES.put("positive", "data { label-column = kind, positive-class = no }, selection.threshold = 0.9");
-CASES.put("offset", "model.loss = squared, data { label-column = count, offset-column = base }");
+        CASES.put("offset", "model.loss = squared, data { label-column = count, offset-column = base }");
         CASES.put("margin", "model.loss = logistic, data { label-column = share, offset-column = base }");
         CASES.put("labels", "model.loss = quantile, model.quantiles = [0.025, 0.975], data.label-columns = [y, far]");
         CASES.put(
@@ -178,8 +178,11 @@ CASES.put("offset", "model.loss = squared, data { label-column = count, offset-c
                 assertThat(rows)
                         .anyMatch(row -> row.get("prediction").asText().equals("yes")
                                 != row.at("/probability/1").asDouble() > 0.5);
-            case "positive" -> assertThat(rows).allMatch(row -> row.get("prediction").asText().equals("no") == (row.at("/probability/0").asDouble() >= 0.9));
-default -> {}
+            case "positive" ->
+                assertThat(rows)
+                        .allMatch(row -> row.get("prediction").asText().equals("no")
+                                == (row.at("/probability/0").asDouble() >= 0.9));
+            default -> {}
         }
     }
 
@@ -319,7 +322,7 @@ default -> {}
                 "data.label-columns = [y, far] | Invalid model.loss: cross-entropy (expected a loss of numbers with several labels",
                 "model.loss = quantile, model.quantiles = [0.9, 0.1] | Invalid model.quantiles: [0.9, 0.1] (expected at least one level, in rising order",
                 "data { label-column = kind, positive-class = maybe } | Invalid data.positive-class: maybe (expected no or yes)",
-"data.label-column = count, selection.threshold = 0.3 | (expected 2 with selection.threshold)",
+                "data.label-column = count, selection.threshold = 0.3 | (expected 2 with selection.threshold)",
                 "data.label-column = kind, selection.metric = rmse | Invalid selection.metric: rmse (expected a metric of this label and loss"
             })
     void whatDoesNotFitTheObjectiveIsOneLine(String settings, String line) throws IOException {
@@ -330,27 +333,37 @@ default -> {}
         assertThat(directory.resolve("refused")).doesNotExist();
     }
 
-@Test
-void aLargeOffsetKeepsItsDigitsInTheRunsOwnTestRows() throws IOException {
-List<String> lines = new ArrayList<>(List.of("x,w,start,y"));
-for (long row = 0; row < 500; row++) {
-long start = 1_000_000_000 + 1_000_003 * row;
-lines.add(row % 7 + ",1," + start + "," + (start + row % 7));
-}
-Path rows = Files.write(directory.resolve("trips.csv"), lines);
-train("trips", "model.loss = huber, data { label-column = y, offset-column = start, split-column = null, path = \"" + rows + "\" }");
-Path report = directory.resolve("trips.json");
+    @Test
+    void aLargeOffsetKeepsItsDigitsInTheRunsOwnTestRows() throws IOException {
+        List<String> lines = new ArrayList<>(List.of("x,w,start,y"));
+        for (long row = 0; row < 500; row++) {
+            long start = 1_000_000_000 + 1_000_003 * row;
+            lines.add(row % 7 + ",1," + start + "," + (start + row % 7));
+        }
+        Path rows = Files.write(directory.resolve("trips.csv"), lines);
+        train(
+                "trips",
+                "model.loss = huber, data { label-column = y, offset-column = start, split-column = null, path = \""
+                        + rows + "\" }");
+        Path report = directory.resolve("trips.json");
 
-InProcess scored = InProcess.run("score", directory.resolve("trips").toString(), "--to=" + directory.resolve("arrivals"), "--report=" + report);
+        InProcess scored = InProcess.run(
+                "score",
+                directory.resolve("trips").toString(),
+                "--to=" + directory.resolve("arrivals"),
+                "--report=" + report);
 
-assertThat(scored.exitCode()).as("%s", scored).isZero();
-assertThat(json(Files.readString(report)).at("/metrics/rmse").asDouble(9)).isLessThan(0.2);
-}
+        assertThat(scored.exitCode()).as("%s", scored).isZero();
+        assertThat(json(Files.readString(report)).at("/metrics/rmse").asDouble(9))
+                .isLessThan(0.2);
+    }
 
-@Test
-void theMetricThatChoseTheModelIsNamed() throws IOException {
-InProcess trained = train("named", "epochs = 4, data.label-column = kind, selection.metric = accuracy");
+    @Test
+    void theMetricThatChoseTheModelIsNamed() throws IOException {
+        InProcess trained = train("named", "epochs = 4, data.label-column = kind, selection.metric = accuracy");
 
-assertThat(String.join("\n", trained.out())).contains("(best validation accuracy)").doesNotContain("lowest validation loss");
-}
+        assertThat(String.join("\n", trained.out()))
+                .contains("(best validation accuracy)")
+                .doesNotContain("lowest validation loss");
+    }
 }

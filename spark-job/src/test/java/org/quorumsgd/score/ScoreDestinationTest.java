@@ -23,10 +23,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
+import org.apache.spark.sql.catalyst.catalog.CatalogTable;
 import org.apache.spark.sql.catalyst.catalog.ExternalCatalog;
 import org.apache.spark.sql.catalyst.catalog.ExternalCatalogWithListener;
 import org.junit.jupiter.api.AfterAll;
@@ -39,8 +41,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.files.HaltingFileSystem;
 import org.quorumsgd.reading.TaskErrors;
-import java.util.concurrent.atomic.AtomicBoolean;
-import org.apache.spark.sql.catalyst.catalog.CatalogTable;
 
 /** Writing scores loses neither old scores nor anything else. */
 final class ScoreDestinationTest {
@@ -137,10 +137,12 @@ final class ScoreDestinationTest {
         ExternalCatalog real = shared.unwrapped();
         AtomicInteger refused = new AtomicInteger();
         AtomicBoolean full = new AtomicBoolean();
-InvocationHandler likeGlue = (proxy, method, arguments) -> {
-if (full.get() && method.getName().equals("createTable") && ((CatalogTable) arguments[0]).identifier().table().equals("glued")) {
-throw new IllegalStateException("too many tables");
-}
+        InvocationHandler likeGlue = (proxy, method, arguments) -> {
+            if (full.get()
+                    && method.getName().equals("createTable")
+                    && ((CatalogTable) arguments[0]).identifier().table().equals("glued")) {
+                throw new IllegalStateException("too many tables");
+            }
             if (method.getName().equals("renameTable")) {
                 refused.incrementAndGet();
                 throw new IllegalStateException(new UnsupportedOperationException("Table rename is not supported"));
@@ -173,14 +175,16 @@ throw new IllegalStateException("too many tables");
             assertThat(spark.catalog().listTables().collectAsList())
                     .noneMatch(table -> table.name().matches("(glued|days)__.*"));
 
-full.set(true);
-Throwable failure = catchThrowable(() -> to("default.glued", OVERWRITE, "").write(row(4)));
-String kept = spark.sql("show tables in default like 'glued__*'").head().getString(1);
-assertThat(failure).hasMessageContainingAll(kept, "too many tables");
-assertThat(lines(spark.table("default." + kept))).containsExactly("4");
-full.set(false);
-to("default.glued", OVERWRITE, "").write(row(5));
-assertThat(spark.catalog().tableExists("default." + kept)).isFalse();
+            full.set(true);
+            Throwable failure =
+                    catchThrowable(() -> to("default.glued", OVERWRITE, "").write(row(4)));
+            String kept =
+                    spark.sql("show tables in default like 'glued__*'").head().getString(1);
+            assertThat(failure).hasMessageContainingAll(kept, "too many tables");
+            assertThat(lines(spark.table("default." + kept))).containsExactly("4");
+            full.set(false);
+            to("default.glued", OVERWRITE, "").write(row(5));
+            assertThat(spark.catalog().tableExists("default." + kept)).isFalse();
         } finally {
             delegate.set(shared, real);
         }

@@ -215,8 +215,14 @@ final class MlflowTrackingTest {
     @Test
     void theModelLoadsFromTheFolderModelAndFromTheRoot() throws IOException {
         run(3, RunStatus.DONE);
-        List<String> model =
-                List.of("MLmodel", "serving.onnx", "quorum_serving.py", "quorum_serving_2.py", "conda.yaml", "model.json", "preparation.json");
+        List<String> model = List.of(
+                "MLmodel",
+                "serving.onnx",
+                "quorum_serving.py",
+                "quorum_serving_2.py",
+                "conda.yaml",
+                "model.json",
+                "preparation.json");
         for (String file : model) {
             Files.writeString(directory.resolve(file), file);
         }

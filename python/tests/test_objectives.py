@@ -1,5 +1,6 @@
 """Weights, offsets, several labels and thresholds through the estimators and the MLflow model."""
 
+import hashlib
 import json
 import zipfile
 from pathlib import Path
@@ -8,6 +9,9 @@ import mlflow
 import numpy as np
 import pandas as pd
 import pytest
+from conftest import ROOT
+from pyspark.ml.linalg import Vectors
+from sklearn.metrics import average_precision_score, f1_score
 from test_torch_commands import quorum
 
 from quorumsgd import QuorumClassifier, QuorumRegressor, QuorumTorch, TrainingError
@@ -67,8 +71,9 @@ def test_the_chosen_threshold_is_saved_and_served(rows, tmp_path, monkeypatch):
     labelled = rows.selectExpr("x", "int(claims > 4) label")
     model = QuorumClassifier(features_col=["x"], selection_threshold_metric="balanced-accuracy", **SMALL).fit(labelled)
     predicted = assert_served_alike(model, labelled, tmp_path, monkeypatch)
-    assert model.decision_threshold < 0.3
-    assert predicted.prediction.tolist() == [each[1] >= model.decision_threshold for each in predicted.probability]
+    threshold = model.decision_threshold
+    assert threshold < 0.3
+    assert predicted.prediction.tolist() == [each[1] >= threshold for each in predicted.probability]
 
 
 def test_a_validation_loss_of_nan_is_named(rows):
@@ -104,3 +109,78 @@ def test_a_python_model_of_a_release_resumes_and_scores(tmp_path, release):
     np.testing.assert_allclose(
         *(np.stack(each.prediction) for each in (pd.read_parquet(tmp_path / "scores"), expected)), rtol=1e-5
     )
+
+
+@pytest.mark.parametrize("loss", ["quantile", "absolute", "huber"])
+def test_outliers_leave_a_robust_loss_near_the_noise(rows, loss):
+    clean = rows.selectExpr("id", "x", "50 + 10 * x + randn(7) label").cache()
+    dirty = clean.selectExpr("x", "if(id < 20, 999999, label) label")
+    model = QuorumRegressor(features_col=["x"], model_loss=loss, **SMALL | {"epochs": 60}).fit(dirty)
+    # The noise alone gives 0.8, and a constant 8.
+    assert model.transform(clean).selectExpr("avg(abs(label - prediction))").first()[0] < 1.2
+
+
+@pytest.mark.parametrize("loss", ["squared", "quantile"])
+def test_an_offset_of_decades_in_seconds_keeps_its_digits(rows, loss, tmp_path, monkeypatch):
+    trips = rows.selectExpr("x", "1e9 + id * 613001.5 start").selectExpr("*", "start + 60 + 10 * x + randn(7) label")
+    keys = SMALL | {"epochs": 60, "model_loss": loss}
+    model = QuorumRegressor(features_col=["x"], offset_col="start", **keys).fit(trips)
+    predicted = assert_served_alike(model, trips, tmp_path, monkeypatch)
+    assert np.sqrt(np.mean((predicted.label - predicted.prediction) ** 2)) < 1.5
+    assert model.metrics["rmse"] < 1.5
+    assert model.metrics["r2"] == pytest.approx(1, abs=1e-9)  # of the label, not of what the offset leaves
+    assert model.predict(Vectors.dense(predicted.x[0], predicted.start[0])) == pytest.approx(
+        predicted.prediction[0], abs=1e-4
+    )
+    unknown = rows.limit(2).selectExpr("x", "if(id = 0, double('inf'), null) start")
+    assert assert_served_alike(model, unknown, tmp_path / "unknown", monkeypatch).prediction.isna().all()
+
+
+def test_the_threshold_finds_the_rarer_class_and_a_warm_start_keeps_it(rows, capsys):
+    labelled = rows.selectExpr("x", "if(claims > 4, 'fraud', 'ok') label", "id % 3 = 0 held")
+    estimator = QuorumClassifier(features_col=["x"], validation_indicator_col="held", **SMALL)
+    model = estimator.setParams(selection_threshold_metric="f1").fit(labelled)
+    assert (model.classes, model.positive_class) == (["fraud", "ok"], "fraud")
+    assert "Positive class: fraud" in capsys.readouterr().err
+    held = model.transform(labelled.where("held")).toPandas()
+    actual, scores = held.label == "fraud", [each[0] for each in held.probability]
+    best = max(f1_score(actual, np.array(scores) >= each) for each in np.array(scores)[actual])
+    assert (model.metrics["f1"], f1_score(actual, held.prediction == "fraud")) == pytest.approx((best, best))
+    assert model.metrics["average_precision"] == pytest.approx(average_precision_score(actual, scores), abs=1e-3)
+
+    mostly_fraud = labelled.where("label = 'fraud' or x < -2")
+    assert estimator.setParams(initial_model=model, epochs=1).fit(mostly_fraud).positive_class == "fraud"
+
+
+def test_the_positive_class_is_named_in_the_type_of_the_label(rows):
+    estimator = QuorumClassifier(features_col=["x"], positive_class=False, **SMALL)
+    assert estimator.fit(rows.selectExpr("x", "x > 0 label")).positive_class is False
+
+
+def test_mlflow_loads_a_model_after_that_of_an_earlier_release(rows, tmp_path, monkeypatch):
+    with zipfile.ZipFile(ROOT / "spark-job/src/test/resources/org/quorumsgd/cli/runs-e4a4e34c.zip") as archive:
+        archive.extractall(tmp_path)
+    monkeypatch.setenv("MLFLOW_TRACKING_URI", (tmp_path / "mlruns").as_uri())
+    mlflow.pyfunc.load_model(str(tmp_path / "whole/prices"))
+    sized = rows.selectExpr("if(x > 0, '2.50', 'large') size", "x label")
+    assert_served_alike(QuorumRegressor(features_col=["size"], **SMALL).fit(sized), sized, tmp_path, monkeypatch)
+
+    loader = (tmp_path / "run/quorum_serving_2.py").read_bytes()
+    assert hashlib.sha256(loader).hexdigest().startswith("034edfe2f9db"), "a changed loader needs a new name"
+
+
+def test_class_numbers_that_are_doubles_give_an_error_rate(rows):
+    import torch
+
+    estimator = QuorumTorch(
+        model=lambda: torch.nn.Linear(1, 2),
+        loss=lambda model, batch: torch.nn.functional.cross_entropy(model(batch["x"][:, None]), batch["label"].long()),
+        predict=lambda model, batch: model(batch["x"][:, None]),
+        validation_indicator_col="held",
+        agents=1,
+        epochs=1,
+    )
+    labelled = rows.selectExpr("x", "double(claims > 1) label", "id < 200 held")
+    model = estimator.fit(labelled)
+    wrong = [np.argmax(row.prediction) != row.label for row in model.transform(labelled.where("held")).collect()]
+    assert model.summary["validation_error"] == pytest.approx(np.mean(wrong))

@@ -16,7 +16,11 @@ public enum Behaviour {
      */
     V2,
 
-    /** The table preset chooses the number of agents, exchanges at most 100 times, and makes fewer passes over a large table. */
+    /**
+     * The table preset chooses the number of agents, exchanges at most 100 times, and makes fewer passes over a large table or after a warm start.
+     * A final training replaces the first model, and a warm start matches labels by name. Quantiles have the conformal rank, outliers and
+     * offsets stay out of the label's scale, and the rarer of two unconventional classes is the positive one.
+     */
     V3;
 
     /** The version of new runs. */

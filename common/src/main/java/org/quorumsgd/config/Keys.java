@@ -86,7 +86,7 @@ public final class Keys {
 
     public static final Key<Optional<String>> START_FROM = optionalKey("start.from", path())
             .text(
-                    "Warm start: the directory of a finished run, whose model replaces start = common. Parameter tensors and classes are matched by name.");
+                    "Warm start: the directory of a finished run, whose model replaces start = common. In batch --date, last-night finds the run. Parameter tensors, columns, classes and labels are matched by name.");
 
     public static final Key<Double> COUPLING_GAIN = key("coupling.gain", numberAtLeast(0), 1.0)
             .unit("1 / learning rate")
@@ -499,6 +499,12 @@ public final class Keys {
     public static final Key<ClassWeights> DATA_CLASS_WEIGHTS = choice("data.class-weights", ClassWeights.NONE)
             .text("With balanced, rare classes count as much as common ones in training; table only.")
             .onlyWith(DATA_FORMAT, DataFormat.TABLE);
+    public static final Key<Optional<String>> DATA_POSITIVE_CLASS = optionalKey(
+                    "data.positive-class", text("a value of the label", name -> true))
+            .text(
+                    "Which of two classes the decision threshold, precision, recall, F1 and average precision refer to. By default it is 1, true or yes, and otherwise the rarer class; with selection.threshold it is the second class. Table only.")
+            .onlyWith(DATA_FORMAT, DataFormat.TABLE)
+            .where(MODEL_LOSS, TrainingLoss::isOfClasses);
     public static final Key<Optional<String>> DATA_SPLIT_COLUMN = optionalKey("data.split-column", column())
             .text("Column that assigns each row to train, validation or test; table only.")
             .onlyWith(DATA_FORMAT, DataFormat.TABLE);
@@ -640,7 +646,7 @@ public final class Keys {
                     "Model that the run delivers: the last one, or the best one, which has the lowest validation loss of all evaluations.");
     public static final Key<Boolean> SELECTION_REFIT = key("selection.refit", flag(), false)
             .text(
-                    "Whether the run ends with a final training on all rows, held-out ones included, for as many epochs as the delivered model had. That model is in the directory final and scores new data; the figures describe the first model. Table only.");
+                    "Whether the run ends with a final training on all rows, held-out ones included. That model becomes the run's model; the held-out figures describe the first model. Table only.");
     public static final Key<Optional<Integer>> SELECTION_PATIENCE = optionalKey("selection.patience", integerAtLeast(1))
             .unit("evaluations")
             .text(
@@ -656,7 +662,7 @@ public final class Keys {
                     "selection.threshold", numberBetween(0, 1))
             .unit("probability")
             .text(
-                    "Decision threshold: the second of a table's two classes is predicted from this probability on; null predicts the more probable one.");
+                    "Decision threshold: data.positive-class, or else the second of a table's two classes, is predicted from this probability on; null predicts the more probable one.");
     public static final Key<Optional<ThresholdMetric>> SELECTION_THRESHOLD_METRIC = optionalKey(
                     "selection.threshold-metric", oneOf(ThresholdMetric.class))
             .text("Chooses the decision threshold at which this metric is best on the validation rows.");

@@ -17,6 +17,7 @@ final class Warnings {
             warnings.add("model.backend = dl4j has no effect with model.preset = table, which plain Java computes");
         }
         Keys.all().forEach(key -> unused(configuration, key).ifPresent(warnings::add));
+        warnings.addAll(IdleSettings.of(configuration));
         return List.copyOf(warnings);
     }
 

@@ -30,7 +30,7 @@ final class Description {
         return Stream.concat(Stream.of(inherited), Stream.of(param)).toArray(Param<?>[]::new);
     }
 
-    /** Returns the table that the parameter asks for, if it is set: {@code features}, {@code classes}, {@code files} or {@code file:NAME}. */
+    /** Returns the table that the parameter asks for, if it is set: {@code features}, {@code classes}, {@code positive}, {@code files} or {@code file:NAME}. */
     static Optional<Dataset<Row>> of(Params model, TrainedRun run, SparkSession session) {
         return KeyParams.text(model, PARAM).map(part -> switch (part) {
             case "features" ->
@@ -39,6 +39,13 @@ final class Description {
                 session.createDataFrame(
                         new ClassLabels(run.model().classes(), run.labelType())
                                 .labels().stream()
+                                        .map(label -> RowFactory.create(label))
+                                        .toList(),
+                        new StructType().add(ClassLabels.field("label", run.labelType())));
+            case "positive" ->
+                session.createDataFrame(
+                        ((QuorumClassificationModel) model)
+                                .positiveClass().stream()
                                         .map(label -> RowFactory.create(label))
                                         .toList(),
                         new StructType().add(ClassLabels.field("label", run.labelType())));

@@ -33,6 +33,7 @@ import org.quorumsgd.reading.TableReading;
 import org.quorumsgd.run.DeliveredModel;
 import org.quorumsgd.run.EvaluationReport;
 import org.quorumsgd.run.Summary;
+import org.quorumsgd.session.RunWarnings;
 
 /**
  * A finished run in memory: its model, and the files that it takes to have it again, which are those of a run directory.
@@ -51,7 +52,8 @@ record TrainedRun(
         implements Serializable {
     private static final String SUMMARY = "summary.json";
     private static final String ROUNDS = "rounds.csv";
-    private static final List<String> FIGURES = List.of(SUMMARY, ROUNDS, EvaluationReport.FILE, "report.html");
+    private static final List<String> FIGURES =
+            List.of(SUMMARY, ROUNDS, EvaluationReport.FILE, RunWarnings.FILE, "report.html");
     private static final Predicate<String> TO_CONTINUE =
             name -> name.matches(".*\\.(json|safetensors)|model\\.(?!onnx).*");
     private static final String LABEL_TYPE = "label-type.txt";

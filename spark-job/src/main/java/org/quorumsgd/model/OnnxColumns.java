@@ -13,6 +13,7 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.quorumsgd.features.Column;
+import org.quorumsgd.features.ExactOffset;
 import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.features.Transform;
 
@@ -65,7 +66,9 @@ final class OnnxColumns {
         OnnxColumns features = new OnnxColumns(graph, any, inputName);
         int first = 0;
         int firstLookup = 0;
-        for (int i = 0; i < preprocessing.columns().size(); i++) {
+        int used =
+                preprocessing.columns().size() - (ExactOffset.of(preprocessing).isPresent() ? 1 : 0);
+        for (int i = 0; i < used; i++) {
             Column column = preprocessing.columns().get(i);
             features.add(column, Preprocessing.ownInput(i), first, firstLookup);
             first += column.numbers();

@@ -22,6 +22,9 @@ final class WorkbookArchive {
             Pattern.compile("<((?:\\w+:)?rPh)\\b[^<>]*><[^<>]*>[^<>]*<[^<>]*></\\1>");
     private static final Pattern END_OF_TYPES = Pattern.compile("</(\\w+:)?Types>");
 
+    /** Only the stored results are read. fastexcel mistakes names in shared formulas for cells, and is slow with array formulas. */
+    private static final Pattern FORMULA = Pattern.compile("<((?:\\w+:)?f)(?:\\s[^<>]*)?(?:/>|>[^<]*+</\\1\\s*>)");
+
     private WorkbookArchive() {}
 
     static byte[] repacked(InputStream in) throws IOException {
@@ -52,9 +55,11 @@ final class WorkbookArchive {
             String styles = "<Override PartName='/" + NO_STYLES + "' ContentType='" + STYLES_TYPE + "'/>$0";
             return xml.contains(STYLES_TYPE) ? xml : END_OF_TYPES.matcher(xml).replaceFirst(styles);
         }
-        String transitional = xml.replace(
-                "http://purl.oclc.org/ooxml/officeDocument/relationships",
-                "http://schemas.openxmlformats.org/officeDocument/2006/relationships");
+        String transitional = FORMULA.matcher(xml)
+                .replaceAll("")
+                .replace(
+                        "http://purl.oclc.org/ooxml/officeDocument/relationships",
+                        "http://schemas.openxmlformats.org/officeDocument/2006/relationships");
         return PHONETIC_GUIDE
                 .matcher(ISO_DATE_CELL.matcher(transitional).replaceAll("$1'str'"))
                 .replaceAll("");

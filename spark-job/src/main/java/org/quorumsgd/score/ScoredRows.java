@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
+import java.util.Optional;
 import java.util.function.Function;
 import org.apache.spark.TaskContext;
 import org.apache.spark.rdd.InputFileBlockHolder$;
@@ -15,6 +16,7 @@ import org.apache.spark.unsafe.types.UTF8String;
 import org.apache.spark.util.TaskCompletionListener;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.engine.AssignedGpu;
+import org.quorumsgd.features.ExactOffset;
 import org.quorumsgd.learning.NetworkComputation;
 import org.quorumsgd.model.TrainedModel;
 
@@ -33,6 +35,8 @@ final class ScoredRows implements Iterator<InternalRow> {
 
     private final List<InternalRow> batch = new ArrayList<>();
     private final List<Source> sources = new ArrayList<>();
+    private final Optional<ExactOffset> offset;
+    private final double[] bases;
     private @Nullable NetworkComputation computation;
     private float[] outputs = new float[0];
     private float[] ofRow = new float[0];
@@ -70,6 +74,8 @@ final class ScoredRows implements Iterator<InternalRow> {
         this.pass = pass;
         this.model = pass.model().value();
         this.reader = pass.reader().open(model);
+        this.offset = model.input().exactOffset();
+        this.bases = new double[model.batchSize()];
         this.inputs = inputs;
         this.result = result;
         this.values = new Object[width];
@@ -92,7 +98,7 @@ final class ScoredRows implements Iterator<InternalRow> {
             throw new NoSuchElementException();
         }
         System.arraycopy(outputs, next * ofRow.length, ofRow, 0, ofRow.length);
-        pass.outputs().write(model, ofRow, values);
+        pass.outputs().write(model, ofRow, bases[next], values);
         show(sources.get(next));
         return result.apply(joined.apply(batch.get(next++), added));
     }
@@ -107,8 +113,9 @@ final class ScoredRows implements Iterator<InternalRow> {
             InternalRow row = rows.next();
             InternalRow read = inputs.apply(row);
             float[] record = reader.apply(read);
+            bases[batch.size()] = offset.isPresent() ? offset.get().base(record, 0) : 0;
             if (tally != null) {
-                tally.count(record, read);
+                tally.count(record, bases[batch.size()], read);
             }
             records.add(record);
             batch.add(row.copy());

@@ -13,6 +13,7 @@ import org.quorumsgd.config.Problems;
 import org.quorumsgd.config.SplitBy;
 import org.quorumsgd.config.TrainingLoss;
 import org.quorumsgd.driver.ExitCode;
+import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.files.FinalModelFiles;
 import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.model.SavedRun;
@@ -162,15 +163,20 @@ final class FinalTraining {
                 Keys.SELECTION_THRESHOLD_METRIC.name() + "=null",
                 Keys.EVALUATION_EACH_AGENT.name() + "=false"));
 
-        Optional.ofNullable(SavedRun.open(validated.path().toString(), first.hadoop(), List.of())
-                        .firstRun(List.of())
-                        .preparation())
-                .flatMap(fitted -> calibration(fitted.task()))
-                .ifPresent(keys::add);
+        task(validated).flatMap(FinalTraining::calibration).ifPresent(keys::add);
         return plan(DeliveredModel.FINAL, keys);
     }
 
+    private Optional<Task> task(RunDirectory run) throws IOException {
+        SavedRun saved =
+                SavedRun.open(run.path().toString(), first.hadoop(), List.of()).firstRun(List.of());
+        return Optional.ofNullable(saved.preparation()).map(Preprocessing::task);
+    }
+
     private PlannedRun plan(String name, List<String> keys) throws IOException {
+        if (task(directory).orElse(null) instanceof Classification classes && classes.positiveClass() != null) {
+            keys.add(Keys.DATA_POSITIVE_CLASS.name() + "=" + ConfigUtil.quoteString(classes.positiveClass()));
+        }
         keys.add(Keys.SELECTION_REFIT.name() + "=false");
         return PlannedRun.check(
                 ConfigurationLoader.fromText(configuration.render(), "the final training", keys),

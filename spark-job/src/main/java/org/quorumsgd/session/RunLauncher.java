@@ -175,10 +175,12 @@ public record RunLauncher(JavaSparkContext context, Interruption interruption, R
 
     /** The figures of an inner run say nothing about new rows, so it shows only its size and the warnings that are new. */
     private ExitCode launchInner(PlannedRun inner, PlannedRun outer) throws IOException {
+        RunWarnings added = new RunWarnings(outer, outer.existingDirectory(), console);
         List<String> known = warnings(outer.experiment());
         warnings(inner.experiment()).stream()
                 .filter(warning -> !known.contains(warning))
-                .forEach(warning -> console.println("Warning: " + warning));
+                .forEach(added::add);
+        added.write();
         console.println(inner.experiment().sentence());
         ExitCode end =
                 new RunLauncher(context, interruption, console.progressOnly(), scratch).launchOne(inner, Instant.now());

@@ -55,9 +55,9 @@ final class RunRecord {
             String id,
             ResumePoint from,
             Optional<Replay> replay,
-            RunConsole console)
+            RunWarnings warnings)
             throws IOException {
-        this.executors = new ExecutorReports(id, experiment, console);
+        this.executors = new ExecutorReports(experiment, warnings);
         this.directory = directory;
         this.experiment = experiment;
         this.loaded = loaded;

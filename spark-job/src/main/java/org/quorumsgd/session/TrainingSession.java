@@ -1,11 +1,13 @@
 package org.quorumsgd.session;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.quorumsgd.agent.EvaluationSums;
 import org.quorumsgd.agent.Split;
 import org.quorumsgd.config.Configuration;
+import org.quorumsgd.config.DataFormat;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.PlainLine;
 import org.quorumsgd.driver.ExitCode;
@@ -23,10 +25,12 @@ import org.quorumsgd.files.ReportWriter;
 import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.preflight.MemoryPreflight;
 import org.quorumsgd.random.RandomStreams;
+import org.quorumsgd.run.EvaluationReport;
 import org.quorumsgd.run.Forecast;
 import org.quorumsgd.run.Row;
 import org.quorumsgd.run.RunStatus;
 import org.quorumsgd.selection.Selection;
+import org.quorumsgd.task.Classification;
 import org.quorumsgd.task.Task;
 import org.quorumsgd.vector.VectorStore;
 import org.quorumsgd.workload.LoadedWorkload;
@@ -43,6 +47,7 @@ final class TrainingSession {
     private final PlannedRun plan;
     private final ResumePoint from;
     private final RunConsole console;
+    private final RunWarnings warnings;
 
     /** It follows every coordinate, so not in a sharded run. */
     private Optional<LoadedWorkload.Comparison> theory = Optional.empty();
@@ -63,7 +68,8 @@ final class TrainingSession {
         this.loaded = loaded;
         this.directory = directory;
         this.checkpoints = checkpoints;
-        this.record = new RunRecord(directory, experiment, loaded, home, plan.id(), from, plan.replay(), console);
+        this.warnings = new RunWarnings(plan, directory, console);
+        this.record = new RunRecord(directory, experiment, loaded, home, plan.id(), from, plan.replay(), warnings);
         this.from = from;
         this.console = console;
     }
@@ -80,6 +86,11 @@ final class TrainingSession {
         }
         plan.replay().ifPresent(replay -> console.println("Replaying the order of " + replay.run()));
         try {
+            if (!warnings.isNested()) {
+                keepFirstWarnings();
+                loaded.task().ifPresent(this::tellPositiveClass);
+                warnings.write();
+            }
             return train(interruption);
         } catch (Throwable e) { // Spark's exceptions are checked but not declared, and no memory left is an Error
             if (!(e instanceof ShardsLostException && from.mayBeReturnedTo())) {
@@ -89,6 +100,33 @@ final class TrainingSession {
             throw e;
         } finally {
             directory.clearLineage();
+        }
+    }
+
+    /** Whoever started the run has shown these. A run that is one task cannot judge the cluster. */
+    private void keepFirstWarnings() {
+        configuration.warnings().forEach(warnings::keep);
+        (home instanceof DriverHome
+                        ? RunLauncher.warnings(experiment)
+                        : experiment.workload().warnings())
+                .forEach(warnings::keep);
+        RunWarnings.among(experiment.workload().enable()).forEach(warnings::keep);
+    }
+
+    private void tellPositiveClass(Task task) {
+        if (!(task instanceof Classification classification)
+                || configuration.value(Keys.DATA_FORMAT) != DataFormat.TABLE) {
+            return;
+        }
+        List<String> classes = task.classes();
+        String key = Keys.DATA_POSITIVE_CLASS.name();
+        if (classes.size() == 2) {
+            String positive = classes.get(classification.positive());
+            if (!Classification.conventional(classes).equals(Optional.of(positive))) {
+                console.note(PlainLine.of("Positive class: " + positive + " (" + key + " sets it)"));
+            }
+        } else if (configuration.value(Keys.DATA_POSITIVE_CLASS).isPresent()) {
+            warnings.add(key + " has no effect with " + classes.size() + " classes");
         }
     }
 
@@ -116,10 +154,9 @@ final class TrainingSession {
             loop = exchange.loop();
         }
         if (outcome.status() == RunStatus.DONE) {
-            experiment
-                    .workload()
-                    .deliver(loaded, directory, outcome.validation())
-                    .forEach(console::println);
+            List<String> lines = experiment.workload().deliver(loaded, directory, outcome.validation());
+            lines.stream().filter(line -> !line.startsWith(RunWarnings.PREFIX)).forEach(console::println);
+            RunWarnings.among(lines).forEach(warnings::add);
         }
         return end(outcome, loop, interruption);
     }
@@ -131,17 +168,20 @@ final class TrainingSession {
         Optional<Task> task = outcome.task();
         if (task.isPresent() && known.count() > 0) {
             RandomStreams streams = new RandomStreams(configuration.value(Keys.SEED));
-            record.evaluated(new FinalEvaluation(
+            EvaluationReport report = new FinalEvaluation(
                             task.get(),
                             streams,
                             experiment.agents(),
                             outcome.delivery().members(),
                             experiment.workload().time())
-                    .of(exchange.agents(), outcome.model(), split, known));
+                    .of(exchange.agents(), outcome.model(), split, known);
+            record.evaluated(report);
+            report.warning().ifPresent(warnings::keep);
         }
     }
 
     private ExitCode end(TrainingRun.Outcome outcome, TrainingLoop loop, Interruption interruption) throws IOException {
+        warnings.write();
         record.end(outcome, loop);
         // A run that only pauses is told of when it has ended.
         if (outcome.status() != RunStatus.INTERRUPTED || interruption.requested()) {
@@ -204,6 +244,7 @@ final class TrainingSession {
                     from.checkpoint().map(Checkpoint::selection).orElse(Selection.START),
                     plan.pauseAfter(),
                     interruption,
+                    warnings,
                     tables.wallSecondsBefore());
             TrainingRun.Outcome outcome = training.run(round -> {
                 theory.ifPresent(comparison -> comparison.completed(round.record(), loop.quorum()));

@@ -16,6 +16,7 @@ import org.quorumsgd.data.Examples;
 import org.quorumsgd.data.image.AgentImages;
 import org.quorumsgd.data.io.HadoopFiles;
 import org.quorumsgd.features.Column;
+import org.quorumsgd.features.ExactOffset;
 import org.quorumsgd.features.Input;
 import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.random.Purpose;
@@ -114,7 +115,8 @@ public record DealtTable(
 
     /** Returns the length of the records in the files; see {@link RecordFile}. */
     static int length(Preprocessing preprocessing, RecordHeader header) {
-        return preprocessing.hasEntries() ? RecordFile.VARYING : header.length() + preprocessing.numbers();
+        int remainder = ExactOffset.of(preprocessing).isPresent() ? 1 : 0;
+        return preprocessing.hasEntries() ? RecordFile.VARYING : header.length() + preprocessing.numbers() + remainder;
     }
 
     @Override

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.features.Column;
+import org.quorumsgd.features.ExactOffset;
 import org.quorumsgd.features.HashedWords;
 import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.features.Transform;
@@ -25,6 +26,7 @@ public final class FeatureCoder implements Serializable {
 
     private final Column[] columns;
     private final int numbers;
+    private final boolean hasExactOffset;
 
     /** It is built where it is used, because a column may have millions of categories. */
     private transient volatile @Nullable List<Map<UTF8String, Integer>> indices;
@@ -32,6 +34,7 @@ public final class FeatureCoder implements Serializable {
     public FeatureCoder(Preprocessing preprocessing) {
         columns = preprocessing.columns().toArray(Column[]::new);
         numbers = preprocessing.numbers();
+        hasExactOffset = ExactOffset.of(preprocessing).isPresent();
     }
 
     /**
@@ -54,6 +57,9 @@ public final class FeatureCoder implements Serializable {
             }
         }
         problems.throwIfAny();
+        if (hasExactOffset) {
+            selected.add(SelectedColumns.number(schema, columns[columns.length - 1].name(), "double"));
+        }
         return selected;
     }
 
@@ -106,7 +112,10 @@ public final class FeatureCoder implements Serializable {
             }
             at += column.numbers();
         }
-        return record;
+        int offset = first + columns.length;
+        return hasExactOffset
+                ? ExactOffset.withRemainder(record, row.isNullAt(offset) ? Double.NaN : row.getDouble(offset))
+                : record;
     }
 
     private List<Map<UTF8String, Integer>> indices() {

@@ -1,6 +1,7 @@
 package org.quorumsgd.table;
 
 import java.util.List;
+import java.util.Optional;
 import org.quorumsgd.config.Behaviour;
 import org.quorumsgd.config.ClassWeights;
 import org.quorumsgd.config.Configuration;
@@ -36,11 +37,21 @@ record TableTask(Configuration configuration, SelectedColumns columns, TableScan
 
     /** Returns the task, with its labels not scaled yet. */
     Task task() {
+        return task(Optional.empty());
+    }
+
+    /** Does the same for a run that may continue an earlier task, whose positive class it keeps. */
+    Task task(Optional<Task> earlier) {
         String weight = isCurrent() ? columns.weight() : "";
         if (!isOfClasses()) {
             List<Label> labels =
                     columns.labels().stream().map(name -> new Label(name, 0, 1)).toList();
-            return new Regression(Losses.of(configuration), labels, weight, List.of());
+            return new Regression(
+                    Losses.of(configuration),
+                    labels,
+                    weight,
+                    List.of(),
+                    columns.roles().subtractsOffset());
         }
         for (Key<?> key : List.of(Keys.SELECTION_THRESHOLD, Keys.SELECTION_THRESHOLD_METRIC)) {
             if (scan.labels().size() != 2 && !configuration.value(key).equals(key.defaultValue())) {
@@ -53,7 +64,9 @@ record TableTask(Configuration configuration, SelectedColumns columns, TableScan
                 scan.labels(),
                 weight,
                 isCurrent() ? classWeights() : List.of(),
-                configuration.value(Keys.SELECTION_THRESHOLD).orElse(null));
+                configuration.value(Keys.SELECTION_THRESHOLD).orElse(null),
+                PositiveClass.of(configuration, scan.labels(), scan::rows, earlier)
+                        .orElse(null));
     }
 
     /** Returns the loss that agents train by. */

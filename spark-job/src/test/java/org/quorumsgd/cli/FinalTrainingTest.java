@@ -95,13 +95,15 @@ final class FinalTrainingTest {
         assertThat(((Classification) task("run/final")).threshold())
                 .isNotNull()
                 .isEqualTo(((Classification) task("run/tuning")).threshold());
+        assertThat(((Classification) task("run")).positiveClass()).isEqualTo("fraud");
     }
 
     private void refit(String settings) throws IOException {
         Path rows = Files.writeString(
                 directory.resolve("rows.csv"),
                 IntStream.range(0, 400)
-                        .mapToObj(i -> i + "," + Math.sin(i) + "," + i * Math.sin(7.0 * i * i) + "," + (i % 5 == 0))
+                        .mapToObj(i -> i + "," + Math.sin(i) + "," + i * Math.sin(7.0 * i * i) + ","
+                                + (i % 5 == 0 ? "fraud" : "ok"))
                         .collect(Collectors.joining("\n", "t,a,y,k\n", "\n")));
         Path file = Files.writeString(
                 directory.resolve("run.conf"),

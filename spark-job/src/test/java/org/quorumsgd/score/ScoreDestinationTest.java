@@ -2,6 +2,7 @@ package org.quorumsgd.score;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.quorumsgd.score.Destinations.failing;
 import static org.quorumsgd.score.Destinations.lines;
 import static org.quorumsgd.score.Destinations.to;
@@ -22,10 +23,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
+import org.apache.spark.sql.catalyst.catalog.CatalogTable;
 import org.apache.spark.sql.catalyst.catalog.ExternalCatalog;
 import org.apache.spark.sql.catalyst.catalog.ExternalCatalogWithListener;
 import org.junit.jupiter.api.AfterAll;
@@ -133,7 +136,13 @@ final class ScoreDestinationTest {
         ExternalCatalogWithListener shared = spark.sharedState().externalCatalog();
         ExternalCatalog real = shared.unwrapped();
         AtomicInteger refused = new AtomicInteger();
+        AtomicBoolean full = new AtomicBoolean();
         InvocationHandler likeGlue = (proxy, method, arguments) -> {
+            if (full.get()
+                    && method.getName().equals("createTable")
+                    && ((CatalogTable) arguments[0]).identifier().table().equals("glued")) {
+                throw new IllegalStateException("too many tables");
+            }
             if (method.getName().equals("renameTable")) {
                 refused.incrementAndGet();
                 throw new IllegalStateException(new UnsupportedOperationException("Table rename is not supported"));
@@ -165,6 +174,17 @@ final class ScoreDestinationTest {
                     .containsExactly("1 1", "2 2");
             assertThat(spark.catalog().listTables().collectAsList())
                     .noneMatch(table -> table.name().matches("(glued|days)__.*"));
+
+            full.set(true);
+            Throwable failure =
+                    catchThrowable(() -> to("default.glued", OVERWRITE, "").write(row(4)));
+            String kept =
+                    spark.sql("show tables in default like 'glued__*'").head().getString(1);
+            assertThat(failure).hasMessageContainingAll(kept, "too many tables");
+            assertThat(lines(spark.table("default." + kept))).containsExactly("4");
+            full.set(false);
+            to("default.glued", OVERWRITE, "").write(row(5));
+            assertThat(spark.catalog().tableExists("default." + kept)).isFalse();
         } finally {
             delegate.set(shared, real);
         }

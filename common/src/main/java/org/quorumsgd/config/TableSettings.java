@@ -46,14 +46,14 @@ final class TableSettings {
     private final TableSize size;
     private final int agents;
     private final double rows;
-    private final boolean hasFewRounds;
+    private final boolean isFromV3;
 
     private TableSettings(Map<Key<?>, Object> stated, TableSize size) {
         this.values = new HashMap<>(stated);
         this.size = size;
         this.agents = value(Keys.AGENTS);
         this.rows = size.trainingRows();
-        this.hasFewRounds = Behaviour.of(value(Keys.BEHAVIOUR)).isAtLeast(Behaviour.V3);
+        this.isFromV3 = Behaviour.of(value(Keys.BEHAVIOUR)).isAtLeast(Behaviour.V3);
     }
 
     /** Returns the stated values and the chosen ones. */
@@ -112,17 +112,17 @@ final class TableSettings {
         choose(Keys.BATCH_SIZE, Math.max(groupSize() > 1 && rows < 100_000 ? 64 : 128, Integer.highestOneBit((int)
                 Math.min(1 << 14, joint / Math.sqrt(groupSize())))));
         if (value(Keys.ROUNDS).isEmpty()) {
-            choose(Keys.EPOCHS, hasFewRounds ? plannedEpochs() : formerEpochs());
+            choose(Keys.EPOCHS, isFromV3 ? plannedEpochs() : formerEpochs());
         }
         double steps = value(Keys.EPOCHS) * rows / examplesPerStep();
         if (!isAsynchronous()) {
             // A length that is given in rounds keeps its meaning.
-            double period = hasFewRounds && value(Keys.ROUNDS).isEmpty()
+            double period = isFromV3 && value(Keys.ROUNDS).isEmpty()
                     ? Math.ceil(steps / plannedRounds(steps))
                     : Math.round(steps / formerRounds());
             choose(Keys.COUPLING_PERIOD, (int) Math.max(1, Math.min(1 << 20, period)));
         }
-        if (hasFewRounds && value(Keys.COUPLING_PERIOD) > 5 * LONG_ROUND) {
+        if (isFromV3 && value(Keys.COUPLING_PERIOD) > 5 * LONG_ROUND) {
             // The usual intervals would put most of a long run at stake.
             choose(Keys.LINEAGE_CUT_EVERY_ROUNDS, 2);
             choose(Keys.CHECKPOINT_EVERY_ROUNDS, 10);
@@ -134,7 +134,7 @@ final class TableSettings {
         double passes = Math.rint(Math.min(passes(rows), Math.max(2, MOST_EXAMPLES / rows)));
         double ofMany = passes * Math.max(1.25, networks());
         double cold = agents > 2 ? ofMany : Math.ceil(ofMany / 1.25);
-        return value(Keys.START_FROM).isPresent() ? Math.max(WARM_SHARE * cold, value(Keys.GROUPS)) : cold;
+        return isWarm() ? Math.max(WARM_SHARE * cold, value(Keys.GROUPS)) : cold;
     }
 
     private int networks() {
@@ -172,9 +172,9 @@ final class TableSettings {
         if (optimiser != OptimiserName.ADAMW && optimiser != OptimiserName.ADAM) {
             return;
         }
-        double rate = choose(Keys.LEARNING_RATE_INITIAL, RATE);
+        double rate = choose(Keys.LEARNING_RATE_INITIAL, isWarm() ? RATE / 2 : RATE);
         choose(Keys.OPTIMISER_BETA2, 0.999);
-        if (rows < TINY) {
+        if (rows < TINY || isWarm()) {
             choose(Keys.LEARNING_RATE_WARM_UP_EPOCHS, rounded(epochs / 10));
         }
         if (value(Keys.ALGORITHM) == Algorithm.DILOCO) {
@@ -186,7 +186,7 @@ final class TableSettings {
         // slowly.
         choose(Keys.OPTIMISER_EPSILON, size.features() > 5000 ? 1e-6 : rows < 100_000 ? 1e-3 : 1e-4);
         if (optimiser == OptimiserName.ADAMW) {
-            double steps = Math.max(FEWEST_STEPS, epochs * rows / examplesPerStep());
+            double steps = Math.max(FEWEST_STEPS, epochs * rows / examplesPerStep() / (isWarm() ? WARM_SHARE : 1));
             double outerGain = value(Keys.ALGORITHM) == Algorithm.DILOCO
                     ? value(Keys.OUTER_LEARNING_RATE) / (1 - value(Keys.OUTER_MOMENTUM))
                     : 1;
@@ -219,6 +219,11 @@ final class TableSettings {
         choose(Keys.LOG_EVERY_ROUNDS, (int) Math.max(1, Math.min(100, rounds / 100)));
         choose(Keys.PROBE_EVERY_EPOCHS, 0.0);
         choose(Keys.THEORY_LANCZOS_STEPS, 0);
+    }
+
+    /** A warm start begins gently and keeps the weight decay of a cold one. Otherwise it would lose a part of the model every night. */
+    private boolean isWarm() {
+        return isFromV3 && value(Keys.START_FROM).isPresent();
     }
 
     private boolean isAsynchronous() {

@@ -90,9 +90,10 @@ public record SplitRule(
                 : Optional.of(from(validation, test));
     }
 
-    /** Returns whether rows are held out by a hash of all their values, so that a row can change sides if any of them changes. */
+    /** Returns whether rows are held out by a hash of their values, so that a row can change sides if any of them changes. */
     public boolean hashesWholeRows() {
-        return by == SplitBy.RANDOM && !notFeatures.containsAll(columns) && Double.isFinite(trainingEnd());
+        return testFraction + validationFraction > 0
+                && (by == SplitBy.FEATURES || (by == SplitBy.RANDOM && !notFeatures.containsAll(columns)));
     }
 
     /** Returns the name of the key that gives the rule its one column. */

@@ -7,7 +7,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.batch.BatchExecution;
@@ -130,8 +132,14 @@ final class BatchCommand implements Callable<Integer> {
         Optional<String> cells = options.night().map(night -> BatchDirectory.cells(options.name(batch), night));
         batch.notes().forEach(console::println);
         RunLauncher.announce(toDo.values().stream().map(PlannedRun::experiment).toList(), console);
+        Set<String> noted = ConcurrentHashMap.newKeySet();
+        RunConsole notes = RunConsole.brief(line -> {
+            if (noted.add(line)) {
+                console.println(line);
+            }
+        });
         ExitCode exitCode = application.<InterruptedException>train(
-                RunConsole.silent(), launcher -> run(launcher, batch, plans, toDo, output, id, cells, report));
+                notes, launcher -> run(launcher, batch, plans, toDo, output, id, cells, report));
         report.printTable();
         console.println();
         verdict.forEach(line -> console.println(PlainLine.of(line)));

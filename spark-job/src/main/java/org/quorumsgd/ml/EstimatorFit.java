@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CancellationException;
@@ -230,7 +231,8 @@ final class EstimatorFit {
         }
         if (end != ExitCode.DONE) {
             throw new IllegalStateException("Training has " + end.name().toLowerCase(Locale.ROOT) + ": "
-                    + run.existingDirectory().manifest().failure());
+                    + Objects.requireNonNullElse(
+                            run.existingDirectory().manifest().failure(), "in the final training"));
         }
     }
 

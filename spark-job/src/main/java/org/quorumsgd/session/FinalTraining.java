@@ -20,6 +20,7 @@ import org.quorumsgd.model.SavedRun;
 import org.quorumsgd.run.DeliveredModel;
 import org.quorumsgd.run.Manifest;
 import org.quorumsgd.run.RunStatus;
+import org.quorumsgd.run.SplitRule;
 import org.quorumsgd.run.Summary;
 import org.quorumsgd.task.Classification;
 import org.quorumsgd.task.Regression;
@@ -118,9 +119,12 @@ final class FinalTraining {
         Workload workload = first.experiment().workload();
         boolean calibrates = configuration.value(Keys.MODEL_LOSS) == TrainingLoss.QUANTILE
                 || configuration.value(Keys.SELECTION_THRESHOLD_METRIC).isPresent();
+        SplitRule rule = workload.split().orElseThrow();
+        // Validation rows that the rule has not drawn come from a split column, and are often the newest ones.
+        boolean mayDrift = rule.by() == SplitBy.TIME || (rule.by() != SplitBy.ENTITY && rule.validationFraction() == 0);
         return deliversOneModel()
                 && workload.hasValidationData()
-                && workload.split().orElseThrow().by() == SplitBy.TIME
+                && mayDrift
                 && (configuration.selectsByValidation() || calibrates);
     }
 
@@ -140,6 +144,7 @@ final class FinalTraining {
         });
         Optional<String> from = configuration.value(Keys.START_FROM);
         if (from.isPresent()) {
+            keys.add(Keys.START_FROM.name() + "=null"); // any other earlier model has seen the validation rows
             SavedRun.open(from.get(), first.hadoop(), List.of())
                     .inner(DeliveredModel.TUNING, List.of())
                     .ifPresent(earlier -> keys.add(

@@ -38,8 +38,8 @@ public final class RunConsole {
         return new RunConsole(null, null, true);
     }
 
-    /** For a run in a caller's program: only warnings and choices. */
-    static RunConsole brief(Consumer<String> notes) {
+    /** For a run in a caller's program or in a batch: only warnings and choices. */
+    public static RunConsole brief(Consumer<String> notes) {
         return new RunConsole(null, notes, true);
     }
 

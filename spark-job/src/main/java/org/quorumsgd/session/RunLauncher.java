@@ -27,6 +27,7 @@ import org.quorumsgd.engine.ShardsLostException;
 import org.quorumsgd.engine.SparkDefaults;
 import org.quorumsgd.experiment.Experiment;
 import org.quorumsgd.files.Checkpoints;
+import org.quorumsgd.files.FinalModelFiles;
 import org.quorumsgd.files.ReportWriter;
 import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.files.Scratch;
@@ -144,6 +145,8 @@ public record RunLauncher(JavaSparkContext context, Interruption interruption, R
         if (directory.hasCheckpoints()) {
             tell(directory);
             directory.clearCheckpoints();
+        } else if (FinalModelFiles.areDelivered(directory.files())) {
+            track(directory);
         }
     }
 

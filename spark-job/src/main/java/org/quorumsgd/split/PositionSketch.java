@@ -29,13 +29,13 @@ public final class PositionSketch implements Serializable {
             hasMissing = true;
         } else if (!Double.isNaN(row.getDouble(place))) {
             rows++;
-            keep(row.getDouble(place));
             distinct.offerHashed((long) (row.getDouble(place) * 0x1p53) << 11);
         }
     }
 
-    private void keep(double position) {
-        largest = Math.max(largest, position);
+    /** Takes in the position of a row that has a label. */
+    public void keep(double position) {
+        largest = position > largest ? position : largest; // the rows of a test file have NaN
         if (position < limit && smallest.add(position) && smallest.size() > SAMPLE) {
             limit = smallest.last();
             smallest.remove(limit);
@@ -44,7 +44,7 @@ public final class PositionSketch implements Serializable {
 
     /** Returns what a run with this rule records of the rows. A rule that draws no rows has given them no positions. */
     public SeenRows seen(SplitRule rule) {
-        return Double.isFinite(rule.trainingEnd())
+        return rule.testFraction() + rule.validationFraction() > 0
                 ? SeenRows.of(rule.hashesWholeRows() ? List.copyOf(smallest) : List.of(), largest)
                 : SeenRows.UNKNOWN;
     }

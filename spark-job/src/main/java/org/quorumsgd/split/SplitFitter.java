@@ -115,9 +115,7 @@ public final class SplitFitter {
                 .filter(name -> rule.by() != SplitBy.NONE)
                 .map(name -> new TimeColumn(
                         name, Positions.isDate(table.schema().apply(name).dataType())));
-        boolean aimsAtShares = rule.by() == SplitBy.FEATURES
-                ? column.isEmpty() && !hasTestFile
-                : rule.by() != SplitBy.TIME || earlier.isEmpty();
+        boolean aimsAtShares = rule.by() != SplitBy.FEATURES || (column.isEmpty() && !hasTestFile);
         return new TableSplit(rule, column, hasTestFile, time, aimsAtShares, List.copyOf(warnings));
     }
 
@@ -137,7 +135,8 @@ public final class SplitFitter {
             return false;
         }
         if (rule.by() == SplitBy.NONE) {
-            return leaks("it was trained on all rows");
+            warn("it was trained on all rows"); // which include those that a split column or a test file holds out
+            return false;
         }
         boolean isSame = rule.by() == columns.by()
                 && (columns.notFeatures().isEmpty() && rule.by() == SplitBy.RANDOM
@@ -161,11 +160,17 @@ public final class SplitFitter {
         boolean isGiven = configuration.value(Keys.DATA_SPLIT_COLUMN).isPresent()
                 || (configuration.value(Keys.DATA_TEST_PATH).isPresent()
                         && configuration.value(Keys.DATA_VALIDATION_FRACTION) == 0);
-        if (!isGiven && warnings.isEmpty()) {
+        if (!isGiven) {
+            warn(why);
+        }
+        return false;
+    }
+
+    private void warn(String why) {
+        if (warnings.isEmpty()) {
             warnings.add(NOT_INHERITED + ", because " + why
                     + "; if the tables share rows, the validation and test figures are too good");
         }
-        return false;
     }
 
     private double noMoreThan(double earlierFraction, double fraction) {

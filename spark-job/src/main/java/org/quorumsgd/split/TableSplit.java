@@ -23,7 +23,7 @@ import org.quorumsgd.run.TimeColumn;
  * @param column the split column, if the table names its parts itself
  * @param hasTestFile whether the test rows are in another table
  * @param time the time column, if there is one and rows are held out
- * @param aimsAtShares whether the rule's fractions decide the sizes, rather than an earlier run's times or the table itself
+ * @param aimsAtShares whether the rule's fractions decide the sizes, rather than the table itself
  * @param warnings what the user should know about it, one line each
  */
 public record TableSplit(

@@ -2,6 +2,7 @@ package org.quorumsgd.table;
 
 import java.io.Serializable;
 import org.apache.spark.sql.catalyst.InternalRow;
+import org.quorumsgd.config.SplitBy;
 import org.quorumsgd.random.RandomStreams;
 import org.quorumsgd.run.Part;
 import org.quorumsgd.run.SplitRule;
@@ -15,6 +16,13 @@ record RowSplit(SplitRule rule) implements Serializable {
 
     Part of(InternalRow row, long hash) {
         return rule.part(said(row), RandomStreams.uniform(hash, TEST), RandomStreams.uniform(hash, VALIDATION));
+    }
+
+    /** Returns the number by which the rule has placed a row. */
+    double position(InternalRow row, long hash) {
+        return rule.by() == SplitBy.FEATURES
+                ? RandomStreams.uniform(hash, VALIDATION)
+                : row.getDouble(SelectedColumns.POSITION);
     }
 
     /** Returns the name of the part that the row has been given, or an empty text. */

@@ -67,6 +67,7 @@ final class TableScan implements Serializable {
             return;
         }
         long rowHash = pass.hash().of(row);
+        positions.keep(pass.split().position(row, rowHash));
         Part part = pass.split().of(row, rowHash);
         boolean training = part == Part.TRAINING;
         count(row, part, selected, pass.range());

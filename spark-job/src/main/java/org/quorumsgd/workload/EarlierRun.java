@@ -3,9 +3,11 @@ package org.quorumsgd.workload;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.quorumsgd.config.Behaviour;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.config.Key;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.PlainLine;
 import org.quorumsgd.config.SplitBy;
@@ -61,9 +63,21 @@ record EarlierRun(SavedRun run, Optional<SplitRule> split, SeenRows seen) {
         Optional<SplitRule> split = first.split()
                 .filter(rule -> rule.by() == SplitBy.TIME
                         && Double.isFinite(newer)
-                        && first.configuration().value(Keys.DATA_TEST_PATH).isEmpty())
+                        && drawsAllParts(first.configuration())
+                        && drawsAllParts(configuration))
                 .map(rule -> rule.from(newer, Double.POSITIVE_INFINITY));
         return new EarlierRun(last, split.or(last::split), SeenRows.UNKNOWN);
+    }
+
+    private static boolean drawsAllParts(Configuration configuration) {
+        return configuration.value(Keys.DATA_TEST_PATH).isEmpty()
+                && configuration.value(Keys.DATA_SPLIT_COLUMN).isEmpty();
+    }
+
+    /** Returns whether the earlier model has the layers, the loss and the labels of a configuration. */
+    boolean hasModelOf(Configuration configuration) {
+        return Stream.<Key<?>>of(Keys.MODEL_HIDDEN, Keys.MODEL_LOSS, Keys.DATA_LABEL_COLUMN, Keys.DATA_LABEL_COLUMNS)
+                .allMatch(key -> run.configuration().value(key).equals(configuration.value(key)));
     }
 
     private static EarlierRun of(SavedRun run) throws IOException {
@@ -92,8 +106,8 @@ record EarlierRun(SavedRun run, Optional<SplitRule> split, SeenRows seen) {
         if (changes.isPresent()) {
             return new Leaks(
                     leaking,
-                    List.of("The split goes by all values of a row, and " + changes.get()
-                            + ". Rows whose values have changed may now be held out although they were trained on, which makes the figures too good; name a "
+                    List.of("Rows are held out by a hash of their values, and " + changes.get()
+                            + ". Rows whose values have changed may now be held out although they were trained on, which makes figures too good and intervals too narrow; name a "
                             + Keys.DATA_ID_COLUMN.name()));
         }
         boolean draws = rule.testFraction() + rule.validationFraction() > 0;
@@ -110,6 +124,7 @@ record EarlierRun(SavedRun run, Optional<SplitRule> split, SeenRows seen) {
         double missing = seen.shareMissingIn(rows);
         if (Double.isNaN(missing)) {
             return rule.columns().stream()
+                    .filter(name -> rule.by() == SplitBy.RANDOM)
                     .filter(name ->
                             run.reading().flatMap(reading -> reading.of(name)).isEmpty())
                     .findFirst()

@@ -58,8 +58,8 @@ record TableWorkload(
     }
 
     static TableWorkload of(Configuration given, TableData scanned, org.apache.hadoop.conf.Configuration hadoop) {
-        Configuration configuration =
-                given.forTable(new TableSize(scanned.trainingRows(), scanned.validationRows(), scanned.features()));
+        Optional<EarlierRun> from = EarlierRun.of(given, hadoop);
+        Configuration configuration = sized(given, scanned, from);
         TableData table = scanned.with(configuration);
         if (table.validationRows() == 0 && configuration.evaluatesAgents()) {
             throw InvalidInputException.of("Invalid " + Keys.DATA_VALIDATION_FRACTION.name() + ": "
@@ -75,7 +75,7 @@ record TableWorkload(
         SelectionFigure.check(
                 configuration.value(Keys.SELECTION_METRIC),
                 table.preprocessing().task());
-        Optional<EarlierRun> from = EarlierRun.of(configuration, hadoop);
+
         SavedRun run = from.map(EarlierRun::run).orElse(null);
         Preprocessing earlier = run == null ? null : run.preparation();
         if (run == null || earlier == null) {
@@ -97,6 +97,16 @@ record TableWorkload(
                 Map.of(path, run.sha256(Preprocessing.FILE)),
                 from.orElseThrow().leaks(table.split(), table.seenRows(), table.warnings()),
                 hadoop);
+    }
+
+    /** A warm start that has new layers or outputs to learn is as long as a cold one. */
+    private static Configuration sized(Configuration given, TableData scanned, Optional<EarlierRun> from) {
+        TableSize size = new TableSize(scanned.trainingRows(), scanned.validationRows(), scanned.features());
+        return from.isEmpty()
+                        || from.get().hasModelOf(given)
+                        || !given.chosenKeys().contains(Keys.EPOCHS)
+                ? given.forTable(size)
+                : given.withChoicesOf(given.startingFrom(Optional.empty()).forTable(size));
     }
 
     /** Plans a run that fits its own preprocessing. If it is a warm start, it copies whole arrays. */

@@ -113,4 +113,15 @@ final class NightlyModelTest {
                 .doesNotContain("too good");
         assertThat(train("c", "id t FROM range(710)", from("a"))).contains("too good");
     }
+
+    @Test
+    void aSplitColumnGetsATuningRunAndItsLeaksAreWarnedOf() throws IOException {
+        String rows = "if(id < 400, 'train', if(id < 500, 'validation', 'test')) s, %d w FROM range(600)";
+        String split = "data { split-column = s, weight-column = w }\n";
+        String refit = split + "selection.refit = true\n";
+
+        assertThat(train("a", rows.formatted(1), refit)).contains("Tuning on a random split");
+        assertThat(train("b", rows.formatted(1), split + from("a"))).contains("it was trained on all rows");
+        assertThat(train("c", rows.formatted(2), refit + from("a"))).contains("intervals too narrow");
+    }
 }

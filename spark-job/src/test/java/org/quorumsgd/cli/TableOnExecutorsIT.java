@@ -34,11 +34,12 @@ final class TableOnExecutorsIT {
             job.endsWith(ExitCode.DONE);
             assertThat(job.logs()).contains("Agents: 4, for 4 task slots", "Lost executor");
         }
-        InProcess.run(
-                "train", rows, "--label=y", out, "--run-id=local", "--set=agents=4", small[0], small[1], small[2]);
+        InProcess local = InProcess.run(
+                "train", rows, "--label=y", out, "--run-id=alone", "--set=agents=4", small[0], small[1], small[2]);
 
+        assertThat(local.exitCode()).as("%s", local).isZero();
         assertThat(killed.summary().quorumSha256())
-                .isEqualTo(new RunFiles(directory.resolve("local")).summary().quorumSha256());
+                .isEqualTo(new RunFiles(directory.resolve("alone")).summary().quorumSha256());
     }
 
     @Test

@@ -165,11 +165,12 @@ record MlflowRecord(HadoopDirectory directory, Manifest manifest) {
     }
 
     /** Names a metric as {@code summary.json} does, such as {@code auc}, {@code r2} and {@code log_loss}. */
-    private static String key(String name) {
-        return name.toLowerCase(Locale.ROOT)
+    static String key(String name) {
+        return allowed(name.toLowerCase(Locale.ROOT)
+                .replace("%", "")
                 .replace("roc ", "")
                 .replace('\u00b2', '2')
-                .replace(' ', '_');
+                .replace(' ', '_'));
     }
 
     private long time(double seconds) {

@@ -416,4 +416,10 @@ final class MlflowTrackingTest {
                         .allMatch(metric -> metric.path("value").isNumber()
                                 && metric.path("step").isIntegralNumber());
     }
+
+    @Test
+    void metricsGetNamesThatMlflowAccepts() {
+        assertThat(MlflowRecord.key("80% coverage")).isEqualTo("80_coverage");
+        assertThat(MlflowRecord.key("RMSE of price($)")).isEqualTo("rmse_of_price___");
+    }
 }

@@ -34,6 +34,9 @@ public final class Configuration implements Serializable {
 
     private final transient List<Key<?>> chosen;
 
+    /** Whether the user expects {@code epochs} to decide the length of the run. */
+    private final transient boolean asksForEpochs;
+
     /** Takes what the user has given and adds the defaults that depend on it. */
     static Configuration of(Map<Key<?>, Object> stated, TableSize size) {
         if (PythonSettings.applies(stated)) {
@@ -48,18 +51,24 @@ public final class Configuration implements Serializable {
                 .filter(key -> given.containsKey(key) && !stated.containsKey(key))
                 .toList();
         CrossChecks.addDependentDefaults(given);
-        return new Configuration(given, stated, chooses, chosen);
+        return new Configuration(given, stated, chooses, chosen, false);
     }
 
     /** The values by key; a key that is missing takes its default. */
     Configuration(Map<Key<?>, Object> given) {
-        this(given, given, false, List.of());
+        this(given, given, false, List.of(), false);
     }
 
-    private Configuration(Map<Key<?>, Object> given, Map<Key<?>, Object> stated, boolean chooses, List<Key<?>> chosen) {
+    private Configuration(
+            Map<Key<?>, Object> given,
+            Map<Key<?>, Object> stated,
+            boolean chooses,
+            List<Key<?>> chosen,
+            boolean asksForEpochs) {
         this.stated = Map.copyOf(stated);
         this.chooses = chooses;
         this.chosen = chosen;
+        this.asksForEpochs = asksForEpochs;
         Map<Key<?>, Object> complete = new LinkedHashMap<>();
         for (Key<?> key : Keys.all()) {
             Object value = given.get(key);
@@ -95,11 +104,28 @@ public final class Configuration implements Serializable {
                 : this;
     }
 
-    private static Configuration checked(Configuration complete) {
+    private Configuration checked(Configuration complete) {
         KeyProblems problems = new KeyProblems();
         problems.checkTogether(complete);
         problems.throwIfAny();
-        return complete;
+        return derived(complete);
+    }
+
+    private Configuration derived(Configuration other) {
+        return asksForEpochs ? other.askingForEpochs() : other;
+    }
+
+    Configuration askingForEpochs() {
+        return new Configuration(values, stated, chooses, chosen, true);
+    }
+
+    boolean asksForEpochs() {
+        return asksForEpochs;
+    }
+
+    /** Returns whether most keys are stated, as in the reference or in what {@link #render} writes, so that stating one shows no intent. */
+    boolean statesMostKeys() {
+        return 2 * stated.size() >= Keys.all().size();
     }
 
     /** Returns the configuration in which the table preset chooses nothing anew: all keys that were not given have an earlier run's values. */
@@ -110,7 +136,7 @@ public final class Configuration implements Serializable {
         Map<Key<?>, Object> all = new HashMap<>(earlier.values);
         all.putAll(stated);
 
-        return new Configuration(all);
+        return derived(new Configuration(all));
     }
 
     /** Returns the version of the decisions that no other key describes. */
@@ -136,7 +162,7 @@ public final class Configuration implements Serializable {
     private <T> Configuration with(Key<T> key, T value) {
         Map<Key<?>, Object> given = new HashMap<>(stated);
         given.put(key, value);
-        return of(given, TableSize.UNKNOWN);
+        return derived(of(given, TableSize.UNKNOWN));
     }
 
     /** Returns whether the user has given the key. */

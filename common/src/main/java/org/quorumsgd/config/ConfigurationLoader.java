@@ -155,8 +155,8 @@ public final class ConfigurationLoader {
      * @throws InvalidInputException with every problem found
      */
     Configuration load(Optional<Config> file, List<String> overrides, Config above) {
-        Config merged = above.withFallback(Overrides.read(overrides, problems))
-                .withFallback(file.orElse(ConfigFactory.empty()));
+        Config set = Overrides.read(overrides, problems);
+        Config merged = above.withFallback(set).withFallback(file.orElse(ConfigFactory.empty()));
         Map<String, ConfigValue> leaves = new LinkedHashMap<>();
         addLeaves(List.of(), resolve(overDefaults(merged)), leaves);
 
@@ -175,7 +175,17 @@ public final class ConfigurationLoader {
             problems.checkTogether(configuration);
         }
         problems.throwIfAny();
-        return configuration;
+        return asksForEpochs(configuration, List.of(set, above)) ? configuration.askingForEpochs() : configuration;
+    }
+
+    /** A layer above the file that gives only {@code rounds}, as a short trial does, replaces the epochs on purpose. */
+    private static boolean asksForEpochs(Configuration configuration, List<Config> layers) {
+        return layers.stream()
+                .map(Config::root)
+                .filter(layer -> layer.containsKey(Keys.EPOCHS.name()) || layer.containsKey(Keys.ROUNDS.name()))
+                .findFirst()
+                .map(layer -> layer.containsKey(Keys.EPOCHS.name()))
+                .orElse(configuration.states(Keys.EPOCHS) && !configuration.statesMostKeys());
     }
 
     private static Config overDefaults(Config config) {

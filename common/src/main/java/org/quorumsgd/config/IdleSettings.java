@@ -41,8 +41,7 @@ final class IdleSettings {
         if (configuration.states(key)
                 && configuration.value(key).equals(key.defaultValue())
                 && configuration.value(Keys.MODEL_LOSS) != loss
-                && 2 * Keys.all().stream().filter(configuration::states).count()
-                        < Keys.all().size()) {
+                && !configuration.statesMostKeys()) {
             warn(key, Keys.MODEL_LOSS);
         }
     }

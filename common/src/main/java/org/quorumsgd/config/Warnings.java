@@ -16,6 +16,10 @@ final class Warnings {
         if (configuration.computesInJava() && configuration.value(Keys.MODEL_BACKEND) == Backend.DL4J) {
             warnings.add("model.backend = dl4j has no effect with model.preset = table, which plain Java computes");
         }
+        if (configuration.asksForEpochs() && configuration.value(Keys.ROUNDS).isPresent()) {
+            warnings.add(
+                    "epochs has no effect on the length of the run with rounds = " + configuration.text(Keys.ROUNDS));
+        }
         Keys.all().forEach(key -> unused(configuration, key).ifPresent(warnings::add));
         warnings.addAll(IdleSettings.of(configuration));
         return List.copyOf(warnings);

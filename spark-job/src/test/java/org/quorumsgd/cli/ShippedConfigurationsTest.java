@@ -36,8 +36,11 @@ final class ShippedConfigurationsTest {
 
     @ParameterizedTest
     @MethodSource("files")
-    void everyFileLoads(Path file) {
-        assertThat(load(file)).isNotEmpty();
+    void everyFileLoadsAndStatesOneLength(Path file) {
+        assertThat(load(file))
+                .isNotEmpty()
+                .flatMap(Configuration::warnings)
+                .noneMatch(warning -> warning.startsWith("epochs"));
     }
 
     @Test

@@ -169,6 +169,28 @@ def test_mlflow_loads_a_model_after_that_of_an_earlier_release(rows, tmp_path, m
     assert hashlib.sha256(loader).hexdigest().startswith("034edfe2f9db"), "a changed loader needs a new name"
 
 
+def test_mlflow_serves_python_models_of_two_releases_side_by_side(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    with zipfile.ZipFile(Path(__file__).with_name("run-9cf37c62.zip")) as archive:
+        archive.extractall(tmp_path)
+    monkeypatch.setenv("MLFLOW_TRACKING_URI", (tmp_path / "mlruns").as_uri())
+    quorum(tmp_path, "train", "python.conf", "--out", "new", "--run-id", "python", "--set", "rounds=2")
+    quorum(tmp_path, "score", "new/python", "--data", "rows.csv", "--to", "scores")
+    expected = {
+        tmp_path / "whole/python": pd.read_json(tmp_path / "predictions/python.json", lines=True),
+        tmp_path / "new/python": pd.read_parquet(tmp_path / "scores"),
+    }
+
+    models = {run: mlflow.pyfunc.load_model(str(run)) for run in expected}
+
+    for run, model in models.items():
+        served = model.predict(pd.read_csv(tmp_path / "rows.csv"))
+        np.testing.assert_allclose(np.stack(served.prediction), np.stack(expected[run].prediction), atol=1e-5)
+    loaders = {(run / "quorum_torch_serving.py").read_bytes() for run in models}
+    assert len(loaders) == 1, "a changed loader needs a new name"
+
+
 def test_class_numbers_that_are_doubles_give_an_error_rate(rows):
     import torch
 

@@ -186,7 +186,10 @@ public record FirstLook(
 
     private static List<String> classes(SampledColumn label, Set<Object> values) {
         if (label.type() != ColumnType.TEXT) {
-            return values.size() > Math.max(2, Math.min(MOST_NUMERIC_CLASSES, label.present() / ROWS_OF_A_CLASS))
+            boolean hasFractions = values.stream().anyMatch(value -> Math.abs((Double) value % 1) > 0);
+            return hasFractions
+                            || values.size()
+                                    > Math.max(2, Math.min(MOST_NUMERIC_CLASSES, label.present() / ROWS_OF_A_CLASS))
                     ? List.of()
                     : values.stream()
                             .map(Double.class::cast)

@@ -141,4 +141,13 @@ final class FirstLookTest {
                 .toList();
         assertThat(samples.get(0)).hasSize(20_000).isEqualTo(samples.get(1));
     }
+
+    @Test
+    void aLabelWithFractionsIsAQuantityEvenWithFewValues() throws IOException {
+        assertThat(look("x,y", i -> noise() + "," + i % 9 / 2.0).loss()).isEqualTo(TrainingLoss.SQUARED);
+        assertThat(look("x,y", i -> noise() + "," + (i % 2 == 0 ? "-0.25" : "1"))
+                        .loss())
+                .isEqualTo(TrainingLoss.SQUARED);
+        assertThat(look("x,y", i -> noise() + "," + i % 3 + ".0").classes()).containsExactly("0", "1", "2");
+    }
 }

@@ -62,7 +62,7 @@ final class NumberReport implements ReportSums {
         Targets targets = new Targets(batch.targets(), batch.weights(), batch.bases());
         constant.add(baseline, constantOutputs(batch), targets);
         examples += batch.targets().length / task.labels().size();
-        float[] adjusted = task.adjusted(batch.values());
+        float[] adjusted = task.adjusted(batch.values(), targets);
         int central = task.centralOutput();
         for (int at = 0; task.labels().size() == 1 && at < batch.targets().length; at++) {
             double target = batch.targets()[at];
@@ -109,8 +109,8 @@ final class NumberReport implements ReportSums {
 
     @Override
     public double[] errors(Predictor.Batch batch) {
-        Targets targets = new Targets(batch.targets(), batch.weights());
-        double[] predictions = task.predict(FinalEvaluation.outputs(task, batch));
+        Targets targets = new Targets(batch.targets(), batch.weights(), batch.bases());
+        double[] predictions = task.unscaled(task.adjusted(FinalEvaluation.outputs(task, batch), targets));
         int labels = task.labels().size();
         double[] errors = new double[batch.targets().length / labels];
         for (int at = 0; at < batch.targets().length; at++) {
@@ -139,7 +139,7 @@ final class NumberReport implements ReportSums {
                 calibration.bins().stream()
                         .map(bin -> new CalibrationBin(
                                 bin.count(),
-                                label.unscaled(bin.predicted()),
+                                label.floored(label.unscaled(bin.predicted())),
                                 label.unscaled(bin.observed()),
                                 label.scale() * bin.deviation()))
                         .toList(),

@@ -45,13 +45,13 @@ public record LabelMatch(Preprocessing earlier, Preprocessing later, Behaviour b
                 .toList();
     }
 
-    /** Returns the later preprocessing with the earlier scaling of the labels that both have, and of the offset. */
+    /** Returns the later preprocessing with the earlier scaling of the labels that both have, and of the offset. Floors follow the later rows. */
     public Preprocessing scaled() {
         if (!(later.task() instanceof Regression task) || newLabels().equals(later.labelNames())) {
             return later;
         }
         Preprocessing scaled = later.with(task.withLabels(task.labels().stream()
-                .map(label -> source(label.name()).orElse(label).named(label.name()))
+                .map(label -> source(label.name()).map(label::scaledLike).orElse(label))
                 .toList()));
         return earlier.offset().map(scaled::withOffset).orElse(scaled);
     }

@@ -37,6 +37,9 @@ final class TaskJson {
 
     private static void write(Label label, ObjectNode node) {
         node.put("label", label.name()).put("targetMean", label.mean()).put("targetDeviation", label.scale());
+        if (label.nonNegative()) {
+            node.put("nonNegative", true);
+        }
     }
 
     static Task read(TrainingLoss loss, JsonNode root) {
@@ -69,7 +72,8 @@ final class TaskJson {
         return new Label(
                 node.required("label").asText(),
                 node.required("targetMean").asDouble(),
-                node.required("targetDeviation").asDouble());
+                node.required("targetDeviation").asDouble(),
+                node.path("nonNegative").asBoolean());
     }
 
     private static List<Double> numbers(JsonNode array) {

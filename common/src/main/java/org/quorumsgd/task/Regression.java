@@ -20,7 +20,7 @@ import org.quorumsgd.metric.NumberSums;
  *
  * @param ofLabel the loss of each label
  * @param shifts what calibration adds to each output of a quantile model, in the scaled unit; empty for none
- * @param subtractsOffset whether targets and outputs leave out the row's offset, which the caller adds to the predictions
+ * @param subtractsOffset whether targets and outputs leave out the row's offset, which the caller passes to {@link #predict(float[], double)}
  */
 public record Regression(
         NetworkLoss ofLabel, List<Label> labels, String weightColumn, List<Double> shifts, boolean subtractsOffset)
@@ -66,7 +66,7 @@ public record Regression(
     }
 
     private double scaleOf(int output) {
-        return labels.get(output / ofLabel.outputs()).scale();
+        return labelOf(output).scale();
     }
 
     @Override
@@ -124,7 +124,7 @@ public record Regression(
     }
 
     /** Returns the outputs of a batch with its quantiles calibrated and sorted. The argument stays as it is. */
-    public float[] adjusted(float[] outputs) {
+    private float[] calibrated(float[] outputs) {
         if (ofLabel.quantiles().isEmpty()) {
             return outputs;
         }
@@ -138,17 +138,48 @@ public record Regression(
         return adjusted;
     }
 
-    /** Returns what the outputs of some examples predict, in the unit of their labels and in the same order. */
-    public double[] predict(float[] outputs) {
-        return unscaled(adjusted(outputs));
+    /** Returns the outputs as they are compared with their targets: calibrated, sorted and raised to the labels' floors. The argument stays as it is. */
+    public float[] adjusted(float[] outputs, Targets targets) {
+        float[] adjusted = calibrated(outputs).clone();
+        for (int at = 0; at < targets.values().length; at++) {
+            if (labels.get(at % labels.size()).nonNegative()) {
+                float floor = scaledZero(targets, at);
+                for (int j = at * ofLabel.outputs(); j < (at + 1) * ofLabel.outputs(); j++) {
+                    adjusted[j] = Math.max(floor, adjusted[j]);
+                }
+            }
+        }
+        return adjusted;
     }
 
-    private double[] unscaled(float[] adjusted) {
+    /** Bases are rounded, so a target within their error counts as the label 0. Otherwise an interval that ends at 0 would miss it by chance. */
+    private float scaledZero(Targets targets, int at) {
+        float base = (float) targets.base(at / labels.size());
+        float zero = (float) (labels.get(at % labels.size()).scaled(0) - base);
+        float target = (float) targets.values()[at];
+        return Math.abs(target - zero) <= Math.ulp(base) + Math.ulp(zero) ? target : zero;
+    }
+
+    /** Returns what the outputs of some examples without a base predict, in the unit of their labels and in the same order. */
+    public double[] predict(float[] outputs) {
+        return predict(outputs, 0);
+    }
+
+    /** Does the same for one example, whose base in the label's unit is added before the floor applies. A base of NaN gives NaN. */
+    public double[] predict(float[] outputs, double base) {
+        double[] predictions = unscaled(calibrated(outputs));
+        Arrays.setAll(predictions, j -> labelOf(j).floored(base + predictions[j]));
+        return predictions;
+    }
+
+    private Label labelOf(int output) {
+        return labels.get(output / ofLabel.outputs() % labels.size());
+    }
+
+    /** Returns {@link #adjusted} outputs in the unit of their labels, without their bases. */
+    public double[] unscaled(float[] adjusted) {
         double[] predictions = new double[adjusted.length];
-        Arrays.setAll(
-                predictions,
-                j -> labels.get(j / ofLabel.outputs() % labels.size())
-                        .unscaled(ofLabel.link().prediction(adjusted[j])));
+        Arrays.setAll(predictions, j -> labelOf(j).unscaled(ofLabel.link().prediction(adjusted[j])));
         return predictions;
     }
 
@@ -159,7 +190,7 @@ public record Regression(
 
     @Override
     public EvaluationSums add(MetricSums sums, float[] outputs, Targets targets) {
-        float[] adjusted = adjusted(outputs);
+        float[] adjusted = adjusted(outputs, targets);
         double[] predictions = unscaled(adjusted);
         float[] unused = new float[adjusted.length];
         int width = ofLabel.outputs();
@@ -188,7 +219,7 @@ public record Regression(
         return new EvaluationSums(lossSum / labels.size(), -examples, examples);
     }
 
-    /** Returns the {@link NetworkLoss#deviance} of one of the targets' values, given what {@link #predict} returns for them all. */
+    /** Returns the {@link NetworkLoss#deviance} of one of the targets' values, given what {@link #unscaled} returns for them all. */
     public double deviance(double[] predictions, Targets targets, int at) {
         return ofLabel.deviance(
                 Arrays.copyOfRange(predictions, at * ofLabel.outputs(), (at + 1) * ofLabel.outputs()),

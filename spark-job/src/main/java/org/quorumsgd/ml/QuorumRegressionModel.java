@@ -136,12 +136,13 @@ public final class QuorumRegressionModel extends RegressionModel<Vector, QuorumR
             throw InvalidInputException.of("Invalid number of labels: "
                     + task.labels().size() + " (expected 1 for predict; transform predicts several)");
         }
-        double prediction = task.predict(transformation().outputs(features))[task.centralOutput()];
-        return run.model()
+        float[] outputs = transformation().outputs(features);
+        double base = run.model()
                 .input()
                 .exactOffset()
-                .map(offset -> offset.base(features.apply(offset.place())) + prediction)
-                .orElse(prediction);
+                .map(offset -> offset.base(features.apply(offset.place())))
+                .orElse(0.0);
+        return task.predict(outputs, base)[task.centralOutput()];
     }
 
     @Override

@@ -94,7 +94,7 @@ final class OnnxModel {
         return predictions.size() == 1 ? predictions.get(0) : graph.node("Mean", predictions);
     }
 
-    /** Does what {@link Regression#predict} does after the link function, and returns doubles of shape [batch, outputs]. */
+    /** Does what {@link Regression#predict} does between the link function and the base, and returns doubles of shape [batch, outputs]. */
     static String labels(OnnxGraph graph, String scaled, Regression task) {
         int width = task.ofLabel().outputs();
         int outputs = task.loss().outputs();
@@ -119,18 +119,31 @@ final class OnnxModel {
     }
 
     /**
-     * Adds the base of an {@link ExactOffset} to the {@link #labels}, if the model has one.
+     * Adds the base of an {@link ExactOffset} to the {@link #labels}, if the model has one, and raises the sums to the labels' floors.
      *
      * @param offsets adds the doubles of shape [batch, 1]
      */
     static String withBase(OnnxGraph graph, String labels, Preprocessing preprocessing, Supplier<String> offsets) {
-        return ExactOffset.of(preprocessing)
+        String sums = ExactOffset.of(preprocessing)
                 .map(offset -> {
                     String base = graph.apply("Sub", offsets.get(), graph.doubles(offset.center()));
                     String nanIfInfinite = graph.apply("Sub", base, base);
                     return graph.apply("Add", labels, graph.apply("Add", base, nanIfInfinite));
                 })
                 .orElse(labels);
+        return floored(graph, sums, (Regression) preprocessing.task());
+    }
+
+    /** Uses Where, because runtimes differ in what Max makes of NaN. */
+    private static String floored(OnnxGraph graph, String predictions, Regression task) {
+        if (task.labels().stream().noneMatch(Label::nonNegative)) {
+            return predictions;
+        }
+        String floors = graph.doubles(IntStream.range(0, task.loss().outputs())
+                .mapToDouble(
+                        j -> task.labels().get(j / task.ofLabel().outputs()).floor())
+                .toArray());
+        return graph.apply("Where", graph.apply("Less", predictions, floors), floors, predictions);
     }
 
     private static String normalize(OnnxGraph graph, String pixels, Normalisation normalisation) {

@@ -22,9 +22,9 @@ public interface OutputColumns extends Serializable {
         int[] shown =
                 task.outputs().stream().mapToInt(Regression.Output::output).toArray();
         return (model, outputs, base, values) -> {
-            double[] predictions = task.predict(outputs);
+            double[] predictions = task.predict(outputs, base);
             for (int column = 0; column < shown.length; column++) {
-                double prediction = base + predictions[shown[column]];
+                double prediction = predictions[shown[column]];
                 values[column] = Double.isNaN(prediction) ? null : (Double) prediction;
             }
         };

@@ -33,6 +33,9 @@ final class LabelScaling implements Serializable {
     /** Of each label, less the offset. */
     private final LabelSample sample;
 
+    /** Of each label, whether a row has a negative value. */
+    private final boolean[] hasNegative;
+
     /** Makes the sum to which those of the pieces are added. */
     LabelScaling(RecordHeader header, Preprocessing preprocessing) {
         this(header, preprocessing, 0);
@@ -49,6 +52,7 @@ final class LabelScaling implements Serializable {
                 preprocessing.offset().filter(Transform.Offset::logarithm).isPresent();
         this.offsetPlace = header.length() + preprocessing.numbers() - 1;
         this.moments = new Moments(header.labels() + 2);
+        this.hasNegative = new boolean[header.labels()];
     }
 
     /** Takes in a training row. The first behaviour version ignores its weight. */
@@ -59,6 +63,7 @@ final class LabelScaling implements Serializable {
         for (int label = 0; label < header.labels(); label++) {
             sampled[label] = header.label(row, label);
             moments.add(label, sampled[label], weight);
+            hasNegative[label] |= sampled[label] < 0;
         }
         if (hasOffset) {
             double offset = subtractsOffset ? ExactOffset.value(row, offsetPlace) : row[offsetPlace];
@@ -72,6 +77,9 @@ final class LabelScaling implements Serializable {
     void add(LabelScaling other) {
         moments.add(other.moments);
         sample.add(other.sample);
+        for (int label = 0; label < hasNegative.length; label++) {
+            hasNegative[label] |= other.hasNegative[label];
+        }
     }
 
     /** Returns the preprocessing with its labels and its offset scaled. That of a classifier stays as it is. */
@@ -80,7 +88,7 @@ final class LabelScaling implements Serializable {
             return preprocessing;
         }
         List<Label> labels = IntStream.range(0, header.labels())
-                .mapToObj(label -> label(task.labels().get(label).name(), label))
+                .mapToObj(label -> label(task.labels().get(label), label))
                 .toList();
         double mean = moments.exactMean(header.labels());
         return preprocessing
@@ -95,10 +103,15 @@ final class LabelScaling implements Serializable {
                         });
     }
 
-    private Label label(String name, int label) {
+    /** A label keeps its floor if the link needs one and no row contradicts it. */
+    private Label label(Label unscaled, int label) {
+        String name = unscaled.name();
         double mean = header.precise() ? moments.exactMean(label) : moments.mean(label);
         return switch (link) {
-            case IDENTITY -> standardized(name, label, mean);
+            case IDENTITY -> {
+                Label standard = standardized(name, label, mean);
+                yield hasNegative[label] ? standard : unscaled.scaledLike(standard);
+            }
             case LOG -> new Label(name, 0, Math.max((float) mean, Float.MIN_NORMAL));
             case LOGIT, SOFTMAX -> new Label(name, 0, 1);
         };

@@ -58,6 +58,11 @@ class _Model(Stage, JavaModel, RunResults):
         return [row[0] for row in self._describe("features").collect()]
 
     @property
+    def column_kinds(self) -> dict[str, str]:
+        """How each column is treated, such as "number and category" for a code."""
+        return {row["name"]: row["kind"] for row in self._describe("kinds").collect()}
+
+    @property
     def numFeatures(self) -> int:
         """The number of values in a row: one for each column, and the length of each array or vector."""
         return int(self._call_java("numFeatures"))

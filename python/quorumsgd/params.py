@@ -102,6 +102,8 @@ def _converted(param: Param[Any], value: Any) -> Any:
             return str(value)
         if param.name == "data.positive-class":  # a label of any type
             return str(value)
+        if param.name == "data.column-kinds" and isinstance(value, dict):
+            return [f"{column}={kind}" for column, kind in value.items()]
         if isinstance(value, bool) and convert in (TypeConverters.toInt, TypeConverters.toFloat):
             raise TypeError
         if convert is TypeConverters.toFloat and isinstance(value, numbers.Real):

@@ -288,3 +288,38 @@ def test_a_regression_on_a_sparse_vector_agrees_with_transform(training: DataFra
         predicted = pyfunc.predict(features.to_frame())
         assert list(predicted.columns) == ["prediction"]
         np.testing.assert_allclose(predicted.prediction, scored.prediction, rtol=0, atol=1e-5)
+
+
+def test_codes_ids_and_text_in_any_script_are_served_as_they_are_transformed(spark, tmp_path):
+    random = np.random.default_rng(3)
+    count = 1500
+    labels, shop, item = (random.integers(0, size, count) for size in (2, 20, 20))
+    alphabet = list("今天商品すカー한국ก้ำमैिलاَÉİß\uff21\uff76\uff9e²…,。 a1\u200d\u0301\ufe0f❤😀𠀀")
+    texts = ["".join(random.choice(alphabet, 12)) for _ in labels]
+    frame = pd.DataFrame(
+        {
+            "shop": 2**62 + shop,
+            "item": item / 10,
+            "user": random.integers(0, 400, count),
+            "large": 1e12 + random.random(count),
+            "chinese": [text + ("不好", "好不")[label] + text for text, label in zip(texts, labels, strict=True)],
+            "hindi": [f"{text} {('मैला', 'मिला')[row % 2]}" for row, text in enumerate(texts)],
+            "label": 4 * labels + 4 * (np.arange(count) % 2) + 3 * random.normal(size=(20, 20))[shop, item],
+        }
+    )
+    kinds = {"shop": "category", "item": "category", "user": "id"}
+    model = QuorumRegressor(features_col=["*"], column_kinds=kinds, agents=1, epochs=20, output_mlflow=False).fit(
+        spark.createDataFrame(frame)
+    )
+    model.save_run(tmp_path / "run")
+    new = frame.head(300).astype({"shop": object, "user": object})
+    new.loc[0, "shop"], new.loc[1, "shop"], new.loc[2, "user"], new.loc[3, "item"] = None, 5, None, 0.123
+    rows = spark.createDataFrame(new.to_numpy(object).tolist(), spark.createDataFrame(frame).schema)
+
+    assert model.column_kinds.items() >= {"user": "id", "item": "category", "chinese": "text"}.items()
+    assert (model.feature_importance.set_index("feature").importance[["shop", "chinese", "hindi"]] > 0.3).all()
+    np.testing.assert_allclose(
+        mlflow.pyfunc.load_model(str(tmp_path / "run")).predict(new).prediction,
+        model.transform(rows).select("prediction").toPandas().prediction,
+        atol=1e-4,
+    )

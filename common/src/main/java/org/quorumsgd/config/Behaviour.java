@@ -19,7 +19,8 @@ public enum Behaviour {
     /**
      * The table preset chooses the number of agents, exchanges at most 100 times, and makes fewer passes over a large table or after a warm start.
      * A final training replaces the first model, and a warm start matches labels by name. Quantiles have the conformal rank, outliers and
-     * offsets stay out of the label's scale, and the rarer of two unconventional classes is the positive one.
+     * offsets stay out of the label's scale, and the rarer of two unconventional classes is the positive one. The table preset detects
+     * codes, target-encodes ids, splits text in any script and does not extrapolate dates. A label that is never negative gets no negative prediction.
      */
     V3;
 

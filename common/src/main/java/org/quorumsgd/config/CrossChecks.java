@@ -189,6 +189,11 @@ final class CrossChecks {
     private static void theTablePresetAndJavaGoTogether(Inspection look) {
         boolean table = look.is(Keys.MODEL_PRESET, ModelPreset.TABLE);
         look.refuse(
+                !look.value(Keys.DATA_COLUMN_KINDS).isEmpty()
+                        && !(table && Behaviour.of(look.value(Keys.BEHAVIOUR)).isAtLeast(Behaviour.V3)),
+                Keys.DATA_COLUMN_KINDS,
+                "none without model.preset = table, or with a behaviour below 3");
+        look.refuse(
                 table && !look.is(Keys.DATA_FORMAT, DataFormat.TABLE),
                 Keys.DATA_FORMAT,
                 "table with model.preset = table");

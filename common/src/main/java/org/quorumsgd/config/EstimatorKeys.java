@@ -20,6 +20,7 @@ public final class EstimatorKeys {
             Keys.SELECTION_QUANTILE_SHIFTS.name());
 
     private static final List<Key<?>> OF_DATA = List.of(
+            Keys.DATA_COLUMN_KINDS,
             Keys.DATA_CLASS_WEIGHTS,
             Keys.DATA_POSITIVE_CLASS,
             Keys.DATA_TIME_COLUMN,

@@ -479,6 +479,15 @@ public final class Keys {
             .text(
                     "Feature columns, as patterns applied in order: [\"*\", \"!id\"] selects all columns except id and the label, weight, split, entity and identifier columns; table only.")
             .onlyWith(DATA_FORMAT, DataFormat.TABLE);
+    public static final Key<List<String>> DATA_COLUMN_KINDS = key(
+                    "data.column-kinds",
+                    listOf(text(
+                            "COLUMN=KIND, where KIND is number, category, id, text or date",
+                            text -> text.matches("(?s).+=\\s*(number|category|id|text|date)\\s*"))),
+                    List.of())
+            .text(
+                    "How the table preset treats columns, such as [\"zip=category\", \"features[3]=id\"]; the kinds of all others are detected; table only.")
+            .onlyWith(DATA_FORMAT, DataFormat.TABLE);
     public static final Key<Optional<String>> DATA_WEIGHT_COLUMN = optionalKey("data.weight-column", column())
             .text(
                     "Column of example weights for training, validation and all metrics. Rows of weight 0 are left out; table only.")

@@ -67,7 +67,8 @@ public final class BinFitter {
                 Arrays.copyOf(edges, count),
                 known.length == 0 ? fitted.origin() : earlier.origin(),
                 earlier.points(),
-                earlier.gaps());
+                earlier.gaps(),
+                earlier.bounded());
     }
 
     /**

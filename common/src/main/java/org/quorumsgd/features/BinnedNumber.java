@@ -20,6 +20,7 @@ import java.util.Arrays;
  * @param edges e_0 to e_B in increasing order; none for no bins
  * @param origin from 0 to B
  * @param points frequent values in increasing order
+ * @param bounded whether the dense feature is constant beyond the edges, as the bins are
  */
 @SuppressWarnings("ArrayRecordComponent") // no one compares transforms
 public record BinnedNumber(
@@ -30,8 +31,27 @@ public record BinnedNumber(
         float[] edges,
         int origin,
         float[] points,
-        boolean gaps)
+        boolean gaps,
+        boolean bounded)
         implements Serializable {
+    public BinnedNumber(
+            int index,
+            CalendarPart part,
+            float median,
+            float scale,
+            float[] edges,
+            int origin,
+            float[] points,
+            boolean gaps) {
+        this(index, part, median, scale, edges, origin, points, gaps, false);
+    }
+
+    /** Returns the same number without extrapolation. If it has no bins, it gets one over the given range. */
+    public BinnedNumber boundedTo(float minimum, float maximum) {
+        float[] bounds =
+                bins() > 0 ? edges : minimum < maximum ? new float[] {minimum, maximum} : new float[] {minimum};
+        return new BinnedNumber(index, part, median, scale, bounds, origin, points, gaps, true);
+    }
 
     /** Returns whether both are derived from the same number of a column in the same way. */
     public boolean hasSourceOf(BinnedNumber other) {
@@ -56,8 +76,9 @@ public record BinnedNumber(
             }
             return;
         }
-        to.dense(Transform.softClip((double) x - median, scale));
         int bins = bins();
+        to.dense(Transform.softClip(
+                (double) (bounded ? Math.max(edges[0], Math.min(edges[bins], x)) : x) - median, scale));
         if (bins > 0) {
             writeBins(x < edges[0] ? edges[0] : x > edges[bins] ? edges[bins] : x, first, to);
         }

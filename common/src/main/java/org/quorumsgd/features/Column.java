@@ -7,7 +7,7 @@ import java.util.List;
  * A column of a table as training saw it, with the transform that turns it into features.
  *
  * <p>A row reaches the transforms as a <em>record</em> of floats. It begins with {@link #numbers} values for each column: numbers as they
- * are, dates as days since 1970, a category as its index or {@link #UNSEEN}, and NaN for whatever is missing. Then each column of kind
+ * are, dates as days since 1970, a category as its index or {@link #UNSEEN}, and NaN for whatever is missing. The {@link Derived} columns come next. Then each column of kind
  * {@code TEXT} or {@code SPARSE} follows with its number of entries and an index and a value for each of them.
  *
  * @param numbers how many values the column has in the first part of a record
@@ -67,6 +67,16 @@ public record Column(
     /** Returns the column without the names of its categories, which its transform does not need. */
     public Column withoutCategories() {
         return new Column(name, kind, numbers, List.of(), pooledShare, minimum, maximum, transform);
+    }
+
+    /** Describes a column without categories and without a range. */
+    public static Column of(String name, Kind kind, int numbers, Transform transform) {
+        return new Column(name, kind, numbers, List.of(), 0, new float[0], new float[0], transform);
+    }
+
+    /** Returns the name of one of the column's numbers. */
+    public String nameOf(int element) {
+        return kind == Kind.NUMBERS ? name + "[" + element + "]" : name;
     }
 
     public Column with(Transform other) {

@@ -18,9 +18,10 @@ public final class FeatureSources {
     /** Returns the input of the earlier preprocessing that corresponds to an input of the later one, if there is one. */
     public static Optional<String> input(Preprocessing later, String input, Preprocessing earlier) {
         String name = input;
-        for (int i = 0; i < later.columns().size(); i++) {
+        List<Column> columns = later.allColumns();
+        for (int i = 0; i < columns.size(); i++) {
             if (Preprocessing.ownInput(i).equals(input)) {
-                name = Preprocessing.ownInput(indexOf(earlier, later.columns().get(i)));
+                name = Preprocessing.ownInput(indexOf(earlier.allColumns(), columns.get(i)));
             }
         }
         return earlier.inputs().stream().map(Input::name).filter(name::equals).findFirst();
@@ -40,17 +41,18 @@ public final class FeatureSources {
         int[] sources = new int[size];
         Arrays.fill(sources, NONE);
         int first = 0;
-        for (int i = 0; i < later.columns().size(); i++) {
-            Column column = later.columns().get(i);
-            int count = count(later, i, input);
-            int match = indexOf(earlier, column);
+        List<Column> columns = later.allColumns();
+        List<Column> known = earlier.allColumns();
+        for (int i = 0; i < columns.size(); i++) {
+            Column column = columns.get(i);
+            int count = count(columns, i, input);
+            int match = indexOf(known, column);
             if (match >= 0 && count > 0) {
                 String earlierInput = input.equals(Preprocessing.ownInput(i)) ? Preprocessing.ownInput(match) : input;
                 int earlierFirst = IntStream.range(0, match)
-                        .map(j -> count(earlier, j, earlierInput))
+                        .map(j -> count(known, j, earlierInput))
                         .sum();
-                int[] within =
-                        within(input, column, count, earlier.columns().get(match), count(earlier, match, earlierInput));
+                int[] within = within(input, column, count, known.get(match), count(known, match, earlierInput));
                 for (int j = 0; j < count; j++) {
                     sources[first + j] = within[j] == NONE ? NONE : earlierFirst + within[j];
                 }
@@ -60,13 +62,13 @@ public final class FeatureSources {
         return sources;
     }
 
-    private static int indexOf(Preprocessing preprocessing, Column column) {
-        return preprocessing.columns().stream().map(Column::name).toList().indexOf(column.name());
+    private static int indexOf(List<Column> columns, Column column) {
+        return columns.stream().map(Column::name).toList().indexOf(column.name());
     }
 
     /** Returns how many features a column has in an input. */
-    private static int count(Preprocessing preprocessing, int column, String input) {
-        Transform transform = preprocessing.columns().get(column).transform();
+    private static int count(List<Column> columns, int column, String input) {
+        Transform transform = columns.get(column).transform();
         return switch (input) {
             case Input.DENSE -> transform.denseFeatures();
             case Preprocessing.LOOKUPS -> transform.lookups();
@@ -100,23 +102,26 @@ public final class FeatureSources {
         } else if (column.transform() instanceof Transform.Bins bins
                 && column.kind() == earlier.kind()
                 && column.numbers() == earlier.numbers()) {
-            int[] sources = input.equals(Input.DENSE)
-                    ? IntStream.range(0, earlierCount).toArray()
-                    : lookups(bins.binned(), ((Transform.Bins) earlier.transform()).binned());
-            source = j -> j < sources.length ? sources[j] : NONE;
+            return ofBins(bins.binned(), ((Transform.Bins) earlier.transform()).binned(), input.equals(Input.DENSE));
         } else {
             source = j -> count == earlierCount ? j : NONE;
         }
         return IntStream.range(0, count).map(source).toArray();
     }
 
-    /** Returns the sources of the sparse features of the numbers that both have, which come first. Each may have gained bins at its upper end. */
-    private static int[] lookups(List<BinnedNumber> later, List<BinnedNumber> earlier) {
+    /** Returns the sources of the dense or the sparse features of numbers. Each may have gained bins at its upper end. */
+    private static int[] ofBins(List<BinnedNumber> later, List<BinnedNumber> earlier, boolean dense) {
         IntStream.Builder sources = IntStream.builder();
-        int next = 0;
-        for (int i = 0; i < Math.min(later.size(), earlier.size()); i++) {
-            for (int j = 0; j < later.get(i).lookups(); j++) {
-                sources.add(j >= earlier.get(i).bins() && j < later.get(i).bins() ? NONE : next++);
+        for (BinnedNumber number : later) {
+            int match = 0;
+            int next = 0;
+            for (; match < earlier.size() && !earlier.get(match).hasSourceOf(number); match++) {
+                next += dense ? 1 : earlier.get(match).lookups();
+            }
+            for (int j = 0; j < (dense ? 1 : number.lookups()); j++) {
+                boolean isNew = match == earlier.size()
+                        || (!dense && j >= earlier.get(match).bins() && j < number.bins());
+                sources.add(isNew ? NONE : next++);
             }
         }
         return sources.build().toArray();

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.ToIntFunction;
+import java.util.stream.Stream;
 import org.quorumsgd.config.TrainingLoss;
 import org.quorumsgd.task.Label;
 import org.quorumsgd.task.Task;
@@ -15,8 +16,10 @@ import org.quorumsgd.task.Task;
  *
  * @param loss the value of {@code model.loss}
  * @param task what is predicted
+ * @param columns those of the table
  */
-public record Preprocessing(TrainingLoss loss, Task task, List<Column> columns) implements Serializable {
+public record Preprocessing(TrainingLoss loss, Task task, List<Column> columns, List<Derived> derived)
+        implements Serializable {
 
     /** The name of its file in a run's directory. */
     public static final String FILE = "preparation.json";
@@ -27,6 +30,49 @@ public record Preprocessing(TrainingLoss loss, Task task, List<Column> columns) 
     public Preprocessing {
 
         columns = List.copyOf(columns);
+        derived = List.copyOf(derived);
+    }
+
+    public Preprocessing(TrainingLoss loss, Task task, List<Column> columns) {
+        this(loss, task, columns, List.of());
+    }
+
+    /** Returns the columns of the table, followed by the derived ones. */
+    public List<Column> allColumns() {
+        return derived.isEmpty()
+                ? columns
+                : Stream.concat(columns.stream(), derived.stream().map(Derived::column))
+                        .toList();
+    }
+
+    public Preprocessing withDerived(List<Derived> others) {
+        return new Preprocessing(loss, task, columns, others);
+    }
+
+    /** Returns what is needed once rows are records: no vocabularies, and only the statistics of pairs, for {@link RecordLayout#mixed}. */
+    public Preprocessing withoutVocabularies() {
+        return with(columns.stream().map(Column::withoutCategories).toList())
+                .withDerived(
+                        derived.stream().map(Preprocessing::withoutVocabulary).toList());
+    }
+
+    private static Derived withoutVocabulary(Derived column) {
+        if (column instanceof Code code) {
+            return Code.of(code.column().withoutCategories(), code.source(), code.element());
+        }
+        return column instanceof LabelStatistics statistics
+                        && statistics.sources().size() == 1
+                ? statistics.with(new long[0], new float[0])
+                : column;
+    }
+
+    /** Returns whether a column has codes that must not pass through a double. */
+    public boolean hasLongCodes(String name) {
+        return derived.stream()
+                .anyMatch(each -> each instanceof Code code
+                        && columns.get(code.source()).name().equals(name)
+                        && columns.get(code.source()).kind() == Column.Kind.NUMBER
+                        && code.exceedsDoubles());
     }
 
     /** Returns the name of the first label column. */
@@ -45,11 +91,11 @@ public record Preprocessing(TrainingLoss loss, Task task, List<Column> columns) 
     }
 
     public Preprocessing with(Task other) {
-        return new Preprocessing(loss, other, columns);
+        return new Preprocessing(loss, other, columns, derived);
     }
 
     public Preprocessing with(List<Column> others) {
-        return new Preprocessing(loss, task, others);
+        return new Preprocessing(loss, task, others, derived);
     }
 
     /** Returns the transform of the offset or exposure column, if there is one. */
@@ -73,17 +119,18 @@ public record Preprocessing(TrainingLoss loss, Task task, List<Column> columns) 
 
     /** Returns the network's inputs: the dense one, then the shared sparse one if any column uses it, then those of single columns. */
     public List<Input> inputs() {
+        List<Column> all = allColumns();
         List<Input> inputs = new ArrayList<>();
         // Without any number, one feature that is always 0 keeps the dense input from being empty.
         inputs.add(new Input.Floats(Input.DENSE, List.of(Math.max(1, sum(Transform::denseFeatures)))));
         if (sum(Transform::lookups) > 0) {
-            List<Integer> groups = columns.stream()
+            List<Integer> groups = all.stream()
                     .flatMap(column -> column.transform().lookupGroups().stream())
                     .toList();
             inputs.add(new Input.Sparse(LOOKUPS, sum(Transform::lookups), groups));
         }
-        for (int i = 0; i < columns.size(); i++) {
-            columns.get(i).transform().ownInput(ownInput(i)).ifPresent(inputs::add);
+        for (int i = 0; i < all.size(); i++) {
+            all.get(i).transform().ownInput(ownInput(i)).ifPresent(inputs::add);
         }
         return inputs;
     }
@@ -94,10 +141,15 @@ public record Preprocessing(TrainingLoss loss, Task task, List<Column> columns) 
     }
 
     private int sum(ToIntFunction<Transform> count) {
-        return columns.stream().map(Column::transform).mapToInt(count).sum();
+        return allColumns().stream().map(Column::transform).mapToInt(count).sum();
     }
 
     /** Returns the length of a record's first part, which is the whole record unless {@link #hasEntries}. */
+    public int recordNumbers() {
+        return allColumns().stream().mapToInt(Column::numbers).sum();
+    }
+
+    /** Returns how many of those numbers come from the table's own columns. */
     public int numbers() {
         return columns.stream().mapToInt(Column::numbers).sum();
     }
@@ -109,7 +161,7 @@ public record Preprocessing(TrainingLoss loss, Task task, List<Column> columns) 
 
     /** Works out the layout of records; keep it for many rows. */
     public RecordLayout layout() {
-        return new RecordLayout(columns);
+        return new RecordLayout(this);
     }
 
     public String toJson() {

@@ -18,7 +18,7 @@ import org.quorumsgd.config.TrainingLoss;
  * The file {@code preparation.json}. A column's object holds the column's fields, the name of its transform and the transform's fields.
  * Version 1 has no kinds, ranges and names of transforms: it one-hot encodes the columns with categories and standardizes the others.
  * Versions 1 and 2 describe the task only by its loss, one label, its classes and its scaling in floats.
- * Up to version 3, every offset is added to the network's outputs, and the second of two classes is the positive one.
+ * Up to version 3, there are no derived columns, every offset is added to the network's outputs, and the second of two classes is the positive one.
  */
 final class PreprocessingJson {
     private static final int FORMAT = 4;
@@ -52,6 +52,8 @@ final class PreprocessingJson {
         TaskJson.write(preprocessing.task(), root);
         ArrayNode columns = root.putArray("columns");
         preprocessing.columns().forEach(column -> write(column, columns.addObject()));
+        ArrayNode derived = root.putArray("derived");
+        preprocessing.derived().forEach(column -> write(column, derived.addObject()));
         try {
             return MAPPER.writerWithDefaultPrettyPrinter().writeValueAsString(root);
         } catch (JsonProcessingException e) {
@@ -74,6 +76,39 @@ final class PreprocessingJson {
         node.setAll(MAPPER.<ObjectNode>valueToTree(column.transform()));
     }
 
+    private static void write(Derived derived, ObjectNode node) {
+        write(derived.column(), node);
+        node.putPOJO("sources", derived.sources());
+        if (derived instanceof ShiftedNumber shifted) {
+            node.put("as", "shifted").put("element", shifted.element()).put("origin", shifted.origin());
+        } else if (derived instanceof Code code) {
+            node.put("as", "code").put("element", code.element());
+        } else if (derived instanceof LabelStatistics statistics) {
+            node.put("as", "statistics").putPOJO("keys", statistics.keys()).putPOJO("values", statistics.values());
+        }
+    }
+
+    private static Derived derived(JsonNode node) throws JsonProcessingException {
+        List<Integer> sources = List.of(MAPPER.treeToValue(node.required("sources"), Integer[].class));
+        int element = node.path("element").asInt();
+        return switch (node.required("as").asText()) {
+            case "shifted" ->
+                new ShiftedNumber(
+                        column(node),
+                        sources.get(0),
+                        element,
+                        node.required("origin").asDouble());
+            case "code" -> Code.of(column(node), sources.get(0), element);
+            case "statistics" ->
+                new LabelStatistics(
+                        column(node),
+                        sources,
+                        MAPPER.treeToValue(node.required("keys"), long[].class),
+                        floats(node.required("values")));
+            default -> throw new IllegalArgumentException("the derivation " + node.get("as"));
+        };
+    }
+
     static Preprocessing read(String json, String source) {
         try {
             JsonNode root = MAPPER.readTree(json);
@@ -88,7 +123,11 @@ final class PreprocessingJson {
             }
             TrainingLoss loss = TrainingLoss.valueOf(
                     root.required("loss").asText().replace('-', '_').toUpperCase(Locale.ROOT));
-            return new Preprocessing(loss, TaskJson.read(loss, root), columns);
+            List<Derived> derived = new ArrayList<>();
+            for (JsonNode column : root.path("derived")) {
+                derived.add(derived(column));
+            }
+            return new Preprocessing(loss, TaskJson.read(loss, root), columns, derived);
         } catch (InvalidInputException e) {
             throw e;
         } catch (JsonProcessingException | IllegalArgumentException | IndexOutOfBoundsException e) {

@@ -2,6 +2,7 @@ package org.quorumsgd.features;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 
 /** Where the values of each column stand in a record (see {@link Column}), and where its features go. It is immutable. */
@@ -16,8 +17,25 @@ public final class RecordLayout {
     private final int numbers;
     private final byte[] links;
 
-    RecordLayout(List<Column> columns) {
-        this.columns = columns;
+    private final List<Derived> derived;
+
+    /** The number of the table's own columns. */
+    private final int given;
+
+    /** For each of those, the index of its code if it is a single number with one, and otherwise its own. */
+    private final int[] categorical;
+
+    RecordLayout(Preprocessing preprocessing) {
+        columns = preprocessing.allColumns();
+        derived = preprocessing.derived();
+        given = preprocessing.columns().size();
+        categorical = IntStream.range(0, given).toArray();
+        for (int i = 0; i < derived.size(); i++) {
+            if (derived.get(i) instanceof Code code
+                    && columns.get(code.source()).numbers() == 1) {
+                categorical[code.source()] = given + i;
+            }
+        }
         transforms = columns.stream().map(Column::transform).toArray(Transform[]::new);
         begins = new int[transforms.length];
         firstLookups = new int[transforms.length + 1];
@@ -45,17 +63,62 @@ public final class RecordLayout {
 
     /** Returns whether the last column is an offset. */
     public boolean hasOffset() {
-        return transforms.length > 0 && transforms[transforms.length - 1] instanceof Transform.Offset;
+        return given > 0 && transforms[given - 1] instanceof Transform.Offset;
     }
 
     /** Returns what is added to the outputs for the record that begins at {@code from}. There must be an offset. */
     public float offset(float[] record, int from) {
-        return ((Transform.Offset) transforms[transforms.length - 1]).of(record[from + numbers - 1]);
+        return ((Transform.Offset) transforms[given - 1]).of(record[from + begins[given - 1]]);
+    }
+
+    /** Writes the derived columns of a record that begins at {@code from} and has all others. */
+    public void derive(float[] record, int from, ExactNumbers row) {
+        for (int i = 0; i < derived.size(); i++) {
+            int at = from + begins[given + i];
+            if (derived.get(i) instanceof ShiftedNumber shifted) {
+                record[at] = shifted.of(row);
+            } else if (derived.get(i) instanceof Code code) {
+                record[at] = code.of(row);
+            } else if (derived.get(i) instanceof LabelStatistics statistics) {
+                statistics.write(statistics.key(this, record, from), record, at);
+            }
+        }
+    }
+
+    /** Returns the record of a row that consists of numbers, which are given one column after another. */
+    public float[] record(double[] values) {
+        float[] record = new float[numbers];
+        for (int j = 0; j < values.length; j++) {
+            record[j] = (float) values[j];
+        }
+        derive(record, 0, (column, element) -> values[begins[column] + element]);
+        return record;
+    }
+
+    /** Returns whether a column is another one, or is derived from it. */
+    public boolean dependsOn(int column, int source) {
+        if (column < given) {
+            return column == source;
+        }
+        for (int each : derived.get(column - given).sources()) {
+            if (dependsOn(each, source)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Compares a column's value in the record that begins at {@code from} with the training rows. */
     public Column.Status status(int column, float[] record, int from) {
-        return columns.get(column).status(record, begin(column, record, from));
+        Column.Status status = columns.get(column).status(record, begin(column, record, from));
+        return categorical[column] > column && record[from + begins[categorical[column]]] == Column.UNSEEN
+                ? Column.Status.UNSEEN
+                : status;
+    }
+
+    /** Returns the categorical column that a column of the table is, or that its single number is a code of. */
+    public Optional<Column> categories(int column) {
+        return Optional.of(columns.get(categorical[column])).filter(each -> each.kind() == Column.Kind.CATEGORY);
     }
 
     /**
@@ -70,6 +133,18 @@ public final class RecordLayout {
         float[] mixed = Arrays.copyOf(record, begin + otherLength + record.length - end);
         System.arraycopy(other, otherBegin, mixed, begin, otherLength);
         System.arraycopy(record, end, mixed, begin + otherLength, record.length - end);
+        for (int i = given; i < transforms.length; i++) {
+            if (!dependsOn(i, column)) {
+                continue;
+            }
+            int at = from + begins[i];
+            if (derived.get(i - given) instanceof LabelStatistics pair
+                    && pair.sources().size() > 1) {
+                pair.write(pair.key(this, mixed, from), mixed, at);
+            } else {
+                System.arraycopy(other, at, mixed, at, columns.get(i).numbers());
+            }
+        }
         return mixed;
     }
 
@@ -77,7 +152,8 @@ public final class RecordLayout {
         return begins[column] >= 0 ? columns.get(column).numbers() : 1 + 2 * (int) record[begin];
     }
 
-    int begin(int column, float[] record, int from) {
+    /** Returns where one of {@link Preprocessing#allColumns} stands in the record that begins at {@code from}. */
+    public int begin(int column, float[] record, int from) {
         if (begins[column] >= 0) {
             return from + begins[column];
         }

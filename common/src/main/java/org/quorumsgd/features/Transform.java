@@ -129,7 +129,7 @@ public sealed interface Transform extends Serializable {
     /**
      * Turns a category into an index: {@link #OTHER}, {@link #MISSING}, or {@link #FIRST} plus the category's own index.
      *
-     * @param size the number of categories
+     * @param size the number of categories with an index of their own; any further ones count as rare
      * @param pooled whether training had rare categories; if not, an unseen one gives no index
      * @param gaps whether training had missing values; if not, a missing one gives no index
      * @param embedded whether the index is an input of its own, which a narrow embedding takes, or one of the shared lookups
@@ -164,7 +164,7 @@ public sealed interface Transform extends Serializable {
             if (Float.isNaN(value)) {
                 return gaps ? MISSING : -1;
             }
-            return value >= 0 ? FIRST + (int) value : pooled ? OTHER : -1;
+            return value >= 0 && value < size ? FIRST + (int) value : pooled ? OTHER : -1;
         }
     }
 
@@ -182,8 +182,21 @@ public sealed interface Transform extends Serializable {
         public void write(float[] record, int from, FeatureWriter to) {}
     }
 
-    /** Passes hashed words or a sparse vector on to an input of their own. Each value x becomes {@code softClip(x / scale)}. */
-    record Entries(int dimension, float scale) implements Transform {
+    /**
+     * Passes hashed words or a sparse vector on to an input of their own. Each value x becomes {@code softClip(x / scale)}.
+     *
+     * @param anyScript whether a text is split by {@link HashedWords#inAnyScript}
+     */
+    record Entries(int dimension, float scale, boolean anyScript) implements Transform {
+        public Entries(int dimension, float scale) {
+            this(dimension, scale, false);
+        }
+
+        /** Returns the index of each word of a text. */
+        public int[] words(String text) {
+            return anyScript ? HashedWords.inAnyScript(text, dimension) : HashedWords.indices(text, dimension);
+        }
+
         @Override
         public Optional<Input> ownInput(String name) {
             return Optional.of(new Input.Sparse(name, dimension));

@@ -71,6 +71,7 @@ final class CheckCommand implements Callable<Integer> {
         configuration.warnings().forEach(warning -> console.println("Warning: " + warning));
         RunLauncher.warnings(experiment).forEach(warning -> console.println("Warning: " + warning));
         console.println(experiment.sentence());
+        experiment.workload().columnTreatments().forEach(console::println);
         preflight(experiment);
         choices(configuration);
         Problems problems = new Problems();

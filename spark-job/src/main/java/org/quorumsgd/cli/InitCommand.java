@@ -11,12 +11,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
+import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.driver.ExitCode;
 import org.quorumsgd.init.FirstConfiguration;
 import org.quorumsgd.preflight.ChosenAgents;
+import org.quorumsgd.reading.SharedSurveys;
+import org.quorumsgd.session.RunLauncher;
 import org.quorumsgd.session.SparkApplication;
 import org.quorumsgd.session.TrainingTime;
+import org.quorumsgd.workload.Workload;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -51,7 +55,8 @@ final class InitCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        try (SparkApplication application = SparkApplication.ofReading("init")) {
+        try (SparkApplication application = SparkApplication.ofReading("init");
+                SharedSurveys surveys = new SharedSurveys()) {
             return write();
         }
     }
@@ -73,10 +78,27 @@ final class InitCommand implements Callable<Integer> {
             throw existing(to);
         }
         first.remarks().forEach(System.out::println);
+        if (first.images().isEmpty()) {
+            columnTreatments(first).forEach(System.out::println);
+        }
         first.agents().map(ChosenAgents::text).ifPresent(System.out::println);
         first.images().map(TrainingTime::of).ifPresent(System.out::println);
         System.out.println("Wrote " + to + "; next: bin/quorum train " + to);
         return ExitCode.DONE.code;
+    }
+
+    /** Only the statistics of the training rows say how columns are treated. */
+    private static List<String> columnTreatments(FirstConfiguration first) {
+        try {
+            return Workload.prepare(
+                            ConfigurationLoader.fromText(first.text(), "quorum init", List.of()), RunLauncher.hadoop())
+                    .columnTreatments();
+        } catch (InvalidInputException e) {
+            return String.valueOf(e.getMessage())
+                    .lines()
+                    .map(line -> "Warning: training will report: " + line)
+                    .toList();
+        }
     }
 
     private static InvalidInputException existing(Path file) {

@@ -172,6 +172,8 @@ public record FirstConfiguration(
         lines.add(Stream.concat(Stream.of("*"), look.leftOut().keySet().stream().map(column -> "!" + column))
                 .map(FirstConfiguration::quoted)
                 .collect(Collectors.joining(", ", "data.features = [", "]")));
+        lines.add(
+                "# check shows how each column is treated. To change that: data.column-kinds = [\"COLUMN=category\"]");
         if (look.split().isPresent()) {
             lines.add("# This column says which rows are for training, validation and test.");
             lines.add("data.split-column = " + quoted(look.split().get()));

@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import org.apache.spark.sql.types.StructField;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.data.text.MissingValues;
+import org.quorumsgd.features.HashedWords;
 import org.quorumsgd.reading.ColumnType;
 import org.quorumsgd.run.Part;
 
@@ -106,11 +107,15 @@ record SampledColumn(StructField field, List<@Nullable Object> values, long pres
         long once = Collections.frequency(counts, 1L);
         long categories =
                 Math.min(present / 3, counts.size() + once * once / (2L * Collections.frequency(counts, 2L) + 2));
-        boolean isFreeText =
-                2 * filled().filter(text -> text.toString().contains(" ")).count() > filled().count();
+        boolean isFreeText = 2 * filled().filter(SampledColumn::hasWords).count() > filled().count();
         return categories <= 1024
                 ? categories * WIDTH
                 : Math.min(categories, isFreeText ? 1 << 18 : 1 << 22) * EMBEDDING_WIDTH;
+    }
+
+    private static boolean hasWords(Object text) {
+        return text.toString().strip().contains(" ")
+                || text.toString().codePoints().filter(HashedWords::isUnspaced).count() > 3;
     }
 
     /** Returns why a model cannot learn from the column, if there is a reason. */
@@ -125,9 +130,7 @@ record SampledColumn(StructField field, List<@Nullable Object> values, long pres
         }
         boolean isUnique = sampled >= FEWEST_ROWS && distinct == sampled;
         if (type() == ColumnType.TEXT) {
-            boolean isIdentifier = isUnique
-                    && filled().noneMatch(text -> text.toString().strip().contains(" "))
-                    && !holdsNumbersAsText();
+            boolean isIdentifier = isUnique && filled().noneMatch(SampledColumn::hasWords) && !holdsNumbersAsText();
             return isIdentifier
                     ? Optional.of("it is an identifier, with a different value in each row")
                     : Optional.empty();
@@ -139,7 +142,9 @@ record SampledColumn(StructField field, List<@Nullable Object> values, long pres
         if (isUnique && range.getMax() - range.getMin() < 2.0 * present) {
             return Optional.of("it is a row number");
         }
-        return IDENTIFIER.matcher(name()).matches() && 2 * distinct > sampled
+        // An id with a few rows each is worth learning, although most of its values are alone in a sample.
+        boolean repeats = 4.0 * (sampled - distinct) * present >= (double) sampled * sampled;
+        return IDENTIFIER.matcher(name()).matches() && !repeats
                 ? Optional.of("it is an identifier, by its name and its many values")
                 : Optional.empty();
     }

@@ -30,11 +30,17 @@ final class Description {
         return Stream.concat(Stream.of(inherited), Stream.of(param)).toArray(Param<?>[]::new);
     }
 
-    /** Returns the table that the parameter asks for, if it is set: {@code features}, {@code classes}, {@code positive}, {@code files} or {@code file:NAME}. */
+    /** Returns the table that the parameter asks for, if it is set: {@code features}, {@code kinds}, {@code classes}, {@code positive}, {@code files} or {@code file:NAME}. */
     static Optional<Dataset<Row>> of(Params model, TrainedRun run, SparkSession session) {
         return KeyParams.text(model, PARAM).map(part -> switch (part) {
             case "features" ->
                 session.createDataset(run.featureNames(), Encoders.STRING()).toDF();
+            case "kinds" ->
+                session.createDataFrame(
+                        run.columnKinds().entrySet().stream()
+                                .map(column -> RowFactory.create(column.getKey(), column.getValue()))
+                                .toList(),
+                        new StructType().add("name", DataTypes.StringType).add("kind", DataTypes.StringType));
             case "classes" ->
                 session.createDataFrame(
                         new ClassLabels(run.model().classes(), run.labelType())

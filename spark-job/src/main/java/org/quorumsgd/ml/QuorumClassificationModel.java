@@ -2,6 +2,7 @@ package org.quorumsgd.ml;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.apache.spark.ml.classification.ProbabilisticClassificationModel;
 import org.apache.spark.ml.linalg.DenseVector;
@@ -77,6 +78,11 @@ public final class QuorumClassificationModel extends ProbabilisticClassification
     /** Returns the names that the feature columns had in training. */
     public List<String> featureNames() {
         return run.featureNames();
+    }
+
+    /** Returns how each column is treated, such as {@code number and category} for a code. */
+    public Map<String, String> columnKinds() {
+        return run.columnKinds();
     }
 
     /** Returns the metrics, curves and feature importance on the held-out rows; nothing if the fit had none. */

@@ -1,6 +1,7 @@
 package org.quorumsgd.ml;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.apache.spark.ml.attribute.NumericAttribute;
 import org.apache.spark.ml.linalg.Vector;
@@ -72,6 +73,11 @@ public final class QuorumRegressionModel extends RegressionModel<Vector, QuorumR
     /** Returns the names that the feature columns had in training. */
     public List<String> featureNames() {
         return run.featureNames();
+    }
+
+    /** Returns how each column is treated, such as {@code number and category} for a code. */
+    public Map<String, String> columnKinds() {
+        return run.columnKinds();
     }
 
     /** Returns the metrics, curves and feature importance on the held-out rows; nothing if the fit had none. */

@@ -24,6 +24,7 @@ import org.apache.spark.sql.SparkSession;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.data.image.ImageReading;
+import org.quorumsgd.features.ColumnTreatments;
 import org.quorumsgd.model.ModelInput;
 import org.quorumsgd.model.SavedRun;
 import org.quorumsgd.model.TrainedModel;
@@ -137,6 +138,10 @@ record TrainedRun(
                         .distinct()
                         .toList()
                 : List.of(imageColumn);
+    }
+
+    Map<String, String> columnKinds() {
+        return model.input() instanceof ModelInput.Columns table ? ColumnTreatments.of(table.preparation()) : Map.of();
     }
 
     Optional<String> labelName() {

@@ -96,7 +96,7 @@ record Transformation(TrainedRun run, String featuresCol) {
         List<String> sources = sources();
         List<Column> converted = new ArrayList<>();
         for (int i = 0; i < names.size(); i++) {
-            Column values = converted(rows.schema(), sources.get(i), names.get(i));
+            Column values = converted(rows.schema(), sources.get(i), names.get(i), trained);
             converted.add(
                     NumericCategories.restored(values, typeOf(rows.schema(), sources.get(i)), trained, names.get(i)));
         }
@@ -120,11 +120,14 @@ record Transformation(TrainedRun run, String featuresCol) {
                 .drop(temporary);
     }
 
-    private Column converted(StructType schema, String source, String name) {
+    private Column converted(StructType schema, String source, String name, Preprocessing trained) {
         TableReading reading = run.reading();
         boolean asInTraining =
                 source.equals(name) && Stream.of(schema.fieldNames()).anyMatch(name::equalsIgnoreCase);
-        return reading != null && asInTraining ? reading.column(schema, name) : Schemas.column(schema, source);
+        if (reading == null || !asInTraining) {
+            return Schemas.column(schema, source);
+        }
+        return trained.hasLongCodes(name) ? reading.columnKeepingIntegers(schema, name) : reading.column(schema, name);
     }
 
     private static Preprocessing renamed(Preprocessing trained, UnaryOperator<String> name) {

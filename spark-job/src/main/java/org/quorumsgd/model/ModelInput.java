@@ -41,7 +41,7 @@ public sealed interface ModelInput extends Serializable {
 
         @Override
         public int numbers() {
-            return preparation.numbers();
+            return preparation.recordNumbers();
         }
 
         @Override

@@ -74,6 +74,11 @@ final class OnnxBins {
         add(x, gaps, each -> graph.cast(graph.missing(each), FLOAT));
         String median = floats(binned, BinnedNumber::median);
         String imputed = graph.apply("Where", graph.missing(x), median, x);
+        if (binned.stream().anyMatch(BinnedNumber::bounded)) {
+            String least = floats(binned, number -> number.bounded() ? number.edges()[0] : -Float.MAX_VALUE);
+            String most = floats(binned, number -> number.bounded() ? number.edges()[number.bins()] : Float.MAX_VALUE);
+            imputed = graph.apply("Min", graph.apply("Max", imputed, least), most);
+        }
         return graph.apply("Div", graph.apply("Sub", imputed, median), floats(binned, BinnedNumber::scale));
     }
 

@@ -37,6 +37,7 @@ final class OnnxCalendar {
             case WEEKDAY -> graph.cast(with("Mod", with("Add", graph.cast(midnight, INT64), 3), 7), FLOAT);
             case MONTH ->
                 graph.cast(with("Add", with("Mod", with("Add", month(dayOfYear(midnight)), 2), 12), 1), FLOAT);
+            case DAY_OF_YEAR -> graph.cast(dayOfYear(midnight), FLOAT);
             case DAY_OF_MONTH -> {
                 String day = dayOfYear(midnight);
                 String first = with("Div", with("Add", with("Mul", month(day), 153), 2), 5);

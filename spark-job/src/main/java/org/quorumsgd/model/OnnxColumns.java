@@ -12,7 +12,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 import org.quorumsgd.features.Column;
+import org.quorumsgd.features.Derived;
 import org.quorumsgd.features.ExactOffset;
 import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.features.Transform;
@@ -36,55 +38,65 @@ final class OnnxColumns {
 
     private Optional<String> offset = Optional.empty();
 
-    private final String record;
     private final Function<Column, String> inputName;
 
-    private OnnxColumns(OnnxGraph graph, String record, Function<Column, String> inputName) {
+    private OnnxColumns(OnnxGraph graph, Function<Column, String> inputName) {
         this.graph = graph;
-        this.record = record;
         this.inputName = inputName;
         this.bins = new OnnxBins(graph);
     }
 
     /** Declares the graph's inputs and adds the nodes that make the network's inputs of them. */
     static OnnxInputs features(OnnxGraph graph, Preprocessing preprocessing) {
-        return features(
-                graph, preprocessing, () -> graph.input(OnnxModel.INPUT, FLOAT, preprocessing.numbers()), Column::name);
+        return features(graph, preprocessing, () -> graph.input(OnnxModel.INPUT, FLOAT, preprocessing.numbers()), null);
     }
 
     /**
      * Adds the nodes that make the network's inputs.
      *
      * @param record adds the first part of the records, [batch, numbers]; it is not called if that part is empty
-     * @param inputName gives the NAME in the inputs of a column of text or sparse vectors
+     * @param served the schema of a served model, or null
      */
     static OnnxInputs features(
-            OnnxGraph graph, Preprocessing preprocessing, Supplier<String> record, Function<Column, String> inputName) {
+            OnnxGraph graph, Preprocessing preprocessing, Supplier<String> record, @Nullable ServingSchema served) {
+        Function<Column, String> inputName = served == null ? Column::name : served::input;
         String any = preprocessing.numbers() > 0
                 ? record.get()
                 : inputName.apply(preprocessing.columns().get(0)) + ".values";
-        OnnxColumns features = new OnnxColumns(graph, any, inputName);
-        int first = 0;
+        OnnxColumns features = new OnnxColumns(graph, inputName);
+        List<Supplier<String>> values = new ArrayList<>();
+        long next = 0;
+        for (Column column : preprocessing.columns()) {
+            long first = next;
+            values.add(() -> graph.columns(any, LongStream.range(first, first + column.numbers())));
+            next += column.numbers();
+        }
+        for (Derived derived : preprocessing.derived()) {
+            String tensor = new OnnxDerived(graph, preprocessing, served)
+                    .add(derived, source -> values.get(source).get());
+            values.add(() -> tensor);
+        }
+        List<Column> all = preprocessing.allColumns();
         int firstLookup = 0;
-        int used =
-                preprocessing.columns().size() - (ExactOffset.of(preprocessing).isPresent() ? 1 : 0);
-        for (int i = 0; i < used; i++) {
-            Column column = preprocessing.columns().get(i);
-            features.add(column, Preprocessing.ownInput(i), first, firstLookup);
-            first += column.numbers();
+        for (int i = 0; i < all.size(); i++) {
+            Column column = all.get(i);
+            if (!(column.transform() instanceof Transform.Offset)
+                    || ExactOffset.of(preprocessing).isEmpty()) {
+                features.add(column, Preprocessing.ownInput(i), values.get(i), firstLookup);
+            }
             firstLookup += column.transform().lookups();
         }
         return features.finish(any);
     }
 
-    private void add(Column column, String ownInput, int first, int firstLookup) {
+    private void add(Column column, String ownInput, Supplier<String> ofRecord, int firstLookup) {
         Transform transform = column.transform();
         if (transform instanceof Transform.Entries entries) {
             sparse.put(ownInput, List.of(entries(inputName.apply(column), entries)));
             return;
         }
         if (transform instanceof Transform.Offset scaling) {
-            String x = graph.columns(record, LongStream.of(first));
+            String x = ofRecord.get();
             String finite = graph.apply("Where", graph.missing(x), graph.floats(Double.NaN), x);
             String centered = graph.apply(
                     "Sub", scaling.logarithm() ? graph.apply("Log", finite) : finite, graph.floats(scaling.center()));
@@ -94,7 +106,7 @@ final class OnnxColumns {
         if (transform.denseFeatures() == 0 && !(transform instanceof Transform.Lookup)) {
             return;
         }
-        String values = graph.columns(record, LongStream.range(first, (long) first + column.numbers()));
+        String values = ofRecord.get();
         if (transform instanceof Transform.Standardize scaling) {
             dense.add(standardized(values, scaling));
         } else if (transform instanceof Transform.OneHot oneHot) {

@@ -143,6 +143,22 @@ final class OnnxGraph {
                         OnnxProto.number("default_float", otherwise)));
     }
 
+    /** Does the same for integers. */
+    String encode(String integers, long[] keys, long[] numbers, long otherwise) {
+        if (keys.length == 0) {
+            return encode(integers, new long[1], new long[] {otherwise}, otherwise);
+        }
+        opsets.put(ML_DOMAIN, 2);
+        return node(
+                ML_DOMAIN,
+                "LabelEncoder",
+                List.of(integers),
+                List.of(
+                        OnnxProto.longs("keys_int64s", keys),
+                        OnnxProto.longs("values_int64s", numbers),
+                        integer("default_int64", otherwise)));
+    }
+
     /** Selects columns of a matrix. */
     String columns(String matrix, LongStream columns) {
         return node("Gather", List.of(matrix, whole(columns.toArray())), integer("axis", 1));

@@ -111,9 +111,11 @@ final class OnnxProto {
     }
 
     static OnnxMessage integers(String name, int... values) {
-        return attribute(name)
-                .integers(8, IntStream.of(values).asLongStream().toArray())
-                .integer(20, 7);
+        return longs(name, IntStream.of(values).asLongStream().toArray());
+    }
+
+    static OnnxMessage longs(String name, long... values) {
+        return attribute(name).integers(8, values).integer(20, 7);
     }
 
     static OnnxMessage texts(String name, List<String> values) {

@@ -49,7 +49,7 @@ final class OnnxServing {
                 numbers.add(numbers(column));
             }
         }
-        return OnnxColumns.features(graph, preprocessing, () -> graph.concat(numbers), schema::input);
+        return OnnxColumns.features(graph, preprocessing, () -> graph.concat(numbers), schema);
     }
 
     /** Declares a column's input and returns its part of the record, of shape [batch, numbers]. */

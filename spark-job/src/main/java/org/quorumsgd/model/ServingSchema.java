@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.quorumsgd.features.Column;
@@ -34,7 +35,7 @@ final class ServingSchema {
     static final String PREDICTION = "prediction";
 
     /** The version of {@link #toJson}, which {@code quorum_serving.py} reads. */
-    private static final int FORMAT = 1;
+    private static final int FORMAT = 2;
 
     private static final double MICROSECONDS_PER_DAY = 86_400e6;
 
@@ -60,7 +61,15 @@ final class ServingSchema {
         }
     }
 
-    private static List<String> tensors(Column column, String name) {
+    /** Returns the name of the int64 input that a column has besides its double, if its codes need all 64 bits. */
+    Optional<String> codeInput(Column column) {
+        return preprocessing.hasLongCodes(column.name()) ? Optional.of(input(column) + ".code") : Optional.empty();
+    }
+
+    private List<String> tensors(Column column, String name) {
+        if (preprocessing.hasLongCodes(column.name())) {
+            return List.of(name, name + ".code");
+        }
         return column.kind().hasEntries() ? List.of(name + ".indices", name + ".values") : List.of(name);
     }
 
@@ -170,6 +179,10 @@ final class ServingSchema {
                         column.transform() instanceof Transform.Entries entries
                                 ? entries.dimension()
                                 : column.numbers());
+        codeInput(column).ifPresent(name -> node.put("code_input", name));
+        if (column.transform() instanceof Transform.Entries entries && entries.anyScript()) {
+            node.put("any_script", true);
+        }
         if (column.kind() == Column.Kind.CATEGORY) {
             nulls(column).forEach(node.putArray("nulls")::add);
         }

@@ -15,6 +15,7 @@ import org.quorumsgd.config.PlainLine;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.features.Column;
 import org.quorumsgd.features.Column.Status;
+import org.quorumsgd.features.RecordLayout;
 import org.quorumsgd.metric.Metric;
 import org.quorumsgd.model.ModelInput;
 import org.quorumsgd.model.TrainedModel;
@@ -55,13 +56,15 @@ public final class DataReport {
         this.label = label;
         this.isRegression = model.classes().isEmpty();
         if (model.input() instanceof ModelInput.Columns table) {
+            RecordLayout layout = table.preparation().layout();
             for (Column column : table.preparation().columns()) {
-                columns.add(shares(columns.size(), column));
+                columns.add(shares(columns.size(), column, layout.categories(columns.size())));
             }
         }
     }
 
-    private Shares shares(int index, Column column) {
+    private Shares shares(int index, Column column, Optional<Column> categories) {
+        double pooled = categories.orElse(column).pooledShare();
         double rows = Math.max(1, tally.rows);
         long missing = tally.count(index, Status.MISSING);
         long unseen = tally.count(index, Status.UNSEEN);
@@ -69,10 +72,10 @@ public final class DataReport {
         return new Shares(
                 column.name(),
                 missing / rows,
-                column.kind() == Column.Kind.CATEGORY ? unseen / rows : Double.NaN,
+                categories.isPresent() ? unseen / rows : Double.NaN,
                 column.minimum().length > 0 ? tally.count(index, Status.OUT_OF_RANGE) / rows : Double.NaN,
                 ofPresent,
-                (ofPresent - column.pooledShare()) / (1 - column.pooledShare()));
+                (ofPresent - pooled) / (1 - pooled));
     }
 
     private List<Metric> metrics() {

@@ -15,9 +15,11 @@ import org.apache.spark.sql.types.NumericType;
 import org.apache.spark.sql.types.StructType;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.features.Preprocessing;
+import org.quorumsgd.features.RecordLayout;
 import org.quorumsgd.model.ModelInput;
 import org.quorumsgd.model.TrainedModel;
 import org.quorumsgd.table.FeatureCoder;
+import org.quorumsgd.table.NumberStorage;
 
 /** The columns that a model reads, and how a task turns their values into the model's record. */
 public record ModelColumns(List<Column> columns, Reader reader) {
@@ -33,7 +35,9 @@ public record ModelColumns(List<Column> columns, Reader reader) {
 
     /** The columns of a table that the model was trained on, found by their names. */
     public static ModelColumns ofTable(StructType schema, Preprocessing preprocessing) {
-        return new ModelColumns(new FeatureCoder(preprocessing).select(schema), ModelColumns::coder);
+        FeatureCoder coder = new FeatureCoder(preprocessing, schema);
+        List<NumberStorage> storages = coder.storages();
+        return new ModelColumns(coder.select(schema), model -> coder(model, storages));
     }
 
     /** One column that holds the whole record, as unsigned bytes or as an array of numbers. */
@@ -65,12 +69,15 @@ public record ModelColumns(List<Column> columns, Reader reader) {
     /** One column of Spark ML vectors. A null vector is missing as a whole, as in training. */
     public static ModelColumns ofVectors(Column column, String name) {
         return new ModelColumns(List.of(column), model -> {
-            int width = model.width();
-            float[] missing = new float[width];
-            Arrays.fill(missing, Float.NaN);
-            return hasEntries(model)
-                    ? coder(model)
-                    : row -> row.isNullAt(0) ? missing : dense(row.getStruct(0, VECTOR_FIELDS), name, width);
+            if (hasEntries(model)) {
+                return coder(model, List.of(NumberStorage.FLOAT));
+            }
+            Preprocessing table = ((ModelInput.Columns) model.input()).preparation();
+            RecordLayout layout = table.layout();
+            double[] missing = new double[table.numbers()];
+            Arrays.fill(missing, Double.NaN);
+            return row -> layout.record(
+                    row.isNullAt(0) ? missing : dense(row.getStruct(0, VECTOR_FIELDS), name, missing.length));
         });
     }
 
@@ -84,8 +91,8 @@ public record ModelColumns(List<Column> columns, Reader reader) {
         return new ModelColumns(Stream.concat(columns.stream(), more.stream()).toList(), reader);
     }
 
-    private static Function<InternalRow, float[]> coder(TrainedModel model) {
-        FeatureCoder coder = new FeatureCoder(((ModelInput.Columns) model.input()).preparation());
+    private static Function<InternalRow, float[]> coder(TrainedModel model, List<NumberStorage> storages) {
+        FeatureCoder coder = new FeatureCoder(((ModelInput.Columns) model.input()).preparation(), storages);
         return row -> coder.record(row, 0, 0);
     }
 
@@ -94,16 +101,16 @@ public record ModelColumns(List<Column> columns, Reader reader) {
                 && table.preparation().hasEntries();
     }
 
-    private static float[] dense(InternalRow vector, String name, int width) {
+    private static double[] dense(InternalRow vector, String name, int width) {
         ArrayData indices = vector.isNullAt(2) ? null : vector.getArray(2);
         ArrayData values = vector.getArray(3);
         int size = indices == null ? values.numElements() : vector.getInt(1);
         if (size != width) {
             throw invalid(size + " values", name, width);
         }
-        float[] record = new float[width];
+        double[] record = new double[width];
         for (int i = 0; i < values.numElements(); i++) {
-            record[indices == null ? i : indices.getInt(i)] = (float) values.getDouble(i);
+            record[indices == null ? i : indices.getInt(i)] = values.getDouble(i);
         }
         return record;
     }

@@ -79,6 +79,7 @@ final class TrainingSession {
         record.begin();
         console.println(experiment.sentence());
         experiment.workload().split().ifPresent(rule -> console.println(PlainLine.of("Split: " + rule.description())));
+        experiment.workload().columnTreatments().forEach(console::println);
         console.println("Run directory " + directory.path());
         home.tab().ifPresent(console::println);
         if (from.rounds() > 0) {

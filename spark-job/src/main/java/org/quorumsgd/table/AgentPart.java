@@ -9,6 +9,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.Iterator;
+import java.util.function.Function;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.quorumsgd.data.io.HadoopFiles;
 import org.quorumsgd.run.Part;
@@ -33,6 +34,7 @@ record AgentPart(DealtTable.Piece files, Moments moments, LabelScaling labels, l
      */
     static AgentPart write(
             Iterator<InternalRow> rows,
+            Function<InternalRow, byte[]> records,
             int numbers,
             LabelScaling labels,
             int length,
@@ -51,7 +53,7 @@ record AgentPart(DealtTable.Piece files, Moments moments, LabelScaling labels, l
             while (rows.hasNext()) {
                 InternalRow row = rows.next();
                 Part part = Part.values()[row.getInt(TableDealer.PART)];
-                byte[] record = row.getBinary(TableDealer.RECORD);
+                byte[] record = records.apply(row);
                 digest.update((byte) part.ordinal());
                 digest.update(record);
                 checksum += TableScan.checksum(row.getLong(TableDealer.HASH), part.ordinal());

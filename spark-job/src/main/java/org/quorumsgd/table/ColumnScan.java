@@ -10,6 +10,7 @@ import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.util.ArrayData;
 import org.apache.spark.unsafe.Platform;
 import org.apache.spark.unsafe.types.UTF8String;
+import org.quorumsgd.features.HashedWords;
 
 /** The statistics of one feature column. Those of a table's partitions are combined by {@link #add(ColumnScan)} in any order. */
 final class ColumnScan implements Serializable {
@@ -19,6 +20,7 @@ final class ColumnScan implements Serializable {
     private static final int MOST_TEXT_BYTES = 1 << 22;
 
     private final SelectedColumns.Kind kind;
+    private final NumberStorage storage;
     private final int mostTexts;
 
     private final HashMap<UTF8String, long[]> texts = new HashMap<>();
@@ -26,14 +28,17 @@ final class ColumnScan implements Serializable {
     private boolean complete = true;
     private long present;
     private long blanks;
+    private long unspaced;
     private int length;
     private boolean uneven;
+    private long[] finite = new long[0];
     private float[] minimum = new float[0];
     private float[] maximum = new float[0];
 
     /** Counts up to {@code mostTexts} different texts, and one more to show that there are too many. */
-    ColumnScan(SelectedColumns.Kind kind, int mostTexts) {
-        this.kind = kind;
+    ColumnScan(SelectedColumns.Feature feature, int mostTexts) {
+        this.kind = feature.kind();
+        this.storage = feature.storage();
         this.mostTexts = mostTexts;
         if (kind == SelectedColumns.Kind.NUMBER) {
             length(1);
@@ -45,7 +50,7 @@ final class ColumnScan implements Serializable {
         switch (kind) {
             case NUMBER -> {
                 if (training) {
-                    range(0, row.getFloat(place));
+                    range(0, (float) storage.number(row, place));
                 }
             }
             case NUMBERS -> add(row.getArray(place), training);
@@ -66,17 +71,22 @@ final class ColumnScan implements Serializable {
     private void add(ArrayData array, boolean training) {
         length(array.numElements());
         for (int j = 0; training && j < array.numElements(); j++) {
-            if (!array.isNullAt(j)) {
-                range(j, array.getFloat(j));
-            }
+            range(j, (float) storage.number(array, j));
         }
     }
 
     private void add(UTF8String text) {
         present++;
         Object base = text.getBaseObject();
+        int bits = 0;
         for (int i = 0; i < text.numBytes(); i++) {
-            blanks += Platform.getByte(base, text.getBaseOffset() + i) == ' ' ? 1 : 0;
+            byte each = Platform.getByte(base, text.getBaseOffset() + i);
+            blanks += each == ' ' ? 1 : 0;
+            bits |= each;
+        }
+        if (bits < 0) {
+            unspaced +=
+                    text.toString().codePoints().filter(HashedWords::isUnspaced).count();
         }
         count(text, 1);
     }
@@ -95,6 +105,7 @@ final class ColumnScan implements Serializable {
 
     private void range(int number, float x) {
         if (Float.isFinite(x)) {
+            finite[number]++;
             minimum[number] = Math.min(minimum[number], x);
             maximum[number] = Math.max(maximum[number], x);
         }
@@ -103,6 +114,7 @@ final class ColumnScan implements Serializable {
     private void length(int found) {
         uneven |= length != 0 && found != 0 && length != found;
         if (found > length && kind != SelectedColumns.Kind.SPARSE) {
+            finite = Arrays.copyOf(finite, found);
             minimum = Arrays.copyOf(minimum, found);
             maximum = Arrays.copyOf(maximum, found);
             Arrays.fill(minimum, length, found, Float.MAX_VALUE);
@@ -116,9 +128,11 @@ final class ColumnScan implements Serializable {
         complete &= other.complete;
         present += other.present;
         blanks += other.blanks;
+        unspaced += other.unspaced;
         uneven |= other.uneven;
         length(other.length);
         for (int j = 0; j < other.minimum.length; j++) {
+            finite[j] += other.finite[j];
             minimum[j] = Math.min(minimum[j], other.minimum[j]);
             maximum[j] = Math.max(maximum[j], other.maximum[j]);
         }
@@ -150,9 +164,14 @@ final class ColumnScan implements Serializable {
         return present;
     }
 
-    /** Estimates the number of words in the training rows from their blanks. */
-    long words() {
-        return present + blanks;
+    /** Returns the number of training rows that have a text, or a finite number at this place. */
+    long present(int element) {
+        return kind == SelectedColumns.Kind.TEXT ? present : finite[element];
+    }
+
+    /** Estimates the number of words in the training rows from their blanks, and optionally from the characters of scripts without blanks. */
+    long words(boolean anyScript) {
+        return present + blanks + (anyScript ? unspaced / 3 : 0);
     }
 
     /** Returns the length of the column's arrays or vectors, or 1 for a number. */

@@ -15,7 +15,6 @@ import org.quorumsgd.data.DistinctRows;
 import org.quorumsgd.data.Examples;
 import org.quorumsgd.data.image.AgentImages;
 import org.quorumsgd.data.io.HadoopFiles;
-import org.quorumsgd.features.Column;
 import org.quorumsgd.features.ExactOffset;
 import org.quorumsgd.features.Input;
 import org.quorumsgd.features.Preprocessing;
@@ -108,15 +107,15 @@ public record DealtTable(
 
     /** Returns the same rows for the agents of a run. Their records hold the indices of categories, so the vocabularies are not sent again. */
     public DealtTable with(Configuration run) {
-        Preprocessing unnamed = preprocessing.with(
-                preprocessing.columns().stream().map(Column::withoutCategories).toList());
-        return of(files, directory, unnamed, header, weighted, meanWeight, parts, run);
+        return of(files, directory, preprocessing.withoutVocabularies(), header, weighted, meanWeight, parts, run);
     }
 
     /** Returns the length of the records in the files; see {@link RecordFile}. */
     static int length(Preprocessing preprocessing, RecordHeader header) {
         int remainder = ExactOffset.of(preprocessing).isPresent() ? 1 : 0;
-        return preprocessing.hasEntries() ? RecordFile.VARYING : header.length() + preprocessing.numbers() + remainder;
+        return preprocessing.hasEntries()
+                ? RecordFile.VARYING
+                : header.length() + preprocessing.recordNumbers() + remainder;
     }
 
     @Override

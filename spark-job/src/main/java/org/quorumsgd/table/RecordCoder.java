@@ -37,7 +37,11 @@ final class RecordCoder implements Serializable {
         this.header = header;
         this.preprocessing = preprocessing;
         this.columns = columns;
-        this.features = new FeatureCoder(preprocessing);
+        this.features = new FeatureCoder(
+                preprocessing,
+                columns.features().stream()
+                        .map(SelectedColumns.Feature::storage)
+                        .toList());
         this.classWeights =
                 classWeights.stream().mapToDouble(Double::doubleValue).toArray();
         preprocessing.classes().forEach(name -> classes.put(name, classes.size()));
@@ -92,6 +96,10 @@ final class RecordCoder implements Serializable {
         for (int place : oneHot) {
             values[place] = values[place] == Column.UNSEEN ? Float.NaN : values[place];
         }
+        return bytes(values);
+    }
+
+    static byte[] bytes(float[] values) {
         ByteBuffer bytes = ByteBuffer.allocate(values.length * Float.BYTES).order(ByteOrder.LITTLE_ENDIAN);
         for (float value : values) {
             bytes.putInt(Float.floatToIntBits(value + 0f)); // one 0 and one NaN, so that equal rows have equal bytes

@@ -97,7 +97,7 @@ record Roles(
     }
 
     private static void checkLabel(String label, DataType type, boolean isOneOfSeveral, Problems problems) {
-        SelectedColumns.Kind kind = SelectedColumns.kind(type);
+        SelectedColumns.Kind kind = ColumnCasts.kind(type);
         if (isOneOfSeveral && !(type instanceof NumericType || type instanceof BooleanType)) {
             problems.invalid(
                     "type of label " + label, type.catalogString(), "a number or a boolean with several labels");

@@ -7,6 +7,7 @@ import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.catalyst.InternalRow;
+import org.apache.spark.sql.catalyst.expressions.SpecializedGetters;
 import org.apache.spark.sql.catalyst.util.ArrayData;
 import org.apache.spark.sql.expressions.Window;
 import org.apache.spark.sql.functions;
@@ -19,13 +20,15 @@ import org.quorumsgd.random.RandomStreams;
  *
  * @param key another one partitions the rows anew
  * @param numbered whether the rows are {@link #withCopyNumbers numbered}, so that equal ones get different hashes
+ * @param exact whether numbers beyond 2^24 count with all their digits; a split by this hash must keep the floats that it has inherited
  * @param features the indices of the features that are hashed, in order: all, unless the split of an earlier run is inherited
  */
-record RowHash(long key, SelectedColumns columns, boolean numbered, List<Integer> features) implements Serializable {
+record RowHash(long key, SelectedColumns columns, boolean numbered, boolean exact, List<Integer> features)
+        implements Serializable {
     private static final long MISSING = 0x6d697373696e67L;
 
     RowHash withCopiesNumbered() {
-        return new RowHash(key, columns, true, features);
+        return new RowHash(key, columns, true, exact, features);
     }
 
     /** @param row whose label is there */
@@ -33,12 +36,13 @@ record RowHash(long key, SelectedColumns columns, boolean numbered, List<Integer
         long hash = columns.labelIsText()
                 ? text(key, row.getUTF8String(SelectedColumns.LABEL))
                 : RandomStreams.absorb(key, bits((float) columns.number(row, 0)));
-        hash = number(hash, row, SelectedColumns.WEIGHT);
+        hash = number(hash, row, SelectedColumns.WEIGHT, NumberStorage.FLOAT);
         for (int i : features) {
             int place = SelectedColumns.FIRST_FEATURE + i;
+            NumberStorage storage = columns.features().get(i).storage();
             hash = switch (columns.features().get(i).kind()) {
-                case NUMBER -> number(hash, row, place);
-                case NUMBERS -> row.isNullAt(place) ? missing(hash) : numbers(hash, row.getArray(place));
+                case NUMBER -> number(hash, row, place, storage);
+                case NUMBERS -> row.isNullAt(place) ? missing(hash) : numbers(hash, row.getArray(place), storage);
                 case SPARSE -> row.isNullAt(place) ? missing(hash) : entries(hash, SparseValue.at(row, place));
                 case TEXT -> row.isNullAt(place) ? missing(hash) : text(hash, row.getUTF8String(place));
             };
@@ -62,14 +66,16 @@ record RowHash(long key, SelectedColumns columns, boolean numbered, List<Integer
         return RandomStreams.absorb(hash, MISSING);
     }
 
-    private static long number(long hash, InternalRow row, int place) {
-        return row.isNullAt(place) ? missing(hash) : RandomStreams.absorb(hash, bits(row.getFloat(place)));
+    private long number(long hash, SpecializedGetters values, int place, NumberStorage storage) {
+        double x = storage.number(values, place);
+        long rounded = RandomStreams.absorb(hash, bits((float) x));
+        return exact && Math.abs(x) >= 0x1p24 ? RandomStreams.absorb(rounded, storage.key(values, place)) : rounded;
     }
 
-    private static long numbers(long hash, ArrayData numbers) {
+    private long numbers(long hash, ArrayData numbers, NumberStorage storage) {
         long all = RandomStreams.absorb(hash, numbers.numElements());
         for (int j = 0; j < numbers.numElements(); j++) {
-            all = numbers.isNullAt(j) ? missing(all) : RandomStreams.absorb(all, bits(numbers.getFloat(j)));
+            all = number(all, numbers, j, storage);
         }
         return all;
     }
@@ -84,7 +90,7 @@ record RowHash(long key, SelectedColumns columns, boolean numbered, List<Integer
         return all;
     }
 
-    private static long text(long hash, UTF8String text) {
+    static long text(long hash, UTF8String text) {
         byte[] bytes = text.getBytes();
         long all = RandomStreams.absorb(hash, bytes.length);
         for (int begin = 0; begin < bytes.length; begin += Long.BYTES) {

@@ -2,11 +2,14 @@ package org.quorumsgd.table;
 
 import java.io.Serializable;
 import java.util.Arrays;
+import java.util.Iterator;
+import java.util.List;
 import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.util.ArrayData;
+import org.apache.spark.unsafe.types.UTF8String;
 
 /**
  * The numbers of the training rows with the smallest hashes, from which quantiles are taken. It is a random sample that depends on neither
@@ -20,7 +23,7 @@ final class RowSample implements Serializable {
 
     private static final int MOST_NUMBERS = 1 << 22;
 
-    private final TreeMap<Long, float[]> rows = new TreeMap<>();
+    private final TreeMap<Long, double[]> rows = new TreeMap<>();
     private long largest = Long.MAX_VALUE;
     private int widest = 1;
 
@@ -29,45 +32,56 @@ final class RowSample implements Serializable {
         return hash <= largest;
     }
 
-    /**
-     * Adds a row.
-     *
-     * @param numbers for each feature column its number of values, then these values
-     */
-    private void add(long hash, float[] numbers) {
-        rows.put(hash, numbers);
-        widest = Math.max(widest, numbers.length);
+    /** Rows with one hash may differ in digits that are not hashed, and their order must not decide between them. */
+    private void add(long hash, double[] numbers) {
+        rows.merge(hash, numbers, (one, other) -> Arrays.compare(one, other) <= 0 ? one : other);
         while (rows.size() > Math.min(MOST_ROWS, MOST_NUMBERS / widest)) {
             rows.pollLastEntry();
             largest = rows.lastKey();
         }
     }
 
-    /** Takes the numbers of a row of {@link SelectedColumns#select}; of a sparse vector, that is its mean magnitude. */
+    /** Takes a row of {@link SelectedColumns#select} as its weight, its labels and its features. An array is preceded by its length. */
     void add(long hash, InternalRow row, SelectedColumns columns) {
-        int count = columns.features().size();
-        float[] numbers = new float[2 * count];
+        int width = 2 * columns.features().size();
+        double[] numbers = new double[1 + columns.labels().size() + width];
         int at = 0;
-        for (int i = 0; i < count; i++) {
-            int place = SelectedColumns.FIRST_FEATURE + i;
-            SelectedColumns.Kind kind = columns.features().get(i).kind();
-            if (row.isNullAt(place) || kind == SelectedColumns.Kind.TEXT) {
-                numbers[at++] = 0;
-            } else if (kind == SelectedColumns.Kind.NUMBERS) {
-                ArrayData array = row.getArray(place);
-                numbers = Arrays.copyOf(numbers, numbers.length + array.numElements());
-                numbers[at++] = array.numElements();
-                for (int j = 0; j < array.numElements(); j++) {
-                    numbers[at++] = array.isNullAt(j) ? Float.NaN : array.getFloat(j);
-                }
-            } else {
-                numbers[at++] = 1;
-                numbers[at++] = kind == SelectedColumns.Kind.NUMBER
-                        ? row.getFloat(place)
-                        : SparseValue.at(row, place).meanMagnitude();
-            }
+        numbers[at++] = NumberStorage.FLOAT.number(row, SelectedColumns.WEIGHT);
+        for (int label = 0; label < columns.labels().size(); label++) {
+            numbers[at++] = columns.labelIsText()
+                    ? ofText(row.getUTF8String(SelectedColumns.LABEL))
+                    : columns.number(row, label);
         }
-        add(hash, numbers);
+        int place = SelectedColumns.FIRST_FEATURE;
+        for (SelectedColumns.Feature feature : columns.features()) {
+            boolean missing = row.isNullAt(place);
+            numbers[at++] = missing
+                    ? Double.NaN
+                    : switch (feature.kind()) {
+                        case NUMBER -> feature.storage().number(row, place);
+                        case NUMBERS -> row.getArray(place).numElements();
+                        case TEXT -> ofText(row.getUTF8String(place));
+                        case SPARSE -> SparseValue.at(row, place).meanMagnitude();
+                    };
+            if (feature.storage().isIntegral()) {
+                numbers[at++] = missing ? 0 : (int) feature.storage().key(row, place);
+            } else if (feature.kind() == SelectedColumns.Kind.NUMBERS && !missing) {
+                ArrayData array = row.getArray(place);
+                width += array.numElements();
+                numbers = Arrays.copyOf(numbers, numbers.length + array.numElements());
+                for (int j = 0; j < array.numElements(); j++) {
+                    numbers[at++] = feature.storage().number(array, j);
+                }
+            }
+            place++;
+        }
+        widest = Math.max(widest, width);
+        add(hash, Arrays.copyOf(numbers, at));
+    }
+
+    /** Returns the number that stands for a text. */
+    static double ofText(UTF8String text) {
+        return (double) (RowHash.text(0, text) >>> 11);
     }
 
     void add(RowSample other) {
@@ -81,28 +95,38 @@ final class RowSample implements Serializable {
         return largest == Long.MAX_VALUE ? OptionalInt.of(rows.size()) : OptionalInt.empty();
     }
 
-    /** Returns the sample as [feature column][number][row], with NaN where a value is missing. */
-    float[][][] byColumn(int[] lengths) {
+    SampleColumns byColumn(SelectedColumns columns, TableScan scan) {
+        List<SelectedColumns.Feature> features = columns.features();
+        int[] lengths = new int[features.size()];
+        Arrays.setAll(
+                lengths,
+                i -> features.get(i).kind() == SelectedColumns.Kind.SPARSE
+                        ? 1
+                        : scan.column(i).length());
         // How many rows are left so far may depend on when the widest one came, but it is at least this many.
         int most = Math.max(
                 1, MOST_NUMBERS / (2 * lengths.length + IntStream.of(lengths).sum()));
-        while (rows.size() > most) {
-            rows.pollLastEntry();
-        }
-        float[][][] values = new float[lengths.length][][];
-        Arrays.setAll(values, i -> new float[lengths[i]][rows.size()]);
-        int row = 0;
-        for (float[] numbers : rows.values()) {
-            int at = 0;
-            for (float[][] column : values) {
-                int count = (int) numbers[at++];
-                for (int j = 0; j < column.length; j++) {
-                    column[j][row] = j < count ? numbers[at + j] : Float.NaN;
+        int size = Math.min(most, rows.size());
+        double[][][] values = new double[lengths.length][][];
+        Arrays.setAll(
+                values, i -> new double[features.get(i).kind() == SelectedColumns.Kind.TEXT ? 1 : lengths[i]][size]);
+        SampleColumns sample =
+                new SampleColumns(new double[size], new double[size][], values, new int[lengths.length][size]);
+        Iterator<double[]> each = rows.values().iterator();
+        for (int row = 0; row < size; row++) {
+            double[] numbers = each.next();
+            int at = 1 + columns.labels().size();
+            sample.weights()[row] = numbers[0];
+            sample.labels()[row] = Arrays.copyOfRange(numbers, 1, at);
+            for (int i = 0; i < values.length; i++) {
+                int count = features.get(i).kind() == SelectedColumns.Kind.NUMBERS ? (int) numbers[at++] : 1;
+                for (int j = 0; j < values[i].length; j++) {
+                    values[i][j][row] = j < count ? numbers[at + j] : Double.NaN;
                 }
                 at += count;
+                sample.lowBits()[i][row] = features.get(i).storage().isIntegral() ? (int) numbers[at++] : 0;
             }
-            row++;
         }
-        return values;
+        return sample;
     }
 }

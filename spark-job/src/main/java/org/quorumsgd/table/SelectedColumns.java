@@ -1,15 +1,9 @@
 package org.quorumsgd.table;
 
-import static org.apache.spark.ml.functions.vector_to_array;
 import static org.apache.spark.sql.functions.abs;
 import static org.apache.spark.sql.functions.array;
-import static org.apache.spark.sql.functions.col;
-import static org.apache.spark.sql.functions.expr;
-import static org.apache.spark.sql.functions.length;
 import static org.apache.spark.sql.functions.lit;
 import static org.apache.spark.sql.functions.not;
-import static org.apache.spark.sql.functions.octet_length;
-import static org.apache.spark.sql.functions.udf;
 import static org.apache.spark.sql.functions.when;
 
 import java.io.Serializable;
@@ -24,30 +18,17 @@ import java.util.regex.Pattern;
 import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
-import org.apache.spark.sql.api.java.UDF1;
-import org.apache.spark.sql.api.java.UDF2;
 import org.apache.spark.sql.catalyst.InternalRow;
-import org.apache.spark.sql.expressions.UserDefinedFunction;
-import org.apache.spark.sql.types.ArrayType;
-import org.apache.spark.sql.types.BooleanType;
-import org.apache.spark.sql.types.DataType;
-import org.apache.spark.sql.types.DataTypes;
-import org.apache.spark.sql.types.DateType;
-import org.apache.spark.sql.types.IntegralType;
-import org.apache.spark.sql.types.NumericType;
 import org.apache.spark.sql.types.StringType;
 import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
-import org.apache.spark.sql.types.TimestampNTZType;
-import org.apache.spark.sql.types.TimestampType;
-import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.Configuration;
-import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.NearestName;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.data.ComposedText;
 import org.quorumsgd.features.Transform;
+import org.quorumsgd.reading.TableReading;
 import org.quorumsgd.split.TableSplit;
 
 /**
@@ -56,13 +37,20 @@ import org.quorumsgd.split.TableSplit;
  * @param roles what is learnt; an offset is also the last of the features
  * @param split which split a row belongs to; empty for none
  * @param binned whether the table preset preprocesses the columns
+ * @param derives whether it also makes {@link org.quorumsgd.features.Derived} columns, as it does from behaviour 3 on
  */
-record SelectedColumns(Roles roles, boolean labelIsText, String split, List<Feature> features, boolean binned)
+record SelectedColumns(
+        Roles roles, boolean labelIsText, String split, List<Feature> features, boolean binned, boolean derives)
         implements Serializable {
     /** One column. */
-    record Feature(String name, Kind kind, boolean isDate) implements Serializable {
+    record Feature(String name, Kind kind, boolean isDate, NumberStorage storage, StatedKinds stated)
+            implements Serializable {
         Feature(String name, Kind kind) {
-            this(name, kind, false);
+            this(name, kind, NumberStorage.FLOAT);
+        }
+
+        Feature(String name, Kind kind, NumberStorage storage) {
+            this(name, kind, false, storage, StatedKinds.NONE);
         }
 
         /** Describes this column of numbers or dates for a model. */
@@ -94,12 +82,6 @@ record SelectedColumns(Roles roles, boolean labelIsText, String split, List<Feat
     static final int TIME = 3;
     static final int POSITION = 4;
     static final int FIRST_FEATURE = 5;
-
-    private static final UserDefinedFunction COMPOSED = udf(
-            (UDF1<String, @Nullable String>) text -> text == null ? null : ComposedText.of(text), DataTypes.StringType);
-
-    private static final UserDefinedFunction NUMBER_IN_TEXT =
-            udf((UDF2<String, String, @Nullable Double>) SelectedColumns::numberInText, DataTypes.DoubleType);
 
     SelectedColumns {
         features = List.copyOf(features);
@@ -146,14 +128,15 @@ record SelectedColumns(Roles roles, boolean labelIsText, String split, List<Feat
         List<Feature> features = new ArrayList<>();
         for (String name : chosen) {
             StructField field = schema.apply(name);
-            Kind kind = kind(field.dataType());
+            Kind kind = ColumnCasts.kind(field.dataType());
             if (kind == null) {
                 problems.invalid(
                         "type of column " + name,
                         field.dataType().catalogString(),
                         "numbers, text, a date or a time; \"!" + name + "\" in data.features leaves it out");
             } else {
-                features.add(new Feature(name, kind, isDate(field.dataType())));
+                features.add(new Feature(
+                        name, kind, ColumnCasts.isDate(field.dataType()), NumberStorage.FLOAT, StatedKinds.NONE));
             }
         }
         if (features.isEmpty() && problems.isEmpty()) {
@@ -164,7 +147,7 @@ record SelectedColumns(Roles roles, boolean labelIsText, String split, List<Feat
             features.add(new Feature(roles.offset(), Kind.NUMBER));
         }
         boolean isText = schema.apply(roles.labels().get(0)).dataType() instanceof StringType;
-        return new SelectedColumns(roles, isText, split, features, false);
+        return new SelectedColumns(roles, isText, split, features, false, false);
     }
 
     List<String> labels() {
@@ -191,28 +174,49 @@ record SelectedColumns(Roles roles, boolean labelIsText, String split, List<Feat
                 .map(feature ->
                         isLongVector(table, feature.name()) ? new Feature(feature.name(), Kind.SPARSE) : feature)
                 .toList();
-        return new SelectedColumns(roles, labelIsText, split, kept, true);
+        return new SelectedColumns(roles, labelIsText, split, kept, true, false);
+    }
+
+    /** Returns the binned columns with their stated kinds, and with all the digits that the table and its test table have. */
+    SelectedColumns deriving(StructType schema, StructType test, Configuration configuration) {
+        List<Feature> learnt = features.stream()
+                .filter(feature -> !feature.name().equals(roles.offset()))
+                .toList();
+        Map<String, StatedKinds> kinds = StatedKinds.of(schema, learnt, configuration);
+        List<Feature> exact = new ArrayList<>();
+        for (Feature feature : features) {
+            StatedKinds stated = kinds.getOrDefault(feature.name(), new StatedKinds(StatedKinds.Kind.NUMBER, Map.of()));
+            boolean parsed = feature.kind() == Kind.TEXT && stated.of(0) == StatedKinds.Kind.NUMBER;
+            StructField field = schema.apply(feature.name());
+            NumberStorage storage = NumberStorage.exact(field.dataType())
+                    .widened(NumberStorage.exact(TableReading.find(test, feature.name())
+                            .orElse(field)
+                            .dataType()));
+            exact.add(new Feature(
+                    feature.name(), parsed ? Kind.NUMBER : feature.kind(), feature.isDate(), storage, stated));
+        }
+        return new SelectedColumns(roles, labelIsText, split, exact, true, true);
+    }
+
+    /** Returns the offset or exposure in a row of {@link #select}, or 0 if there is none. */
+    double offset(InternalRow row) {
+        int last = features.size() - 1;
+        return roles.offset().isEmpty() ? 0 : features.get(last).storage().number(row, FIRST_FEATURE + last);
     }
 
     private static boolean isLongVector(Dataset<Row> table, String name) {
-        return isVector(table.schema().apply(name).dataType())
-                && table.select(quoted(name)).filter(quoted(name).isNotNull()).takeAsList(1).stream()
+        return ColumnCasts.isVector(table.schema().apply(name).dataType())
+                && table
+                        .select(ColumnCasts.quoted(name))
+                        .filter(ColumnCasts.quoted(name).isNotNull())
+                        .takeAsList(1)
+                        .stream()
                         .anyMatch(row -> ((org.apache.spark.ml.linalg.Vector) row.get(0)).size() > MOST_DENSE);
     }
 
     /** Returns the label in a row of {@link #select}, as text or as a Double. */
     Object label(InternalRow row) {
         return labelIsText ? row.getUTF8String(LABEL) : (Object) row.getDouble(LABEL);
-    }
-
-    private static boolean isDate(DataType type) {
-        return type instanceof DateType || type instanceof TimestampType || type instanceof TimestampNTZType;
-    }
-
-    /** These features of all rows, without weights and splits. */
-    static SelectedColumns of(StructType schema, String label, List<Feature> features) {
-        return new SelectedColumns(
-                Roles.ofLabel(label), schema.apply(label).dataType() instanceof StringType, "", features, false);
     }
 
     static void isThere(List<String> names, String key, String name, Problems problems) {
@@ -240,38 +244,21 @@ record SelectedColumns(Roles roles, boolean labelIsText, String split, List<Feat
         return glob.contains("*") && name.matches(pattern);
     }
 
-    /** How a column of the type can be learnt from; null where it cannot. */
-    static @Nullable Kind kind(DataType type) {
-        if (type instanceof StringType) {
-            return Kind.TEXT;
-        }
-        if (isVector(type)) {
-            return Kind.NUMBERS;
-        }
-        if (type instanceof ArrayType array) {
-            return array.elementType() instanceof NumericType || array.elementType() instanceof BooleanType
-                    ? Kind.NUMBERS
-                    : null;
-        }
-        boolean number = type instanceof NumericType || type instanceof BooleanType || isDate(type);
-        return number ? Kind.NUMBER : null;
-    }
-
     /** Rows of these columns alone, each in one type whatever the table has. */
     Dataset<Row> select(Dataset<Row> table) {
         List<Column> columns = new ArrayList<>();
-        Column weight = weight().isEmpty() ? lit(1f) : number(table.schema(), weight(), "float");
-        Column learnt = labelIsText ? text(label()) : numbers(table.schema());
+        Column weight = weight().isEmpty() ? lit(1f) : ColumnCasts.number(table.schema(), weight(), "float");
+        Column learnt = labelIsText ? ColumnCasts.text(label()) : numbers(table.schema());
         columns.add(roles.skipsWeightless() && !weight().isEmpty() ? when(not(weight.eqNullSafe(0f)), learnt) : learnt);
         columns.add(weight);
         columns.add(TableSplit.part(table));
         columns.add(TableSplit.time(table));
         columns.add(TableSplit.position(table));
         for (Feature feature : features) {
-            columns.add(column(table.schema(), feature));
+            columns.add(ColumnCasts.column(table.schema(), feature));
         }
         if (roles.subtractsOffset()) {
-            columns.add(number(table.schema(), roles.offset(), "double"));
+            columns.add(ColumnCasts.number(table.schema(), roles.offset(), "double"));
         }
         List<Column> named = new ArrayList<>();
         for (int i = 0; i < columns.size(); i++) {
@@ -282,26 +269,14 @@ record SelectedColumns(Roles roles, boolean labelIsText, String split, List<Feat
 
     /** Returns the label as a double, or several as an array. It is null unless all are finite. */
     private Column numbers(StructType schema) {
-        Column[] each =
-                labels().stream().map(name -> number(schema, name, "double")).toArray(Column[]::new);
+        Column[] each = labels().stream()
+                .map(name -> ColumnCasts.number(schema, name, "double"))
+                .toArray(Column[]::new);
         Column finite = Arrays.stream(each)
                 .map(label -> abs(label).lt(lit(Double.POSITIVE_INFINITY)))
                 .reduce(Column::and)
                 .orElseThrow();
         return when(finite, each.length == 1 ? each[0] : array(each));
-    }
-
-    /** As a float, an array of floats or text. */
-    static Column column(StructType schema, Feature feature) {
-        return switch (feature.kind()) {
-            case NUMBER -> number(schema, feature.name(), "float");
-            case NUMBERS ->
-                isVector(schema.apply(feature.name()).dataType())
-                        ? when(quoted(feature.name()).isNotNull(), vector_to_array(quoted(feature.name()), "float32"))
-                        : quoted(feature.name()).cast("array<float>");
-            case TEXT -> text(feature.name());
-            case SPARSE -> quoted(feature.name());
-        };
     }
 
     /** The same columns of a table for test, in whose files some may look like another type. */
@@ -313,74 +288,8 @@ record SelectedColumns(Roles roles, boolean labelIsText, String split, List<Feat
             kinds.put(weight(), Kind.NUMBER);
         }
         features.forEach(feature -> kinds.put(feature.name(), feature.kind()));
-        kinds.forEach((name, kind) -> fits(table.schema(), name, kind, problems));
+        kinds.forEach((name, kind) -> ColumnCasts.fits(table.schema(), name, kind, problems));
         problems.throwIfAny();
         return select(table);
-    }
-
-    /** Whether a column is there, and can be learnt from as it was in training. */
-    static boolean fits(StructType schema, String name, Kind kind, Problems problems) {
-        if (!Arrays.asList(schema.fieldNames()).contains(name)) {
-            problems.invalid("column " + name, "none", "the column that the model was trained with");
-            return false;
-        }
-        DataType type = schema.apply(name).dataType();
-        Kind found = kind(type);
-        // In a text file codes may look like numbers, and gaps alone are text.
-        boolean fits = found == kind
-                || kind == Kind.SPARSE && isVector(type)
-                || kind == Kind.TEXT && type instanceof IntegralType
-                || kind == Kind.NUMBER && found == Kind.TEXT;
-        if (!fits) {
-            problems.invalid(
-                    "type of column " + name,
-                    type.catalogString(),
-                    kind == Kind.TEXT ? "text, as in training" : "numbers, as in training");
-        }
-        return fits;
-    }
-
-    private static Column text(String name) {
-        Column text = quoted(name).cast("string");
-        Column isAscii = length(text).equalTo(octet_length(text));
-        return when(isAscii, text).otherwise(COMPOSED.apply(text));
-    }
-
-    /** Spark ML's, dense or sparse. */
-    private static boolean isVector(DataType type) {
-        return type.typeName().equals("vector");
-    }
-
-    static Column number(StructType schema, String name, String type) {
-        DataType found = schema.apply(name).dataType();
-        if (found instanceof StringType) {
-            return NUMBER_IN_TEXT.apply(quoted(name), lit(name)).cast(type);
-        }
-        String quoted = "`" + name.replace("`", "``") + "`";
-        if (found instanceof DateType) {
-            return expr("unix_date(" + quoted + ")").cast(type);
-        }
-        if (found instanceof TimestampType || found instanceof TimestampNTZType) {
-            return expr("unix_micros(cast(" + quoted + " as timestamp))")
-                    .divide(lit(86_400e6))
-                    .cast(type);
-        }
-        return quoted(name).cast(type);
-    }
-
-    private static @Nullable Double numberInText(@Nullable String text, String column) {
-        if (text == null || text.isBlank()) {
-            return null;
-        }
-        try {
-            return Double.valueOf(text);
-        } catch (NumberFormatException e) {
-            throw InvalidInputException.of(
-                    "Invalid value of column " + column + ": " + text + " (expected a number, as in training)");
-        }
-    }
-
-    static Column quoted(String name) {
-        return col("`" + name.replace("`", "``") + "`");
     }
 }

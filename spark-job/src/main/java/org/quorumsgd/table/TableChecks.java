@@ -1,5 +1,6 @@
 package org.quorumsgd.table;
 
+import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.config.TrainingLoss;
 import org.quorumsgd.run.Part;
@@ -83,6 +84,13 @@ record TableChecks(SelectedColumns columns, TableScan scan, TrainingLoss loss, L
         String column = "column " + feature.name();
         String without = "\"!" + feature.name() + "\" in data.features leaves it out";
 
+        int length = Math.max(1, scan.column(i).length());
+        feature.stated().elements().keySet().stream()
+                .filter(element -> element >= length)
+                .forEach(element -> problems.invalid(
+                        Keys.DATA_COLUMN_KINDS.name(),
+                        feature.name() + "[" + element + "]",
+                        "an index below " + length));
         boolean isCategory = feature.kind() == SelectedColumns.Kind.TEXT;
         String why = isCategory && columns.binned() ? "" : scan.unfitness(i, feature.kind());
         if (!why.isEmpty()) {

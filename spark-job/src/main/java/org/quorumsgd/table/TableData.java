@@ -4,12 +4,16 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.apache.spark.api.java.JavaRDD;
 import org.apache.spark.api.java.JavaSparkContext;
+import org.apache.spark.broadcast.Broadcast;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
+import org.apache.spark.sql.catalyst.InternalRow;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.Behaviour;
 import org.quorumsgd.config.Configuration;
@@ -19,7 +23,6 @@ import org.quorumsgd.config.Key;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.ModelPreset;
 import org.quorumsgd.data.io.HadoopFiles;
-import org.quorumsgd.features.Column;
 import org.quorumsgd.features.Input;
 import org.quorumsgd.features.LabelMatch;
 import org.quorumsgd.features.Preprocessing;
@@ -83,31 +86,26 @@ public final class TableData {
     public static TableData open(
             SparkSession session, Configuration configuration, Optional<TableReading> known, Optional<SplitRule> rule) {
         TableSource source = TableSource.scan(session, configuration, known, rule);
-        return new TableData(configuration, source, fit(configuration, source, List.of()), null);
+        return new TableData(configuration, source, fit(configuration, source, EarlierColumns.NONE), null);
     }
 
     public static boolean isBinned(Configuration configuration) {
         return configuration.value(Keys.MODEL_PRESET) == ModelPreset.TABLE;
     }
 
-    private static Preprocessing fit(Configuration configuration, TableSource source, List<Column> earlier) {
-        List<Column> columns = source.columns().binned()
-                ? new ColumnFitter(
-                                source.columns(),
-                                source.scan(),
-                                source.statistics().vocabularies(),
-                                configuration.behaviour())
-                        .columns(earlier)
-                : StandardColumns.withCategoriesOf(earlier, StandardColumns.of(source.columns(), source.scan()));
+    private static Preprocessing fit(Configuration configuration, TableSource source, EarlierColumns earlier) {
+        Preprocessing empty = new Preprocessing(
+                configuration.value(Keys.MODEL_LOSS), new TableTask(configuration, source).task(), List.of());
+        Preprocessing fitted = source.columns().binned()
+                ? ColumnFitter.fit(empty, source, earlier)
+                : empty.with(StandardColumns.withCategoriesOf(
+                        earlier.all(), StandardColumns.of(source.columns(), source.scan())));
         Roles roles = source.columns().roles();
-        Preprocessing preprocessing = new Preprocessing(
-                configuration.value(Keys.MODEL_LOSS),
-                new TableTask(configuration, source).task(),
-                columns.stream()
-                        .map(column -> column.name().equals(roles.offset())
-                                ? column.with(new Transform.Offset(roles.isExposure(), 0, 1))
-                                : column)
-                        .toList());
+        Preprocessing preprocessing = fitted.with(fitted.columns().stream()
+                .map(column -> column.name().equals(roles.offset())
+                        ? column.with(new Transform.Offset(roles.isExposure(), 0, 1))
+                        : column)
+                .toList());
         int dense = Input.dense(preprocessing.inputs()).size();
         if (!source.columns().binned() && dense > SelectedColumns.MOST_DENSE) {
             throw InvalidInputException.of(
@@ -135,13 +133,14 @@ public final class TableData {
         // A network from a file has a fixed number of inputs, so there is no room for categories that have left the
         // table.
         boolean fixed = configuration.value(Keys.MODEL_PRESET) == ModelPreset.FILE;
-        Preprocessing fitted = fit(configuration, source, fixed ? List.of() : from.columns());
+        Preprocessing fitted =
+                fit(configuration, source, fixed ? EarlierColumns.NONE : EarlierColumns.of(from, preprocessing));
         return new TableData(configuration, source, fitted.with(task().task(Optional.of(from.task()))), from);
     }
 
     /** Returns the same table without anything of an earlier model. */
     public TableData withoutEarlier() {
-        return new TableData(configuration, source, fit(configuration, source, List.of()), null);
+        return new TableData(configuration, source, fit(configuration, source, EarlierColumns.NONE), null);
     }
 
     /** Returns what is allowed but probably not meant. */
@@ -188,7 +187,7 @@ public final class TableData {
         return preprocessing.classes();
     }
 
-    /** Returns the preprocessing, whose means and deviations are not known before {@link #deal}. */
+    /** Returns the preprocessing, whose means, deviations and label statistics are not known before {@link #deal}. */
     public Preprocessing preprocessing() {
         return preprocessing;
     }
@@ -205,11 +204,13 @@ public final class TableData {
 
     /** Estimates the bytes that a row takes in an agent's files. */
     public long recordBytes() {
-        double floats = task().header().length() + preprocessing.numbers();
+        double floats = task().header().length() + preprocessing.recordNumbers();
         for (int i = 0; i < preprocessing.columns().size(); i++) {
             if (preprocessing.columns().get(i).kind().hasEntries()) {
                 floats += 4
-                        + 2.0 * source.scan().column(i).words() / trainingRows(); // with its count, length and position
+                        + 2.0
+                                * source.scan().column(i).words(true)
+                                / trainingRows(); // with its count, length and position
             }
         }
         return Math.round(Float.BYTES * floats);
@@ -245,14 +246,23 @@ public final class TableData {
         int summed = header.length() + (source.columns().binned() ? 0 : preprocessing.numbers());
         int agents = configuration.value(Keys.AGENTS);
         List<AgentPart> parts;
+        TargetEncoding encoding = new TargetEncoding(
+                preprocessing,
+                header,
+                source.statistics().targets(),
+                task().classWeights(),
+                Folds.of(source.statistics().detection()),
+                Map.of());
         try (TableDealer dealer = dealer(session, preprocessing, task().classWeights())) {
-            parts = dealer.deal(
-                    source.rows(session),
-                    agents * piecesPerAgent(agents),
-                    summed,
-                    DealtTable.length(preprocessing, header),
-                    files,
-                    directory);
+            JavaRDD<InternalRow> shuffled = dealer.shuffled(source.rows(session), agents * piecesPerAgent(agents));
+            encoding = encoding.fitted(shuffled, source.scan());
+            Broadcast<TargetEncoding> sent =
+                    JavaSparkContext.fromSparkContext(session.sparkContext()).broadcast(encoding.withoutCategories());
+            try {
+                parts = dealer.deal(shuffled, sent, summed, DealtTable.length(preprocessing, header), files, directory);
+            } finally {
+                sent.destroy();
+            }
         }
         if (parts.stream().mapToLong(AgentPart::checksum).sum() != source.scan().checksum()) {
             throw TableDealer.changedSource();
@@ -268,7 +278,7 @@ public final class TableData {
         DealtTable table = DealtTable.of(
                 files,
                 directory,
-                scaled(labels, moments),
+                scaled(labels, moments).withDerived(encoding.preprocessing().derived()),
                 header,
                 task().isWeighted(),
                 moments.mean(RecordHeader.WEIGHT),
@@ -296,7 +306,7 @@ public final class TableData {
      * @param saved the preprocessing of a finished run
      */
     public Dataset<Row> test(SparkSession session, Preprocessing saved) {
-        return dealer(session, preprocessing.with(saved.columns()), List.of())
+        return dealer(session, preprocessing.with(saved.columns()).withDerived(saved.derived()), List.of())
                 .test(source.rows(session), configuration.value(Keys.AGENTS), preprocessing.task());
     }
 

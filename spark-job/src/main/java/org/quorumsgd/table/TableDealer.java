@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import org.apache.spark.TaskContext;
+import org.apache.spark.api.java.JavaRDD;
 import org.apache.spark.api.java.function.MapFunction;
 import org.apache.spark.broadcast.Broadcast;
 import org.apache.spark.rdd.RDD;
@@ -18,9 +19,11 @@ import org.apache.spark.sql.functions;
 import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructType;
+import org.jspecify.annotations.Nullable;
 import org.quorumsgd.compat.Seqs;
 import org.quorumsgd.compat.SparkLine;
 import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.config.SplitBy;
 import org.quorumsgd.data.io.HadoopFiles;
 import org.quorumsgd.run.Part;
 import org.quorumsgd.task.Task;
@@ -38,10 +41,14 @@ record TableDealer(Broadcast<RecordCoder> coder, RowHash hash, RowSplit split, b
     static final int PART = 1;
     static final int RECORD = 2;
 
+    /** The position of the row's entity, if the table is split by entities. */
+    static final int ENTITY = 3;
+
     private static final StructType DEALT = new StructType()
             .add("hash", DataTypes.LongType)
             .add("part", DataTypes.IntegerType)
-            .add("record", DataTypes.BinaryType);
+            .add("record", DataTypes.BinaryType)
+            .add("entity", DataTypes.DoubleType);
 
     static InvalidInputException changedSource() {
         return InvalidInputException.of(
@@ -49,20 +56,28 @@ record TableDealer(Broadcast<RecordCoder> coder, RowHash hash, RowSplit split, b
                         + " write the query's result to files, or wait until the table is complete)");
     }
 
+    /** Returns the records in pieces, whose number is a multiple of the agents. Jobs on them share one scan of the table. */
+    JavaRDD<InternalRow> shuffled(Dataset<Row> selected, int pieces) {
+        return inTurn(selected, pieces).queryExecution().toRdd().toJavaRDD();
+    }
+
     /**
-     * Writes the rows in pieces, whose number is a multiple of the agents. Piece i belongs to agent i mod p; see {@link AgentPart#write}.
+     * Writes the pieces. Piece i belongs to agent i mod p; see {@link AgentPart#write}.
      *
      * @param directory that all machines see
      */
     List<AgentPart> deal(
-            Dataset<Row> selected, int pieces, int numbers, int length, HadoopFiles files, String directory) {
-        return inTurn(selected, pieces)
-                .queryExecution()
-                .toRdd()
-                .toJavaRDD()
-                .mapPartitionsWithIndex(
+            JavaRDD<InternalRow> shuffled,
+            Broadcast<TargetEncoding> encoding,
+            int numbers,
+            int length,
+            HadoopFiles files,
+            String directory) {
+        int pieces = shuffled.getNumPartitions();
+        return shuffled.mapPartitionsWithIndex(
                         (piece, rows) -> List.of(AgentPart.write(
                                         rows,
+                                        encoding.value().records(),
                                         numbers,
                                         coder.value().labelScaling(pieces),
                                         length,
@@ -87,7 +102,8 @@ record TableDealer(Broadcast<RecordCoder> coder, RowHash hash, RowSplit split, b
                 .rdd();
         return SparkLine.table(selected.sparkSession(), records, DEALT)
                 .repartition(partitions, functions.col("hash"))
-                .sortWithinPartitions("hash", sortsCopies ? new String[] {"record", "part"} : new String[] {"record"});
+                .sortWithinPartitions(
+                        "hash", sortsCopies ? new String[] {"record", "part", "entity"} : new String[] {"record"});
     }
 
     /** See {@link TableData#test}. */
@@ -131,8 +147,12 @@ record TableDealer(Broadcast<RecordCoder> coder, RowHash hash, RowSplit split, b
             public InternalRow next() {
                 InternalRow row = rows.next();
                 long at = hash.of(row);
-                return new GenericInternalRow(
-                        new Object[] {at, split.of(row, at).ordinal(), here.bytes(row)});
+                return new GenericInternalRow(new @Nullable Object[] {
+                    at,
+                    split.of(row, at).ordinal(),
+                    here.bytes(row),
+                    split.rule().by() == SplitBy.ENTITY ? (Object) split.position(row, at) : null
+                });
             }
         };
     }

@@ -13,6 +13,7 @@ import org.quorumsgd.random.RandomStreams;
 import org.quorumsgd.run.Part;
 import org.quorumsgd.split.PositionSketch;
 import org.quorumsgd.task.LabelRange;
+import org.quorumsgd.task.Link;
 
 /** The statistics of a table, from a {@link StatisticsPass}. Those of its partitions are combined by {@link #plus} in any order. */
 final class TableScan implements Serializable {
@@ -22,7 +23,7 @@ final class TableScan implements Serializable {
     static final int MOST_CATEGORIES = 1000;
 
     /** The table preset counts a column with more different texts than this by a shuffle; see {@link Vocabularies}. */
-    private static final int MOST_COUNTED = 50_000;
+    static final int MOST_COUNTED = 50_000;
 
     private static final int FEWEST_NAMES = 20;
 
@@ -50,12 +51,12 @@ final class TableScan implements Serializable {
     TableScan(SelectedColumns selected) {
         labelsOutOfRange = new long[selected.labels().size()];
         columns = selected.features().stream()
-                .map(feature -> new ColumnScan(feature.kind(), selected.binned() ? MOST_COUNTED : MOST_CATEGORIES))
+                .map(feature -> new ColumnScan(feature, selected.binned() ? MOST_COUNTED : MOST_CATEGORIES))
                 .toArray(ColumnScan[]::new);
     }
 
     /** Takes in a row of {@link SelectedColumns#select}. Its texts that there is no room to count go to {@code uncounted}. */
-    void add(InternalRow row, StatisticsPass pass, TextCounts uncounted) {
+    void add(InternalRow row, StatisticsPass pass, TextCounts uncounted, NumberCounts numbers) {
         SelectedColumns selected = pass.columns();
         positions.add(row, SelectedColumns.POSITION);
         if (row.isNullAt(SelectedColumns.LABEL)) {
@@ -72,7 +73,7 @@ final class TableScan implements Serializable {
         boolean training = part == Part.TRAINING;
         count(row, part, selected, pass.range());
         checksum += checksum(rowHash, part.ordinal());
-        if (pass.countsClasses()) {
+        if (pass.link() == Link.SOFTMAX) {
             countClass(selected.label(row), part);
         }
         for (int i = 0; i < columns.length; i++) {
@@ -86,6 +87,9 @@ final class TableScan implements Serializable {
                     uncounted.add(i, row.getUTF8String(place), 1);
                 }
             }
+        }
+        if (training && selected.derives()) {
+            numbers.add(row, selected);
         }
         if (training && selected.binned() && sample.wants(rowHash)) {
             sample.add(rowHash, row, selected);
@@ -109,8 +113,7 @@ final class TableScan implements Serializable {
             labelsOutOfRange[label] += range.contains(selected.number(row, label)) ? 0 : 1;
         }
         if (!selected.roles().offset().isEmpty()) {
-            int place = SelectedColumns.FIRST_FEATURE + columns.length - 1;
-            float offset = row.isNullAt(place) ? Float.NaN : row.getFloat(place);
+            float offset = (float) selected.offset(row);
             badOffsets +=
                     Float.isFinite(offset) && (offset > 0 || !selected.roles().isExposure()) ? 0 : 1;
         }

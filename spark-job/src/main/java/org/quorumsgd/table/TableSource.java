@@ -55,7 +55,7 @@ record TableSource(
         Dataset<Row> table = reader.open(session);
         SplitFitter fitter = new SplitFitter(table, reader.indices(session), configuration, rule);
         SelectedColumns named = SelectedColumns.of(table.schema(), configuration, fitter.notFeatures());
-        SelectedColumns columns = TableData.isBinned(configuration) ? named.binned(table) : named;
+        SelectedColumns columns = ofPreset(named, table, reader.openTest(session), configuration);
         List<String> features =
                 columns.features().stream().map(SelectedColumns.Feature::name).toList();
         List<String> always = List.of(columns.label(), columns.weight());
@@ -71,12 +71,14 @@ record TableSource(
                 new RandomStreams(0).key(Purpose.SPLIT, 0, 0),
                 columns,
                 false,
+                columns.derives() && split.rule().by() != SplitBy.FEATURES,
                 hashed.stream().map(features::indexOf).toList());
         TrainingLoss loss = configuration.value(Keys.MODEL_LOSS);
         LabelRange range = TableTask.range(configuration);
         Dataset<Row> rows = select(columns, split, table, reader.openTest(session));
-        StatisticsPass.Result first =
-                new StatisticsPass(columns, loss.isOfClasses(), range, hash, new RowSplit(split.rule())).over(rows);
+        StatisticsPass.Result first = new StatisticsPass(
+                        columns, TableTask.link(configuration), range, hash, new RowSplit(split.rule()))
+                .over(rows);
         TableSplit confirmed = first.scan().positions().showsDistinctRows() ? split : fitter.confirmed(split);
         TableSource source = new TableSource(reader, columns, confirmed, rows, hash, first, List.of(), 0);
         if (!confirmed.equals(split)) {
@@ -92,6 +94,15 @@ record TableSource(
         return configuration.behaviour().isAtLeast(Behaviour.V2) ? source.withoutStrays(configuration) : source;
     }
 
+    private static SelectedColumns ofPreset(
+            SelectedColumns named, Dataset<Row> table, Optional<Dataset<Row>> test, Configuration configuration) {
+        if (TableData.isBinned(configuration) && configuration.behaviour().isAtLeast(Behaviour.V3)) {
+            return named.binned(table)
+                    .deriving(table.schema(), test.orElse(table).schema(), configuration);
+        }
+        return TableData.isBinned(configuration) ? named.binned(table) : named;
+    }
+
     private static Dataset<Row> select(
             SelectedColumns columns, TableSplit split, Dataset<Row> table, Optional<Dataset<Row>> test) {
         Dataset<Row> rows = columns.select(split.assigned(table));
@@ -100,9 +111,10 @@ record TableSource(
     }
 
     private TableSource again(Dataset<Row> others, RowHash by, List<String> without, Configuration configuration) {
-        boolean ofClasses = configuration.value(Keys.MODEL_LOSS).isOfClasses();
-        StatisticsPass.Result next =
-                new StatisticsPass(columns, ofClasses, TableTask.range(configuration), by, rowSplit()).over(others);
+
+        StatisticsPass.Result next = new StatisticsPass(
+                        columns, TableTask.link(configuration), TableTask.range(configuration), by, rowSplit())
+                .over(others);
         long lost =
                 without.isEmpty() ? 0 : scan().count(Part.TEST) - next.scan().count(Part.TEST);
         return new TableSource(reader, columns, split, others, by, next, without, lost);

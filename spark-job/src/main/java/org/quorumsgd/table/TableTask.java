@@ -13,6 +13,7 @@ import org.quorumsgd.task.Classification;
 import org.quorumsgd.task.CrossEntropy;
 import org.quorumsgd.task.Label;
 import org.quorumsgd.task.LabelRange;
+import org.quorumsgd.task.Link;
 import org.quorumsgd.task.Losses;
 import org.quorumsgd.task.NetworkLoss;
 import org.quorumsgd.task.Regression;
@@ -35,6 +36,12 @@ record TableTask(Configuration configuration, SelectedColumns columns, TableScan
                 : Losses.of(configuration).range();
     }
 
+    static Link link(Configuration configuration) {
+        return configuration.value(Keys.MODEL_LOSS).isOfClasses()
+                ? Link.SOFTMAX
+                : Losses.of(configuration).link();
+    }
+
     /** Returns the task, with its labels not scaled yet. */
     Task task() {
         return task(Optional.empty());
@@ -44,8 +51,11 @@ record TableTask(Configuration configuration, SelectedColumns columns, TableScan
     Task task(Optional<Task> earlier) {
         String weight = isCurrent() ? columns.weight() : "";
         if (!isOfClasses()) {
-            List<Label> labels =
-                    columns.labels().stream().map(name -> new Label(name, 0, 1)).toList();
+            // LabelScaling takes the floor from a label that has a negative training row.
+            boolean mayHaveFloor = configuration.behaviour().isAtLeast(Behaviour.V3);
+            List<Label> labels = columns.labels().stream()
+                    .map(name -> new Label(name, 0, 1, mayHaveFloor))
+                    .toList();
             return new Regression(
                     Losses.of(configuration),
                     labels,

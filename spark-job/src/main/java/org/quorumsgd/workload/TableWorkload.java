@@ -16,6 +16,7 @@ import org.quorumsgd.config.Secrets;
 import org.quorumsgd.config.TableSize;
 import org.quorumsgd.data.PerCommand;
 import org.quorumsgd.data.io.HadoopFiles;
+import org.quorumsgd.features.ColumnTreatments;
 import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.learning.LearningProblem;
 import org.quorumsgd.model.ModelWriter;
@@ -167,6 +168,11 @@ record TableWorkload(
                 table.validationRows(),
                 table.testRows(),
                 table.features());
+    }
+
+    @Override
+    public List<String> columnTreatments() {
+        return ColumnTreatments.lines(table.preprocessing());
     }
 
     private String name() {

@@ -68,6 +68,11 @@ public interface Workload {
     /** Model, data and their sizes, as a part of a sentence. */
     String description();
 
+    /** Returns how the columns of a table are treated, one line for each kind. */
+    default List<String> columnTreatments() {
+        return List.of();
+    }
+
     /** What {@code check} tells of this kind of workload alone, name to value. */
     default Map<String, String> preflight() {
         return Map.of();

@@ -4,12 +4,13 @@ It needs NumPy, pandas and ONNX Runtime, but neither Quorum nor Spark. It only c
 its input, as `quorum score` would read it. A value whose meaning is not certain raises a ValueError.
 """
 
+import functools
 import inspect
 import json
 import math
 import re
 import unicodedata
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
 from datetime import date, datetime, timedelta, timezone, tzinfo
 from decimal import Decimal
@@ -22,7 +23,7 @@ import onnxruntime
 import pandas as pd
 from numpy.typing import NDArray
 
-_FORMAT = 1
+_FORMAT = 2
 _ROWS_PER_CALL = 1024
 _EPOCH = datetime(1970, 1, 1, tzinfo=timezone.utc)
 _UNSEEN = "\uffff"  # Unicode reserves it as a noncharacter, so it is no category.
@@ -36,6 +37,10 @@ _YEAR_FIRST = re.compile(r"\d{4}[-/]\d\d?[-/]\d\d?([ T].+)?")
 _IDEOGRAPH = re.compile(
     "[\u3006\u3400-\u4dbf\u4e00-\u9fff\uf900-\ufad9\U00017000-\U00018d08\U0001b170-\U0001b2fb\U00020000-\U000323af]"
 )
+_UNSPACED = re.compile(
+    "[\u0e00-\u109f\u1780-\u17ff\u2600-\u27bf\u3000-\ua4cf\uac00-\ud7af\uf900-\ufaff\U0001f000-\U0010ffff]"
+)
+_IGNORED = re.compile("[\xad\u200c\u200d\ufe00-\ufe0f\U000e0000-\U0010ffff]")
 _TRUTH = {"true": 1.0, "false": 0.0}
 _BOOLEAN = {**_TRUTH, "t": 1.0, "f": 0.0, "yes": 1.0, "no": 0.0}
 
@@ -44,6 +49,41 @@ _Entries = tuple[list[int], list[float]]
 
 def _is_null(value: Any) -> bool:
     return bool(pd.api.types.is_scalar(value) and pd.isna(value))
+
+
+@functools.cache
+def _role(character: str) -> str:
+    """Returns l for a letter, u for one of a script without blanks, m for a combining mark, and else a blank."""
+    category = "L" if character > "\uffff" else unicodedata.category(character)
+    if "\u2000" <= character <= "\u2bff" or "\u2e00" <= character <= "\u2fff":
+        return "u" if _UNSPACED.match(character) else " "
+    if category[0] == "L" or category in ("Nd", "Cn"):
+        return "u" if _UNSPACED.match(character) else "l"
+    return "m" if category in ("Mn", "Mc") else " "
+
+
+def _words_in_any_script(text: str) -> Iterator[str]:
+    """Splits a text as HashedWords.inAnyScript does."""
+    text = _IGNORED.sub("", unicodedata.normalize("NFKC", text))
+    previous = None
+    for word in re.finditer("l[lm]*|(u)m*", "".join(map(_role, text))):
+        yield text[word.start() : word.end()]
+        if word[1] and previous and previous[1] and previous.end() == word.start():
+            yield text[previous.start() : word.end()]
+        previous = word
+
+
+def _former_words(text: str) -> Iterator[str]:
+    """Splits a text as HashedWords.indices does."""
+    letters = "".join(each if each.isalpha() or each.isdecimal() else " " for each in text)
+    return iter(_IDEOGRAPH.sub(r"\g<0> ", letters).split())
+
+
+def _fnv1a(word: str) -> int:
+    hashed = 0x811C9DC5
+    for character in word:
+        hashed = (hashed ^ ord(character.lower()[0])) * 0x01000193 & 0xFFFFFFFF
+    return hashed
 
 
 @dataclass(frozen=True)
@@ -63,6 +103,8 @@ class _Column:
     digits: int = 0
     trim: bool = False
     decimal_comma: bool = False
+    any_script: bool = False
+    code_input: str = ""
 
     def tensors(self, values: pd.Series) -> dict[str, NDArray[Any]]:
         """Returns the inputs of the graph that this column fills."""
@@ -80,7 +122,19 @@ class _Column:
             tensor = np.where(np.isin(tensor, codes), np.nan, tensor)
         else:
             tensor = self._convert(values, self._number, math.nan, np.float64)
+        if self.code_input:
+            return {self.input: tensor, self.code_input: self._convert(values, self._code, 0, np.int64)}
         return {self.input: tensor}
+
+    def _code(self, value: Any) -> int:
+        """Returns the lowest 64 bits of an integer. A float of that size has already lost some."""
+        number = self._number(value)
+        if not math.isfinite(number):
+            return 0
+        if not number.is_integer() or (isinstance(value, float | np.floating) and abs(number) > 2**53):
+            raise self._invalid(value, "an integer with all its digits; in pandas, use the type Int64 or text")
+        whole = int(number) if abs(number) < 2**53 else int(Decimal(str(value)))
+        return (whole + 2**63) % 2**64 - 2**63
 
     def _convert(self, values: pd.Series, convert: Callable[[Any], Any], null: Any, dtype: type) -> NDArray[Any]:
         """Converts each distinct value once. A missing one has the code -1, which selects the last element."""
@@ -173,15 +227,9 @@ class _Column:
 
     def _words(self, value: Any) -> _Entries:
         """Hashes each word with 32-bit FNV-1a, as Quorum's class HashedWords does."""
-        indices = []
-        hashed, in_word = 0x811C9DC5, False
-        for character in ("" if _is_null(value) else self._text(value) or "") + " ":
-            is_letter = character.isalpha() or character.isdecimal()
-            if is_letter:
-                hashed, in_word = (hashed ^ ord(character.lower()[0])) * 0x01000193 & 0xFFFFFFFF, True
-            if in_word and (not is_letter or _IDEOGRAPH.match(character)):
-                indices.append((hashed >> 8) % self.length)
-                hashed, in_word = 0x811C9DC5, False
+        split = _words_in_any_script if self.any_script else _former_words
+        text = "" if _is_null(value) else self._text(value) or ""
+        indices = [(_fnv1a(word) >> 8) % self.length for word in split(text)]
         return indices, [1 / math.sqrt(len(indices)) for _ in indices]
 
     def _padded(self, rows: list[_Entries]) -> dict[str, NDArray[Any]]:
@@ -224,18 +272,21 @@ class Model:
         names = [output.name for output in self._session.get_outputs()]
         if len(data) == 0:
             return pd.DataFrame(columns=names)
+        given = self._given(data)
+        if codes := {column.name: given[column.name].array for column in self._columns if column.code_input}:
+            data = data.assign(**codes)
         calls = [self._run(data.iloc[row : row + _ROWS_PER_CALL]) for row in range(0, len(data), _ROWS_PER_CALL)]
         outputs = {name: np.concatenate([call[place] for call in calls]) for place, name in enumerate(names)}
-        return pd.DataFrame(outputs, index=self._index(data))
+        return pd.DataFrame(outputs, index=given.index)
 
-    def _index(self, data: pd.DataFrame) -> pd.Index:
-        """Returns the index of the caller's rows. MLflow's check of the signature drops it, but its caller has it."""
+    def _given(self, data: pd.DataFrame) -> pd.DataFrame:
+        """Returns the caller's rows. MLflow's check of the signature drops their index and rounds long integers."""
         frame = inspect.currentframe()
         while frame := frame and frame.f_back:
             owner, given = frame.f_locals.get("self"), frame.f_locals.get("data")
             if frame.f_code.co_name == "predict" and getattr(owner, "_model_impl", None) is self:
-                return given.index if isinstance(given, pd.DataFrame) and len(given) == len(data) else data.index
-        return data.index
+                return given if isinstance(given, pd.DataFrame) and len(given) == len(data) else data
+        return data
 
     def _run(self, rows: pd.DataFrame) -> Any:
         feeds = {name: tensor for column in self._columns for name, tensor in column.tensors(rows[column.name]).items()}

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.apache.spark.ml.Transformer;
+import org.apache.spark.ml.linalg.Vectors;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 import org.junit.jupiter.api.BeforeAll;
@@ -47,7 +48,7 @@ final class ObjectivesTest {
     /** The last rows are the test rows, and test.csv holds them again. */
     private static final int TEST_ROWS = 200;
 
-    private static final String HEADER = "x,part,w,years,base,y,share,kind,far,count";
+    private static final String HEADER = "x,part,w,years,base,y,share,kind,far,count,excess";
 
     /** The settings of each case. The label y is between 0 and 1, which suits every loss of numbers. */
     private static final Map<String, String> CASES = new LinkedHashMap<>();
@@ -63,6 +64,8 @@ final class ObjectivesTest {
                 "model.loss = tweedie, model.tweedie-power = 1.2, data { label-column = count, exposure-column = years }");
         CASES.put("positive", "data { label-column = kind, positive-class = no }, selection.threshold = 0.9");
         CASES.put("offset", "model.loss = squared, data { label-column = count, offset-column = base }");
+        CASES.put("floor", "model.loss = quantile, data { label-column = excess, offset-column = base }");
+        CASES.put("floors", "model.loss = quantile, data { label-columns = [excess, base], features = [x, years] }");
         CASES.put("margin", "model.loss = logistic, data { label-column = share, offset-column = base }");
         CASES.put("labels", "model.loss = quantile, model.quantiles = [0.025, 0.975], data.label-columns = [y, far]");
         CASES.put(
@@ -83,7 +86,7 @@ final class ObjectivesTest {
             double years = 0.1 + 4 * random.nextDouble();
             lines.add(String.format(
                     Locale.ROOT,
-                    "%.4f,%s,%d,%.3f,%.3f,%.5f,%.5f,%s,%.4f,%d",
+                    "%.4f,%s,%d,%.3f,%.3f,%.5f,%.5f,%s,%.4f,%d,%.4f",
                     x,
                     row >= ROWS - TEST_ROWS ? "test" : row % 3 == 0 ? "validation" : "train",
                     random.nextInt(y > 0.5 ? 3 : 9),
@@ -93,7 +96,8 @@ final class ObjectivesTest {
                     1 / (1 + Math.exp(2 - years - x)),
                     y > 0.7 ? "yes" : "no",
                     1e9 + x + 0.1 * random.nextGaussian(),
-                    Math.round(3 * years * y)));
+                    Math.round(3 * years * y),
+                    Math.max(0, years - 3 + 2 * y)));
         }
         Files.writeString(directory.resolve("rows.csv"), HEADER + "\n" + String.join("\n", lines));
         Files.writeString(
@@ -155,6 +159,50 @@ final class ObjectivesTest {
         assertTransformGives(rows, columns, run, !evaluation.classes().isEmpty());
         assertServedModelGives(rows, columns, run);
         assertWhatIsSpecial(id, summary.testMeasures(), rows, columns);
+        if (id.equals("floor")) {
+            assertPlainInputsGive(rows, run);
+        }
+    }
+
+    private static double lowest(List<JsonNode> rows, String column) {
+        return rows.stream()
+                .mapToDouble(row -> row.get(column).asDouble())
+                .min()
+                .orElseThrow();
+    }
+
+    /** Checks the median in {@code model.onnx} and in {@code predict}, also for a row without an offset. */
+    private static void assertPlainInputsGive(List<JsonNode> rows, Path run) throws OrtException {
+        OrtEnvironment environment = OrtEnvironment.getEnvironment();
+        SparkSession spark = session();
+        try (OrtSession session =
+                environment.createSession(run.resolve("model.onnx").toString())) {
+            QuorumRegressionModel model = QuorumRegressionModel.load(run.toString());
+            for (JsonNode row :
+                    Stream.concat(rows.stream(), Stream.of(json("{}"))).toList()) {
+                float[] input = {
+                    row.path("x").floatValue(), (float) row.path("base").asDouble(Double.NaN)
+                };
+                double expected = row.path("prediction").asDouble(Double.NaN);
+                var tolerance = within(expected == 0 ? 0 : 1e-4);
+                assertThat(model.predict(Vectors.dense(input[0], input[1]))).isCloseTo(expected, tolerance);
+                try (OnnxTensor tensor = OnnxTensor.createTensor(environment, new float[][] {input});
+                        OrtSession.Result result = session.run(Map.of("input", tensor))) {
+                    assertThat((double) ((float[][]) result.get(0).getValue())[0][1])
+                            .isCloseTo(expected, tolerance);
+                }
+            }
+        } finally {
+            spark.stop();
+        }
+    }
+
+    private static SparkSession session() {
+        return SparkSession.builder()
+                .master("local[1]")
+                .config("spark.ui.enabled", false)
+                .config("spark.driver.host", "127.0.0.1")
+                .getOrCreate();
     }
 
     private static void assertWhatIsSpecial(
@@ -172,6 +220,12 @@ final class ObjectivesTest {
                         .allMatch(row -> row.get("prediction_far_q2_5").asDouble()
                                 <= row.get("prediction_far_q97_5").asDouble());
             }
+            case "floor" ->
+                columns.forEach(name -> assertThat(lowest(rows, name)).as(name).isZero());
+            case "floors" -> {
+                assertThat(lowest(rows, "prediction_excess_q10")).isZero();
+                assertThat(lowest(rows, "prediction_base_q90")).isNegative();
+            }
             case "exposure", "margin" ->
                 assertThat(metrics.get("r2")).as("x alone explains half").isGreaterThan(0.8);
             case "threshold" ->
@@ -187,11 +241,7 @@ final class ObjectivesTest {
     }
 
     private static void assertTransformGives(List<JsonNode> rows, List<String> columns, Path run, boolean ofClasses) {
-        SparkSession session = SparkSession.builder()
-                .master("local[1]")
-                .config("spark.ui.enabled", false)
-                .config("spark.driver.host", "127.0.0.1")
-                .getOrCreate();
+        SparkSession session = session();
         try {
             Transformer model = ofClasses
                     ? QuorumClassificationModel.load(run.toString())
@@ -199,7 +249,7 @@ final class ObjectivesTest {
             List<Row> transformed = model.transform(session.read()
                             .option("header", true)
                             .schema(
-                                    "x double, part string, w int, years double, base double, y double, share double, kind string, far double, count int")
+                                    "x double, part string, w int, years double, base double, y double, share double, kind string, far double, count int, excess double")
                             .csv(directory.resolve("test.csv").toString()))
                     .collectAsList();
             assertThat(transformed)
@@ -238,7 +288,7 @@ final class ObjectivesTest {
                         } else {
                             assertThat(Array.getDouble(served, row))
                                     .as(name)
-                                    .isCloseTo(scored.asDouble(), within(1e-4));
+                                    .isCloseTo(scored.asDouble(), within(scored.asDouble() == 0 ? 0 : 1e-4));
                         }
                     }
                 }
@@ -267,7 +317,7 @@ final class ObjectivesTest {
     @Test
     void aClassWithoutTrainingRowsDoesNotOutweighTheOthers() throws IOException {
         List<String> lines = new ArrayList<>(Files.readAllLines(directory.resolve("rows.csv")));
-        lines.add("0,validation,1,1,1,0,0,new,0,0");
+        lines.add("0,validation,1,1,1,0,0,new,0,0,0");
         Path more = Files.write(directory.resolve("new.csv"), lines);
 
         train("new", "epochs = 2, data { label-column = kind, class-weights = balanced, path = \"" + more + "\" }");
@@ -297,8 +347,8 @@ final class ObjectivesTest {
     @Test
     void rowsOfWeightZeroChangeNothing() throws IOException {
         List<String> lines = new ArrayList<>(Files.readAllLines(directory.resolve("rows.csv")));
-        lines.add("1e6,train,0,1,1,-9999,0,other,0,0");
-        lines.add("-1e6,validation,0,1,1,-9999,0,other,0,0");
+        lines.add("1e6,train,0,1,1,-9999,0,other,0,0,0");
+        lines.add("-1e6,validation,0,1,1,-9999,0,other,0,0,0");
         Path more = Files.write(directory.resolve("more.csv"), lines);
 
         train("without", settings("gamma"));
@@ -365,5 +415,23 @@ final class ObjectivesTest {
         assertThat(String.join("\n", trained.out()))
                 .contains("(best validation accuracy)")
                 .doesNotContain("lowest validation loss");
+    }
+
+    @Test
+    void onlyTheTrainingRowsOfANewRunDecideOnTheFloor() throws IOException {
+        assertThat(hasFloor("former", "test", "behaviour = 2")).isFalse();
+        assertThat(hasFloor("cold", "validation", "")).isTrue();
+        assertThat(hasFloor("warm", "train", "start.from = \"" + directory.resolve("cold") + "\""))
+                .isFalse();
+    }
+
+    private static boolean hasFloor(String id, String partWithNegative, String settings) throws IOException {
+        List<String> lines = new ArrayList<>(Files.readAllLines(directory.resolve("rows.csv")));
+        lines.add("0," + partWithNegative + ",1,1,1,-1,0,no,0,0,0");
+        Path rows = Files.write(directory.resolve(id + ".csv"), lines);
+        InProcess trained = train(id, settings("huber") + ", epochs = 2, data.path = \"" + rows + "\"\n" + settings);
+        assertThat(trained.exitCode()).as("%s", trained).isZero();
+        String saved = Files.readString(directory.resolve(id).resolve(Preprocessing.FILE));
+        return Preprocessing.fromJson(saved, id).task().labels().get(0).nonNegative();
     }
 }

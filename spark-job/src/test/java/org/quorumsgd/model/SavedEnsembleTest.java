@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.quorumsgd.cli.InProcess;
 import org.quorumsgd.cli.RunFiles;
 import org.quorumsgd.features.Column;
+import org.quorumsgd.features.RecordLayout;
 import org.quorumsgd.task.Regression;
 
 /** An ensemble of the table preset, which is only a description, from training to its files and back. */
@@ -41,17 +43,18 @@ public final class SavedEnsembleTest {
 
     @BeforeAll
     static void trainTheEarlierModel() throws IOException {
-        train("first", List.of("Graz", "Oslo", "Riga"), 0, "");
+        train("first", List.of("Graz", "Oslo", "Riga"), 0, 1, "");
     }
 
-    private static void train(String id, List<String> cities, int shift, String settings) throws IOException {
+    private static void train(String id, List<String> cities, int shift, int shopStep, String settings)
+            throws IOException {
         List<String> lines = new ArrayList<>(List.of("city,shop,amount,day,price"));
         for (int i = 0; i < 3000; i++) {
             int amount = i * 37 % 101 + shift;
             lines.add("%s,s%d,%s,%s,%d"
                     .formatted(
                             cities.get(i % 3),
-                            i / 10 + shift,
+                            i / 10 / shopStep * shopStep + shift,
                             i % 13 == 0 ? "" : amount,
                             LocalDate.ofEpochDay(19_358 + i % 365),
                             amount + 40 * (i % 3)));
@@ -87,7 +90,11 @@ public final class SavedEnsembleTest {
 
     private static double[] predictions(SavedRun run) throws IOException {
         TrainedModel model = run.model();
+        RecordLayout layout = Objects.requireNonNull(run.preparation()).layout();
         return Stream.of(records(run))
+                .map(given -> layout.record(IntStream.range(0, given.length)
+                        .mapToDouble(j -> given[j])
+                        .toArray()))
                 .mapToDouble(record -> ((Regression) model.task()).predict(model.outputs(record))[0])
                 .toArray();
     }
@@ -113,16 +120,19 @@ public final class SavedEnsembleTest {
         }
     }
 
+    /** There are too few shops for an id, whose statistics would follow the new labels at once. */
     @Test
     void aWarmStartWithOtherCategoriesBeginsWithTheSamePredictions() throws IOException {
+        train("earlier", List.of("Graz", "Oslo", "Riga"), 0, 7, "");
         train(
                 "second",
                 List.of("Bern", "Graz", "Oslo"),
                 40,
-                "learning-rate.initial = 1e-30, start.from = \"" + directory.resolve("first") + "\"");
+                7,
+                "learning-rate.initial = 1e-30, start.from = \"" + directory.resolve("earlier") + "\"");
 
         SavedRun second = open(directory.resolve("second"));
-        SavedRun first = open(directory.resolve("first"));
+        SavedRun first = open(directory.resolve("earlier"));
         assertThat(second.model().network().dimension())
                 .isGreaterThan(first.model().network().dimension());
         assertThat(predictions(second)).containsExactly(predictions(first), within(1e-3));

@@ -22,7 +22,7 @@ import org.quorumsgd.features.Transform;
 /** What the table preset makes of each kind of column. */
 final class ColumnFitterTest {
     private static final String EVERY_KIND = """
-            SELECT id % 2 y, sin(id) x, 7 constant, timestamp_seconds(1700000000 + 7001 * id) moment,
+            SELECT id % 2 y, sin(id) x, 7 constant, timestamp_seconds(1700000000 + 9001 * id) moment,
               if(id % 10 = 0, concat('only', id), concat('c', id % 3)) near_id, concat('zip', id % 1200) zip,
               concat('a review of item ', id, ' by user ', id % 7) review, hashed(id) hashed
             FROM range(6000)""";
@@ -45,14 +45,14 @@ final class ColumnFitterTest {
         session.stop();
     }
 
-    private static Preprocessing fit(Dataset<Row> rows) {
+    private static Preprocessing fit(Dataset<Row> rows, String... keys) {
         rows.createOrReplaceTempView("rows");
         return TableData.open(
                         session,
                         ConfigurationLoader.fromText(
                                 "model.preset = table, data { table = rows, label-column = y, test-fraction = 0, validation-fraction = 0 }",
                                 "test",
-                                List.of()))
+                                List.of(keys)))
                 .preprocessing();
     }
 
@@ -72,7 +72,11 @@ final class ColumnFitterTest {
                 .containsExactly(CalendarPart.values());
         assertThat(named(columns, "near_id").categories()).containsExactly("c0", "c1", "c2");
         assertThat(named(columns, "near_id").pooledShare()).isEqualTo(0.1);
-        assertThat(named(columns, "zip").transform()).isEqualTo(new Transform.Lookup(1200, false, false, true));
+        assertThat(named(columns, "zip").transform()).isEqualTo(new Transform.Lookup(0, true, false, false));
+        assertThat(named(columns, "zip").categories()).hasSize(1200);
+        assertThat(named(fit(session.sql(EVERY_KIND), "behaviour=2").columns(), "zip")
+                        .transform())
+                .isEqualTo(new Transform.Lookup(1200, false, false, true));
         assertThat(named(columns, "review").kind()).isEqualTo(Column.Kind.TEXT);
         assertThat(named(columns, "hashed").transform()).isEqualTo(new Transform.Entries(1 << 18, 4));
     }

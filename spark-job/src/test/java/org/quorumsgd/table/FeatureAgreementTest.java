@@ -159,7 +159,7 @@ final class FeatureAgreementTest {
     }
 
     private static List<String> inScoring(Preprocessing saved, Dataset<Row> rows) {
-        FeatureCoder coder = new FeatureCoder(saved);
+        FeatureCoder coder = new FeatureCoder(saved, rows.schema());
         return rows.select(coder.select(rows.schema()).toArray(org.apache.spark.sql.Column[]::new))
                 .queryExecution()
                 .toRdd()

@@ -16,7 +16,7 @@ public final class RowNumbers {
 
     /** Returns the record of each row as an {@code array<float>}. */
     public static Column of(StructType schema, Preprocessing preprocessing) {
-        FeatureCoder coder = new FeatureCoder(preprocessing);
+        FeatureCoder coder = new FeatureCoder(preprocessing, schema);
         UDF1<Row, float[]> record = row -> coder.record(
                 (InternalRow) CatalystTypeConverters.createToCatalystConverter(row.schema())
                         .apply(row),

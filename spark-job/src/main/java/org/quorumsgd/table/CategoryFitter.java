@@ -1,0 +1,156 @@
+package org.quorumsgd.table;
+
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.quorumsgd.features.BinnedNumber;
+import org.quorumsgd.features.CalendarPart;
+import org.quorumsgd.features.Column;
+import org.quorumsgd.features.LabelStatistics;
+import org.quorumsgd.features.Transform;
+import org.quorumsgd.run.Part;
+
+/**
+ * Chooses how a categorical column is learnt. A network memorises the labels of a category with few rows if that has weights of its own. In a
+ * column with many such rows, an <em>id</em>, only frequent values therefore get weights, and all get {@link LabelStatistics}.
+ */
+record CategoryFitter(SelectedColumns selected, StatisticsPass.Result statistics, EarlierColumns earlier) {
+    /** A column with more categories gets a narrow embedding in place of rows of the first layer. */
+    private static final int MOST_LOOKUPS = 1024;
+
+    /** A column with no more repeated values is never an id. */
+    private static final int FEW_VALUES = 50;
+
+    /** A column is an id if a tenth of its rows have values with fewer rows. */
+    private static final int FEW_ROWS = 30;
+
+    /** A value of an id needs so many rows for weights of its own. */
+    private static final int MANY_ROWS = 200;
+
+    private static final int MOST_IDS = 1 << 20;
+
+    record Fitted(Column column, boolean isId) {}
+
+    /** Returns the number of training rows whose text is too rare to be a category. */
+    long rareRows(int feature) {
+        return statistics.scan().column(feature).present()
+                - rowsFrom(
+                        statistics.vocabularies().counts(new Slot(feature, 0)),
+                        Vocabularies.fewestRows(statistics.scan()));
+    }
+
+    private static long rowsFrom(SortedMap<String, Long> counts, long fewest) {
+        return counts.values().stream()
+                .mapToLong(Long::longValue)
+                .filter(rows -> rows >= fewest)
+                .sum();
+    }
+
+    Fitted fit(String name, Slot slot) {
+        SortedMap<String, Long> counts = counts(slot);
+        long rows = statistics.scan().count(Part.TRAINING);
+        long present = statistics.scan().column(slot.feature()).present(slot.element());
+        long rare = Vocabularies.fewestRows(statistics.scan());
+        Optional<Column> before = earlier.named(name).filter(column -> column.transform() instanceof Transform.Lookup);
+        Transform.Lookup was = before.map(column -> (Transform.Lookup) column.transform())
+                .orElse(new Transform.Lookup(0, false, false, false));
+        List<String> known = before.map(Column::categories).orElse(List.of());
+        boolean isStated = selected.features().get(slot.feature()).stated().of(slot.element()) == StatedKinds.Kind.ID;
+        boolean wasId = earlier.named(statisticsName(List.of(name))).isPresent();
+        boolean isId = selected.derives() && (isStated || (before.isPresent() ? wasId : isId(slot, counts, present)));
+        long fewest = isId ? MANY_ROWS : rare;
+        Set<String> categories = new LinkedHashSet<>(known.subList(0, was.size()));
+        counts.forEach((category, count) -> {
+            if (count >= fewest) {
+                categories.add(category);
+            }
+        });
+        Transform lookup = new Transform.Lookup(
+                categories.size(),
+                was.pooled() || present > rowsFrom(counts, fewest),
+                was.gaps() || present < rows,
+                before.isPresent() ? was.embedded() : categories.size() > MOST_LOOKUPS);
+        if (isId) {
+            Stream.concat(
+                            counts.entrySet().stream()
+                                    .sorted(Map.Entry.<String, Long>comparingByValue()
+                                            .reversed())
+                                    .map(Map.Entry::getKey),
+                            known.stream())
+                    .distinct()
+                    .limit(MOST_IDS)
+                    .forEach(categories::add);
+        }
+        double pooled = (double) (present - rowsFrom(counts, rare)) / rows;
+        return new Fitted(
+                new Column(
+                        name,
+                        Column.Kind.CATEGORY,
+                        1,
+                        List.copyOf(categories),
+                        pooled,
+                        new float[0],
+                        new float[0],
+                        lookup),
+                isId);
+    }
+
+    /** The code of an earlier model that these rows do not show to be one has only been counted in the sample. */
+    private SortedMap<String, Long> counts(Slot slot) {
+        SelectedColumns.Feature feature = selected.features().get(slot.feature());
+        Vocabularies all = statistics.vocabularies();
+        return feature.kind() == SelectedColumns.Kind.TEXT || all.codes().containsKey(slot)
+                ? all.counts(slot)
+                : all.counts(
+                        slot,
+                        statistics
+                                .detection()
+                                .sample()
+                                .keys(slot, feature.storage().isIntegral()));
+    }
+
+    /** A column that seems to say nothing about the label needs more rows to earn weights. */
+    private boolean isId(Slot slot, SortedMap<String, Long> counts, long present) {
+        long repeated = counts.values().stream().filter(rows -> rows > 1).count();
+        if (!coversAllClasses() || repeated <= FEW_VALUES) {
+            return false;
+        }
+        boolean matters = selected.features()
+                        .get(slot.feature())
+                        .stated()
+                        .of(slot.element())
+                        .isCategorical()
+                || statistics.detection().mayMatter(slot);
+        return rowsFrom(counts, matters ? FEW_ROWS : MANY_ROWS) < 0.9 * present;
+    }
+
+    /** Returns whether statistics can stand in for weights. */
+    boolean coversAllClasses() {
+        return statistics.scan().labels().size() <= LabelTargets.MOST;
+    }
+
+    private static String statisticsName(List<String> sources) {
+        return String.join(" and ", sources) + " (statistics)";
+    }
+
+    /** Returns the statistics of some of all columns. Their values are computed later, by {@link TargetEncoding}, so their scaling is fixed. */
+    LabelStatistics statistics(List<Column> all, List<Integer> sources) {
+        List<Column> columns = sources.stream().map(all::get).toList();
+        List<BinnedNumber> numbers = IntStream.rangeClosed(
+                        0, statistics.targets().count())
+                .mapToObj(j -> new BinnedNumber(
+                        j, CalendarPart.NONE, j == 0 ? 2 : 0, j == 0 ? 2 : 1, new float[0], 0, new float[0], false))
+                .toList();
+        Column column = Column.of(
+                statisticsName(columns.stream().map(Column::name).toList()),
+                Column.Kind.NUMBERS,
+                numbers.size(),
+                new Transform.Bins(numbers));
+        return earlier.inherited(new LabelStatistics(column, sources, new long[0], new float[0]), columns);
+    }
+}

@@ -1,0 +1,164 @@
+package org.quorumsgd.table;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.IntFunction;
+import java.util.stream.DoubleStream;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.quorumsgd.features.BinFitter;
+import org.quorumsgd.features.BinnedNumber;
+import org.quorumsgd.features.CalendarPart;
+import org.quorumsgd.features.Column;
+import org.quorumsgd.features.Derived;
+import org.quorumsgd.features.ShiftedNumber;
+import org.quorumsgd.features.Transform;
+
+/** Chooses the scaling and the bins of numbers and dates. Those that an earlier model has are kept, so that its weights keep their meaning. */
+record NumberFitter(SelectedColumns selected, TableScan scan, SampleColumns sample, EarlierColumns earlier) {
+    static final int BINS = 16;
+
+    /** Two for each week, so that a holiday stands out. */
+    private static final int BINS_OF_A_YEAR = 104;
+
+    /** Longer arrays are taken for embeddings or pixels, which are scaled but not binned. */
+    static final int LONGEST_BINNED = 256;
+
+    /** A number is shifted if floats would divide its interquartile range into fewer steps. */
+    private static final int FEWEST_STEPS = 4096;
+
+    /** Fits a column, and adds its {@link ShiftedNumber}s to a list. */
+    Column column(int feature, List<Derived> derived) {
+        SelectedColumns.Feature of = selected.features().get(feature);
+        Column column = of.numeric(scan.column(feature), new Transform.Bins(List.of()));
+        List<BinnedNumber> known = earlier.bins(column).stream()
+                .filter(number -> !of.stated().of(number.index()).isCategorical())
+                .toList();
+        List<BinnedNumber> binned = new ArrayList<>();
+        for (int j = 0; j < column.numbers(); j++) {
+            if (of.stated().of(j).isCategorical()) {
+                continue;
+            }
+            Slot slot = new Slot(feature, j);
+            boolean isDate = of.isDate() && of.stated().of(j) != StatedKinds.Kind.NUMBER;
+            boolean isKnown = known.stream()
+                    .anyMatch(number -> number.index() == slot.element() && number.part() == CalendarPart.NONE);
+            Optional<ShiftedNumber> shifted = selected.derives()
+                            && !isKnown
+                            && !of.name().equals(selected.roles().offset())
+                    ? shifted(column, slot, isDate)
+                    : Optional.empty();
+            shifted.ifPresent(derived::add);
+            float[] values = varying(sample.floats(slot, 0), column.minimum()[j], column.maximum()[j]);
+            for (CalendarPart part : isDate ? parts(slot) : List.of(CalendarPart.NONE)) {
+                if (part != CalendarPart.NONE || shifted.isEmpty()) {
+                    fit(column, j, part, values, isDate).ifPresent(binned::add);
+                }
+            }
+        }
+        return column.with(continued(column, known, binned, element -> sample.floats(new Slot(feature, element), 0)));
+    }
+
+    private Optional<BinnedNumber> fit(Column column, int index, CalendarPart part, float[] values, boolean isDate) {
+        return BinFitter.fit(
+                        index,
+                        part,
+                        values,
+                        column.numbers() > LONGEST_BINNED
+                                ? 0
+                                : part == CalendarPart.DAY_OF_YEAR ? BINS_OF_A_YEAR : BINS)
+                .map(number -> {
+                    if (!isDate || !selected.derives()) {
+                        return number;
+                    }
+                    var range = IntStream.range(0, values.length)
+                            .mapToDouble(row -> part.of(values[row]))
+                            .filter(Double::isFinite)
+                            .summaryStatistics();
+                    return number.boundedTo((float) range.getMin(), (float) range.getMax());
+                });
+    }
+
+    /** A few stray dates do not lengthen the period that a table covers. */
+    private List<CalendarPart> parts(Slot slot) {
+        double[] days = sorted(slot);
+        int strays = days.length / 100;
+        double period = days.length == 0 ? 0 : days[days.length - 1 - strays] - days[strays];
+        return Stream.of(CalendarPart.values())
+                .filter(part -> selected.derives() ? part.recursWithin(period) : part != CalendarPart.DAY_OF_YEAR)
+                .toList();
+    }
+
+    private double[] sorted(Slot slot) {
+        return DoubleStream.of(sample.of(slot))
+                .filter(Double::isFinite)
+                .sorted()
+                .toArray();
+    }
+
+    private Optional<ShiftedNumber> shifted(Column source, Slot slot, boolean isDate) {
+        Column column = Column.of(
+                source.nameOf(slot.element()) + " (shifted)", Column.Kind.NUMBER, 1, new Transform.Bins(List.of()));
+        return earlier.derived(column.name(), ShiftedNumber.class)
+                .map(ShiftedNumber::origin)
+                .or(() -> origin(slot))
+                .map(origin -> {
+                    float[] values = sample.floats(slot, origin);
+                    List<BinnedNumber> fitted = fit(source, 0, CalendarPart.NONE, values, isDate).stream()
+                            .toList();
+                    return new ShiftedNumber(
+                            column.with(continued(source, earlier.bins(column), fitted, element -> values)),
+                            slot.feature(),
+                            slot.element(),
+                            origin);
+                });
+    }
+
+    /** Returns the median if floats are too coarse around it. Differences in the last bits of a double are rounding errors. */
+    private Optional<Double> origin(Slot slot) {
+        if (DoubleStream.of(sample.of(slot)).noneMatch(x -> Double.isFinite(x) && x != (float) x)) {
+            return Optional.empty();
+        }
+        double[] sorted = sorted(slot);
+        int last = sorted.length - 1;
+        double median = sorted[last / 2];
+        double quartiles = sorted[last - last / 4] - sorted[last / 4];
+        double noise = Math.min(0.5, 1024 * Math.ulp(median));
+        double spread = quartiles > noise ? quartiles : sorted[last] - sorted[0];
+        return spread > noise && spread < FEWEST_STEPS * (double) Math.ulp((float) median)
+                ? Optional.of(median)
+                : Optional.empty();
+    }
+
+    /** Adds the smallest and the largest value to a sample that has missed all rare values of a number, such as a flag. */
+    private static float[] varying(float[] sample, float minimum, float maximum) {
+        boolean constant =
+                IntStream.range(0, sample.length).allMatch(row -> Float.compare(sample[row], sample[0]) == 0);
+        if (!constant || minimum > maximum) {
+            return sample;
+        }
+        float[] values = Arrays.copyOf(sample, sample.length + 2);
+        values[sample.length] = minimum;
+        values[sample.length + 1] = maximum;
+        return values;
+    }
+
+    /** Numbers that were constant before come last, so that the earlier features keep their places. */
+    private Transform continued(
+            Column column, List<BinnedNumber> known, List<BinnedNumber> fitted, IntFunction<float[]> values) {
+        List<BinnedNumber> all = new ArrayList<>(known);
+        if (selected.derives() && column.numbers() <= LONGEST_BINNED) {
+            all.replaceAll(was -> fitted.stream()
+                    .filter(was::hasSourceOf)
+                    .findFirst()
+                    .map(is -> BinFitter.extended(was, is, values.apply(was.index())))
+                    .orElse(was));
+        }
+        fitted.stream()
+                .filter(number -> known.stream().noneMatch(number::hasSourceOf))
+                .forEach(all::add);
+        return new Transform.Bins(all);
+    }
+}

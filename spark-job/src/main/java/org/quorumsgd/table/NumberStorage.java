@@ -1,0 +1,61 @@
+package org.quorumsgd.table;
+
+import org.apache.spark.sql.catalyst.expressions.SpecializedGetters;
+import org.apache.spark.sql.types.DataType;
+import org.apache.spark.sql.types.DecimalType;
+import org.apache.spark.sql.types.IntegralType;
+import org.quorumsgd.features.Code;
+
+/** The type in which a column's numbers are selected from a table. */
+public enum NumberStorage {
+    FLOAT("float"),
+    DOUBLE("double"),
+    LONG("long"),
+    /** For unsigned 64-bit integers, and for the integers of databases. */
+    DECIMAL("decimal(38,0)");
+
+    final String sql;
+
+    NumberStorage(String sql) {
+        this.sql = sql;
+    }
+
+    /** Returns the storage that keeps the digits of a type. */
+    static NumberStorage exact(DataType type) {
+        if (type instanceof DecimalType decimal && decimal.scale() == 0) {
+            return decimal.precision() <= 18 ? LONG : DECIMAL;
+        }
+        return type instanceof IntegralType ? LONG : DOUBLE;
+    }
+
+    /** Returns the storage that holds the values of both. */
+    NumberStorage widened(NumberStorage other) {
+        return this == other ? this : isIntegral() && other.isIntegral() ? DECIMAL : DOUBLE;
+    }
+
+    boolean isIntegral() {
+        return this == LONG || this == DECIMAL;
+    }
+
+    /** Returns a value of a row or an array, or NaN if it is null. */
+    double number(SpecializedGetters values, int place) {
+        if (values.isNullAt(place)) {
+            return Double.NaN;
+        }
+        return switch (this) {
+            case FLOAT -> values.getFloat(place);
+            case DOUBLE -> values.getDouble(place);
+            case LONG -> (double) values.getLong(place);
+            case DECIMAL -> values.getDecimal(place, 38, 0).toDouble();
+        };
+    }
+
+    /** Returns the {@link Code#key} of a finite value. Of a larger integer it has the lowest 64 bits. */
+    long key(SpecializedGetters values, int place) {
+        return switch (this) {
+            case FLOAT, DOUBLE -> Code.key(number(values, place));
+            case LONG -> values.getLong(place);
+            case DECIMAL -> values.getDecimal(place, 38, 0).toJavaBigDecimal().longValue();
+        };
+    }
+}

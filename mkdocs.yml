@@ -26,6 +26,7 @@ nav:
       - Reports, the Spark UI and exports: docs/report.md
   - Predict:
       - Scoring: docs/scoring.md
+      - Explanations and constraints: docs/explaining.md
       - The trained model: docs/trained-model.md
   - Operate:
       - Clusters: docs/clusters.md

@@ -43,6 +43,7 @@ public final class CheckApi {
     private static final Pattern API = Pattern.compile("org\\.nd4j\\.nativeblas\\.Nd4jCpu.*|org\\.quorumsgd\\.("
             + "(agent|asynchronous|compress|config|contender|coupling|decentralized|ensemble|measure|optimise|problem|quorum|random"
             + "|run|schedule|simulate|theory|vector|event|ml)\\..+|(cli\\.Quorum|engine\\.QuorumKryoRegistrator|ui\\.Quorum(History)?Plugin"
+            + "|predict\\.(TableModel|Prediction|Contributions)"
             + "|dl4j\\.(Dl4jAcceleration|NativeReport)|dl4j\\.spark\\.QuorumTrainingMaster)(\\$.+)?)");
 
     private static final Map<String, Integer> FLAGS = new TreeMap<>(Map.of(

@@ -43,6 +43,10 @@ _COLUMNS = """
         Boolean column that is true for the validation rows. Without it, validation_fraction of the rows is held out.
     initial_model : model, optional
         Warm start: a fitted model to continue from. start_from takes the path of a saved one.
+    pred_contrib_col : str, optional
+        Makes transform add a vector of each column's contribution (its SHAP value), followed by the base value.
+    pred_contrib_top : int, optional
+        Limits that column to the strongest so many contributions of each row, with their names.
     progress : bool, optional
         Whether fit shows a progress bar. By default it does in a terminal and in a notebook.
 """
@@ -211,6 +215,8 @@ class QuorumClassifier(_Estimator[QuorumClassificationModel], ClassifierStage):
         validation_indicator_col: str | None = None,
         initial_model: QuorumClassificationModel | None = None,
         progress: bool | None = None,
+        pred_contrib_col: str | None = None,
+        pred_contrib_top: int | None = None,
         probability_col: str = "probability",
         raw_prediction_col: str = "rawPrediction",
         thresholds: list[float] | None = None,
@@ -256,6 +262,8 @@ class QuorumRegressor(_Estimator[QuorumRegressionModel]):
         validation_indicator_col: str | None = None,
         initial_model: QuorumRegressionModel | None = None,
         progress: bool | None = None,
+        pred_contrib_col: str | None = None,
+        pred_contrib_top: int | None = None,
         offset_col: str | None = None,
         exposure_col: str | None = None,
         label_cols: list[str] | None = None,

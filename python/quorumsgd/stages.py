@@ -19,7 +19,7 @@ from pyspark.sql import SparkSession
 
 from quorumsgd import jars
 from quorumsgd.errors import one_line
-from quorumsgd.params import KeywordParams
+from quorumsgd.params import KeywordParams, declare
 
 JAVA_PACKAGE = "org.quorumsgd.ml"
 
@@ -45,6 +45,13 @@ class Stage(
 
     pyspark derives the name of the Java class from `__module__`, so the public classes name the Java package there.
     """
+
+    predContribCol = declare("predContribCol", "Column for each feature's contribution (its SHAP value).", str)
+    predContribTop = declare("predContribTop", "How many of the strongest contributions each row gets.", int)
+
+    def setPredContribCol(self: S, value: str) -> S:
+        """Sets the name of the column of contributions, which transform then adds."""
+        return self.setParams(predContribCol=value)
 
     def setFeaturesCol(self: S, value: str | list[str]) -> S:
         """Sets the feature column; an estimator also takes a list of columns."""

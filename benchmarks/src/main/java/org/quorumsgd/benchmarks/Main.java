@@ -42,6 +42,10 @@ public final class Main {
         TimeValue second = TimeValue.seconds(1);
         return new OptionsBuilder()
                 .parent(given)
+                .exclude(
+                        given.getParameter("run").hasValue()
+                                ? "^$"
+                                : OneRow.class.getSimpleName()) // it needs a trained model
                 .forks(given.getForkCount().orElse(1))
                 .warmupIterations(given.getWarmupIterations().orElse(3))
                 .warmupTime(given.getWarmupTime().orElse(second))

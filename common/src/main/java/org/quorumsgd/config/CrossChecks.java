@@ -188,11 +188,14 @@ final class CrossChecks {
 
     private static void theTablePresetAndJavaGoTogether(Inspection look) {
         boolean table = look.is(Keys.MODEL_PRESET, ModelPreset.TABLE);
-        look.refuse(
-                !look.value(Keys.DATA_COLUMN_KINDS).isEmpty()
-                        && !(table && Behaviour.of(look.value(Keys.BEHAVIOUR)).isAtLeast(Behaviour.V3)),
-                Keys.DATA_COLUMN_KINDS,
-                "none without model.preset = table, or with a behaviour below 3");
+        for (Key<List<String>> key : List.of(Keys.DATA_COLUMN_KINDS, Keys.DATA_MONOTONE_CONSTRAINTS)) {
+            look.refuse(
+                    !look.value(key).isEmpty()
+                            && !(table
+                                    && Behaviour.of(look.value(Keys.BEHAVIOUR)).isAtLeast(Behaviour.V3)),
+                    key,
+                    "none without model.preset = table, or with a behaviour below 3");
+        }
         look.refuse(
                 table && !look.is(Keys.DATA_FORMAT, DataFormat.TABLE),
                 Keys.DATA_FORMAT,

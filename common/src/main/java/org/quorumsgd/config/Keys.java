@@ -488,6 +488,13 @@ public final class Keys {
             .text(
                     "How the table preset treats columns, such as [\"zip=category\", \"features[3]=id\"]; the kinds of all others are detected; table only.")
             .onlyWith(DATA_FORMAT, DataFormat.TABLE);
+    public static final Key<List<String>> DATA_MONOTONE_CONSTRAINTS = key(
+                    "data.monotone-constraints",
+                    listOf(text("COLUMN=1, COLUMN=-1 or COLUMN=0", text -> text.matches("(?s).+=\\s*([-+]?1|0)\\s*"))),
+                    List.of())
+            .text(
+                    "Columns in which the table preset's prediction never falls (1) or never rises (-1), such as [\"income=1\"]; table only.")
+            .onlyWith(DATA_FORMAT, DataFormat.TABLE);
     public static final Key<Optional<String>> DATA_WEIGHT_COLUMN = optionalKey("data.weight-column", column())
             .text(
                     "Column of example weights for training, validation and all metrics. Rows of weight 0 are left out; table only.")

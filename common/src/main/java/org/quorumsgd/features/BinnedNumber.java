@@ -67,6 +67,17 @@ public record BinnedNumber(
         return bins() + points.length + (gaps ? 1 : 0);
     }
 
+    /** Returns the dense feature of a finite x. */
+    public float dense(float x) {
+        return Transform.softClip(
+                (double) (bounded ? Math.max(edges[0], Math.min(edges[bins()], x)) : x) - median, scale);
+    }
+
+    /** Returns the same number with only features that never fall as it rises. */
+    public BinnedNumber withoutPoints() {
+        return new BinnedNumber(index, part, median, scale, edges, origin, new float[0], gaps, bounded);
+    }
+
     /** Writes the features of x, whose sparse ones begin at {@code first} among those of the column. */
     void write(float x, int first, FeatureWriter to) {
         if (!Float.isFinite(x)) {
@@ -77,8 +88,7 @@ public record BinnedNumber(
             return;
         }
         int bins = bins();
-        to.dense(Transform.softClip(
-                (double) (bounded ? Math.max(edges[0], Math.min(edges[bins], x)) : x) - median, scale));
+        to.dense(dense(x));
         if (bins > 0) {
             writeBins(x < edges[0] ? edges[0] : x > edges[bins] ? edges[bins] : x, first, to);
         }

@@ -22,7 +22,11 @@ public final class ColumnTreatments {
             treatments.put(columns.get(i).name(), of(preprocessing, columns.get(i), i));
         }
         for (int i = 0; i < preprocessing.derived().size(); i++) {
-            if (preprocessing.derived().get(i) instanceof Code code) {
+            if (preprocessing.derived().get(i) instanceof ShiftedNumber number && number.direction() != 0) {
+                treatments.put(
+                        columns.get(number.source()).nameOf(number.element()),
+                        number.direction() > 0 ? "monotone increasing" : "monotone decreasing");
+            } else if (preprocessing.derived().get(i) instanceof Code code) {
                 treatments.put(
                         columns.get(code.source()).nameOf(code.element()),
                         (isAlsoNumber(preprocessing, code) ? "number and " : "")

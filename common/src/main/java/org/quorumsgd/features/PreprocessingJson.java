@@ -80,7 +80,10 @@ final class PreprocessingJson {
         write(derived.column(), node);
         node.putPOJO("sources", derived.sources());
         if (derived instanceof ShiftedNumber shifted) {
-            node.put("as", "shifted").put("element", shifted.element()).put("origin", shifted.origin());
+            node.put("as", "shifted")
+                    .put("element", shifted.element())
+                    .put("origin", shifted.origin())
+                    .put("direction", shifted.direction());
         } else if (derived instanceof Code code) {
             node.put("as", "code").put("element", code.element());
         } else if (derived instanceof LabelStatistics statistics) {
@@ -97,7 +100,8 @@ final class PreprocessingJson {
                         column(node),
                         sources.get(0),
                         element,
-                        node.required("origin").asDouble());
+                        node.required("origin").asDouble(),
+                        node.path("direction").asInt());
             case "code" -> Code.of(column(node), sources.get(0), element);
             case "statistics" ->
                 new LabelStatistics(

@@ -85,6 +85,17 @@ public final class RecordLayout {
         }
     }
 
+    /** Returns a training row's record with the label statistics that it would get as a new row. */
+    public float[] asNew(float[] training) {
+        float[] record = training.clone();
+        for (int i = 0; i < derived.size(); i++) {
+            if (derived.get(i) instanceof LabelStatistics statistics) {
+                statistics.write(statistics.key(this, record, 0), record, begins[given + i]);
+            }
+        }
+        return record;
+    }
+
     /** Returns the record of a row that consists of numbers, which are given one column after another. */
     public float[] record(double[] values) {
         float[] record = new float[numbers];
@@ -148,7 +159,8 @@ public final class RecordLayout {
         return mixed;
     }
 
-    private int length(int column, float[] record, int begin) {
+    /** Returns the number of values of a column that begins at this place in a record. */
+    public int length(int column, float[] record, int begin) {
         return begins[column] >= 0 ? columns.get(column).numbers() : 1 + 2 * (int) record[begin];
     }
 
@@ -176,7 +188,8 @@ public final class RecordLayout {
         return firstLookups[column];
     }
 
-    byte[] links() {
+    /** Returns the {@link SparseRows#chain links} of the shared lookups. The caller must not write to them. */
+    public byte[] links() {
         return links;
     }
 

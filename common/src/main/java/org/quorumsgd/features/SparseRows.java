@@ -13,9 +13,9 @@ public final class SparseRows {
     private static final byte[] NO_CHAINS = new byte[0];
 
     private byte[] links = NO_CHAINS;
-    private int[] begins = new int[129];
-    private int[] indices = new int[256];
-    private float[] values = new float[256];
+    private int[] begins = new int[2];
+    private int[] indices = new int[64];
+    private float[] values = new float[64];
     private int rows;
     private int entries;
 
@@ -73,7 +73,7 @@ public final class SparseRows {
     /** Ends the row that is being filled, which may be empty. */
     public void endRow() {
         if (++rows == begins.length) {
-            begins = Arrays.copyOf(begins, 2 * rows);
+            begins = Arrays.copyOf(begins, 2 * rows + 128);
         }
         begins[rows] = entries;
     }

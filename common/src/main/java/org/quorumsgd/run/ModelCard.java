@@ -6,8 +6,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.InvalidInputException;
@@ -26,6 +28,7 @@ import org.quorumsgd.config.Problems;
  * @param family who reads the file: {@code preset}, {@code deeplearning4j} or {@code torchscript}; absent in version 1
  * @param members how many networks the model has, whose predictions are averaged; absent in version 1, where it is 1
  * @param architecture the description of a preset's network, or of one member, as {@code network.ArchitectureJson} writes it
+ * @param weights each member's relative weight in that average; absent before version 3, where all are equal
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record ModelCard(
@@ -37,9 +40,10 @@ public record ModelCard(
         List<String> classes,
         @JsonProperty @Nullable String family,
         @JsonProperty @Nullable Integer members,
-        @JsonProperty @Nullable JsonNode architecture) {
+        @JsonProperty @Nullable JsonNode architecture,
+        @JsonProperty @Nullable List<Double> weights) {
     /** The format that this version writes. */
-    public static final int VERSION = 2;
+    public static final int VERSION = 3;
 
     /** Of the file in a run's directory. */
     public static final String NAME = "model.json";
@@ -62,9 +66,38 @@ public record ModelCard(
         this(version, file, input, mean, standardDeviation, classes, null, null, null);
     }
 
+    /** Makes a card with the components of version 2. */
+    public ModelCard(
+            int version,
+            String file,
+            List<Integer> input,
+            List<Float> mean,
+            List<Float> standardDeviation,
+            List<String> classes,
+            @Nullable String family,
+            @Nullable Integer members,
+            @Nullable JsonNode architecture) {
+        this(version, file, input, mean, standardDeviation, classes, family, members, architecture, null);
+    }
+
+    /** Returns the weight of each member, in any version. */
+    public List<Double> memberWeights() {
+        return weights != null ? weights : Collections.nCopies(Objects.requireNonNullElse(members, 1), 1.0);
+    }
+
     /** Returns this card in the current version, with what version 1 lacks. */
     public ModelCard describing(String family, int members, @Nullable JsonNode architecture) {
-        return new ModelCard(VERSION, file, input, mean, standardDeviation, classes, family, members, architecture);
+        return new ModelCard(
+                VERSION,
+                file,
+                input,
+                mean,
+                standardDeviation,
+                classes,
+                family,
+                members,
+                architecture,
+                Collections.nCopies(members, 1.0));
     }
 
     /** Returns the card of a classifier of images, in version 1. */
@@ -131,6 +164,12 @@ public record ModelCard(
             problems.invalid("members in " + source, members, "at least 1");
         }
 
+        if (weights != null
+                && (weights.size() != Objects.requireNonNullElse(members, 1)
+                        || !weights.stream()
+                                .allMatch(weight -> weight != null && weight > 0 && Double.isFinite(weight)))) {
+            problems.invalid("weights in " + source, weights, "a positive number for each member");
+        }
         if (file.isEmpty() || file.contains("/") || file.startsWith(".")) {
             problems.invalid("file in " + source, file, "the name of a file beside it");
         }

@@ -1,7 +1,9 @@
 package org.quorumsgd.task;
 
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -83,6 +85,36 @@ public record Classification(
         return threshold == null || best < 0
                 ? best
                 : probabilities[positive()] >= threshold.floatValue() ? positive() : 1 - positive();
+    }
+
+    @Override
+    public List<String> explainedNames() {
+        return classes.size() == 2 ? List.of(classes.get(positive())) : classes;
+    }
+
+    /** Returns the log odds of the positive one of two classes, or else each log probability. */
+    @Override
+    public double[] explained(float[] outputs, double base) {
+        double[] logs = new double[outputs.length];
+        Arrays.setAll(logs, c -> StrictMath.log(Math.max(outputs[c], EvaluationSums.SMALLEST_PROBABILITY)));
+        return logs.length == 2 ? new double[] {logs[positive()] - logs[1 - positive()]} : logs;
+    }
+
+    @Override
+    public Map<String, Double> values(float[] outputs, double base) {
+        Map<String, Double> values = new LinkedHashMap<>();
+        classes.forEach(name -> values.put(name, (double) outputs[values.size()]));
+        return values;
+    }
+
+    @Override
+    public String predicted(float[] outputs) {
+        return classes.get(Math.max(0, predict(outputs)));
+    }
+
+    @Override
+    public int[] directions() {
+        return classes.size() == 2 ? new int[] {1 - 2 * positive(), 2 * positive() - 1} : new int[0];
     }
 
     @Override

@@ -67,4 +67,22 @@ public record CrossEntropy(int classes, boolean weighted, double smoothing) impl
     public Link link() {
         return Link.SOFTMAX;
     }
+
+    /** Turns the logits of some examples into probabilities, in place and with the same bits on every processor. */
+    public static void softmax(float[] logits, int classes) {
+        for (int first = 0; first < logits.length; first += classes) {
+            float largest = logits[first];
+            for (int c = first; c < first + classes; c++) {
+                largest = Math.max(largest, logits[c]);
+            }
+            double sum = 0;
+            for (int c = first; c < first + classes; c++) {
+                logits[c] = logits[c] == largest ? 1 : (float) StrictMath.exp((double) logits[c] - largest);
+                sum += logits[c];
+            }
+            for (int c = first; c < first + classes; c++) {
+                logits[c] = (float) (logits[c] / sum);
+            }
+        }
+    }
 }

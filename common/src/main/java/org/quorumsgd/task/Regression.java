@@ -4,7 +4,9 @@ import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.quorumsgd.agent.EvaluationSums;
 import org.quorumsgd.metric.LabelSums;
@@ -181,6 +183,42 @@ public record Regression(
         double[] predictions = new double[adjusted.length];
         Arrays.setAll(predictions, j -> labelOf(j).unscaled(ofLabel.link().prediction(adjusted[j])));
         return predictions;
+    }
+
+    /** Of each label, the point prediction is explained. */
+    @Override
+    public List<String> explainedNames() {
+        return labels.stream()
+                .map(label -> "prediction" + (labels.size() == 1 ? "" : "_" + label.name()))
+                .toList();
+    }
+
+    @Override
+    public double[] explained(float[] outputs, double base) {
+        double[] all = predict(outputs, base);
+        return all.length == labels.size()
+                ? all
+                : IntStream.range(0, labels.size())
+                        .mapToDouble(label -> all[label * ofLabel.outputs() + centralOutput()])
+                        .toArray();
+    }
+
+    @Override
+    public Map<String, Double> values(float[] outputs, double base) {
+        double[] all = predict(outputs, base);
+        Map<String, Double> values = new LinkedHashMap<>();
+        outputs().forEach(column -> values.put("prediction" + column.suffix(), all[column.output()]));
+        return values;
+    }
+
+    @Override
+    public String predicted(float[] outputs) {
+        return explainedNames().get(0);
+    }
+
+    @Override
+    public int[] directions() {
+        return IntStream.range(0, loss().outputs()).map(output -> 1).toArray();
     }
 
     @Override

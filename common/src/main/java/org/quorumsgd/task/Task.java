@@ -3,6 +3,7 @@ package org.quorumsgd.task;
 import java.io.Serializable;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import org.quorumsgd.agent.EvaluationSums;
 import org.quorumsgd.agent.Scores;
 import org.quorumsgd.metric.Metric;
@@ -39,6 +40,21 @@ public sealed interface Task extends Serializable permits Classification, Regres
 
     /** Returns the name of the metric in which the model has to beat a constant prediction. It is the one closest to the loss. */
     String criterion();
+
+    /** Returns the names of the values that contributions explain: classes, or columns of predictions. */
+    List<String> explainedNames();
+
+    /** Returns those values for one example, whose base is that of an offset which the task subtracts. */
+    double[] explained(float[] outputs, double base);
+
+    /** Returns the probability of each class, or the value of each column of predictions, for one example. */
+    Map<String, Double> values(float[] outputs, double base);
+
+    /** Returns the name among the {@link #values} that is one example's prediction. */
+    String predicted(float[] outputs);
+
+    /** Returns for each output 1 if a higher prediction raises it, and -1 if it lowers it. There are none if predictions have no order. */
+    int[] directions();
 
     MetricSums emptySums();
 

@@ -20,6 +20,7 @@ import org.quorumsgd.driver.ExitCode;
 import org.quorumsgd.model.SavedRun;
 import org.quorumsgd.model.TrainedModel;
 import org.quorumsgd.python.TrainedModule;
+import org.quorumsgd.score.ContributionColumn;
 import org.quorumsgd.score.Footprint;
 import org.quorumsgd.score.PythonScoring;
 import org.quorumsgd.score.ReportFile;
@@ -113,6 +114,17 @@ final class ScoreCommand implements Callable<Integer> {
     private @Nullable Double maxUnseen;
 
     @Option(
+            names = "--contributions",
+            description = "Also writes each column's contribution to the prediction (its SHAP value).")
+    private boolean contributions;
+
+    @Option(
+            names = "--top-contributions",
+            paramLabel = "COUNT",
+            description = "Also writes this many of the strongest contributions of each row.")
+    private @Nullable Integer top;
+
+    @Option(
             names = "--set",
             paramLabel = "path=value",
             description =
@@ -126,6 +138,9 @@ final class ScoreCommand implements Callable<Integer> {
         Optional<ScoreDestination> destination = destination();
         if (maxUnseen != null && !(maxUnseen >= 0 && maxUnseen <= 1)) {
             throw InvalidInputException.of("Invalid --max-unseen: " + maxUnseen + " (expected a share from 0 to 1)");
+        }
+        if (top != null && top < 1) {
+            throw InvalidInputException.of("Invalid --top-contributions: " + top + " (expected at least 1)");
         }
         org.apache.hadoop.conf.Configuration hadoop = RunLauncher.hadoop();
         SavedRun named = SavedRun.open(run, hadoop, overrides);
@@ -189,7 +204,10 @@ final class ScoreCommand implements Callable<Integer> {
                             destination.map(ScoreDestination::isText).orElse(false),
                             note -> console.println(PlainLine.of("Note: " + note)));
             ScoredTable scored = new ScoredTable(
-                    rows, model, keep != null ? keep : destination.isPresent() ? rows.keptByDefault() : List.of());
+                    rows,
+                    model,
+                    keep != null ? keep : destination.isPresent() ? rows.keptByDefault() : List.of(),
+                    contributionColumn());
             ScoreReview review = new ScoreReview(scored, Optional.ofNullable(maxUnseen), file);
             if (destination.isPresent()) {
                 destination.get().write(scored.rows(), review);
@@ -202,7 +220,17 @@ final class ScoreCommand implements Callable<Integer> {
         };
     }
 
+    private Optional<ContributionColumn> contributionColumn() {
+        return contributions || top != null
+                ? Optional.of(new ContributionColumn("contributions", top == null ? 0 : top, false))
+                : Optional.empty();
+    }
+
     private Scoring inPython(SavedRun saved) throws IOException {
+        if (contributionColumn().isPresent()) {
+            throw InvalidInputException.of(
+                    "Invalid model for contributions: a Python model (expected model.preset = table)");
+        }
         if (report != null || maxUnseen != null) {
             throw InvalidInputException.of("Invalid option: " + (report != null ? "--report" : "--max-unseen")
                     + " (expected none for a run with model.python, which keeps no statistics of its columns)");
@@ -225,7 +253,10 @@ final class ScoreCommand implements Callable<Integer> {
 
     private Optional<ScoreDestination> destination() {
         if (to == null) {
-            if (partition != null || existing != null || toFormat != null) {
+            if (partition != null
+                    || existing != null
+                    || toFormat != null
+                    || contributionColumn().isPresent()) {
                 throw InvalidInputException.of("Invalid --to: none (expected where to write the rows)");
             }
             return Optional.empty();

@@ -79,26 +79,9 @@ final class JavaComputation implements NetworkComputation {
     public float[] outputs(ExampleBatch batch, long key) {
         float[] outputs = forward(new Step.Pass(batch.inputs(), batch.size(), loaded, kernels, null));
         if (loss instanceof CrossEntropy) {
-            softmax(outputs, loss.outputs());
+            CrossEntropy.softmax(outputs, loss.outputs());
         }
         return outputs;
-    }
-
-    private static void softmax(float[] logits, int classes) {
-        for (int first = 0; first < logits.length; first += classes) {
-            float largest = logits[first];
-            for (int c = first; c < first + classes; c++) {
-                largest = Math.max(largest, logits[c]);
-            }
-            double sum = 0;
-            for (int c = first; c < first + classes; c++) {
-                logits[c] = logits[c] == largest ? 1 : (float) StrictMath.exp((double) logits[c] - largest);
-                sum += logits[c];
-            }
-            for (int c = first; c < first + classes; c++) {
-                logits[c] = (float) (logits[c] / sum);
-            }
-        }
     }
 
     @Override

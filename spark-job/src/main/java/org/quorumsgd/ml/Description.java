@@ -23,11 +23,13 @@ final class Description {
 
     private Description() {}
 
-    /** Returns the inherited parameters of a model, followed by this one. */
+    /** Returns the inherited parameters of a model, followed by this one and those for contributions. */
     static Param<?>[] addedTo(Params model, Param<?>[] inherited) {
         Param<String> param = PlainParams.of(
                 model, PARAM, "Internal: makes transform describe the model instead of applying it.", String.class);
-        return Stream.concat(Stream.of(inherited), Stream.of(param)).toArray(Param<?>[]::new);
+        return Stream.concat(
+                        Stream.of(inherited), Stream.concat(Stream.of(param), ContributionParams.of(model).stream()))
+                .toArray(Param<?>[]::new);
     }
 
     /** Returns the table that the parameter asks for, if it is set: {@code features}, {@code kinds}, {@code classes}, {@code positive}, {@code files} or {@code file:NAME}. */

@@ -59,6 +59,7 @@ final class KeyParams {
                     stage, EXPOSURE_COL, "Column to which the prediction is proportional.", String.class));
         }
         params.add(PlainParams.of(stage, INITIAL_MODEL, "Warm start: a fitted model to continue from.", Object.class));
+        params.addAll(ContributionParams.of(stage));
         EstimatorKeys.all().forEach(key -> params.add(param(stage, key)));
         return params.toArray(Param<?>[]::new);
     }

@@ -72,7 +72,19 @@ public final class QuorumClassificationModel extends ProbabilisticClassification
     }
 
     private Transformation transformation() {
-        return new Transformation(run, getFeaturesCol());
+        return new Transformation(run, getFeaturesCol(), ContributionParams.column(this));
+    }
+
+    /** Makes {@link #transform} add a vector with each feature's contribution to the prediction, followed by the base value. */
+    public QuorumClassificationModel setPredContribCol(String name) {
+        KeyParams.set(this, ContributionParams.COL, name);
+        return this;
+    }
+
+    /** Limits that column to the strongest so many contributions of each row, with their names. */
+    public QuorumClassificationModel setPredContribTop(int count) {
+        KeyParams.set(this, ContributionParams.TOP, count);
+        return this;
     }
 
     /** Returns the names that the feature columns had in training. */
@@ -169,7 +181,7 @@ public final class QuorumClassificationModel extends ProbabilisticClassification
             throw InvalidInputException.of("Invalid thresholds: " + Arrays.toString(thresholds)
                     + " (expected one for each of the " + numClasses() + " classes)");
         }
-        return (model, given, base, values) -> {
+        return (model, record, given, base, values) -> {
             float[] outputs = known.arrange(given);
             int next = 0;
             if (raw) {

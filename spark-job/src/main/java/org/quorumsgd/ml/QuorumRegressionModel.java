@@ -67,7 +67,19 @@ public final class QuorumRegressionModel extends RegressionModel<Vector, QuorumR
     }
 
     private Transformation transformation() {
-        return new Transformation(run, getFeaturesCol());
+        return new Transformation(run, getFeaturesCol(), ContributionParams.column(this));
+    }
+
+    /** Makes {@link #transform} add a vector with each feature's contribution to the prediction, followed by the base value. */
+    public QuorumRegressionModel setPredContribCol(String name) {
+        KeyParams.set(this, ContributionParams.COL, name);
+        return this;
+    }
+
+    /** Limits that column to the strongest so many contributions of each row, with their names. */
+    public QuorumRegressionModel setPredContribTop(int count) {
+        KeyParams.set(this, ContributionParams.TOP, count);
+        return this;
     }
 
     /** Returns the names that the feature columns had in training. */

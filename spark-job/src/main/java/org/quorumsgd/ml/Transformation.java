@@ -2,6 +2,7 @@ package org.quorumsgd.ml;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -27,6 +28,7 @@ import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.features.Transform;
 import org.quorumsgd.model.ModelInput;
 import org.quorumsgd.reading.TableReading;
+import org.quorumsgd.score.ContributionColumn;
 import org.quorumsgd.score.ImageColumn;
 import org.quorumsgd.score.ModelColumns;
 import org.quorumsgd.score.NumericCategories;
@@ -37,7 +39,7 @@ import org.quorumsgd.score.RowScoring;
  * How a model reads its features. A model of one column reads {@code featuresCol}, and a model of several finds them by the names that
  * they had in training.
  */
-record Transformation(TrainedRun run, String featuresCol) {
+record Transformation(TrainedRun run, String featuresCol, Optional<ContributionColumn> contributions) {
     private static final byte DENSE = 1;
     private static final String CONVERTED = "_quorum_feature_";
 
@@ -56,14 +58,23 @@ record Transformation(TrainedRun run, String featuresCol) {
         Problems problems = new Problems();
         sources().forEach(name -> Schemas.require(schema, name, "feature column", problems));
         problems.throwIfAny();
-        return Schemas.append(schema, added);
+        return Schemas.append(schema, withContributions(added));
+    }
+
+    private List<StructField> withContributions(List<StructField> fields) {
+        return Stream.concat(fields.stream(), contributions.map(column -> column.field(run.model())).stream())
+                .toList();
     }
 
     /** Appends the model's columns to the rows. */
-    Dataset<Row> apply(Dataset<?> rows, List<StructField> fields, OutputColumns outputs) {
+    Dataset<Row> apply(Dataset<?> rows, List<StructField> fields, OutputColumns predictions) {
+        OutputColumns others =
+                Schemas.named(fields).isEmpty() ? (model, record, given, base, values) -> {} : predictions;
+        OutputColumns outputs =
+                contributions.map(column -> column.after(others)).orElse(others);
         StructType schema = rows.schema();
         schema(schema, fields);
-        List<StructField> added = Schemas.named(fields);
+        List<StructField> added = Schemas.named(withContributions(fields));
         if (added.isEmpty()) {
             return rows.toDF();
         }

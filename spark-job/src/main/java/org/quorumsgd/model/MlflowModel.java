@@ -16,6 +16,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.network.Architecture;
+import org.quorumsgd.predict.Members;
 import org.quorumsgd.reading.TableReading;
 import org.quorumsgd.task.NetworkLoss;
 

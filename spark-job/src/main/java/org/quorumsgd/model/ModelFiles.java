@@ -13,6 +13,8 @@ import org.quorumsgd.features.Input;
 import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.network.Architecture;
 import org.quorumsgd.network.ArchitectureJson;
+import org.quorumsgd.predict.Members;
+import org.quorumsgd.predict.StateDict;
 import org.quorumsgd.reading.TableReading;
 import org.quorumsgd.run.ModelCard;
 import org.quorumsgd.task.NetworkLoss;

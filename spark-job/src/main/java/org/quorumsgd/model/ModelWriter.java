@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.Serializable;
 import java.util.Optional;
+import org.quorumsgd.network.MonotoneWeights;
 import org.quorumsgd.vector.Vector;
 
 /** Writes a model as one file. It neither flushes nor closes the stream. */
@@ -15,5 +16,21 @@ public interface ModelWriter extends Serializable {
     /** Returns why the file cannot hold a model with so many parameters and statistics, if it cannot. The run then goes without it. */
     default Optional<String> obstacle(long values) {
         return Optional.empty();
+    }
+
+    /** Returns the writer of the weights that constrained parameters stand for. */
+    default ModelWriter under(MonotoneWeights constraints) {
+        ModelWriter plain = this;
+        return new ModelWriter() {
+            @Override
+            public void write(OutputStream out, Vector parameters, Vector statistics) throws IOException {
+                plain.write(out, constraints.weights(parameters), statistics);
+            }
+
+            @Override
+            public Optional<String> obstacle(long values) {
+                return plain.obstacle(values);
+            }
+        };
     }
 }

@@ -30,10 +30,13 @@ record OnnxDerived(
     /** @param values gives the part of the record that an earlier column has, by its index */
     String add(Derived derived, IntFunction<String> values) {
         if (derived instanceof ShiftedNumber shifted) {
-            return graph.cast(
-                    graph.apply(
-                            "Sub", exact(shifted.source(), shifted.element(), values), graph.doubles(shifted.origin())),
-                    FLOAT);
+            String distance = graph.apply(
+                    "Sub", exact(shifted.source(), shifted.element(), values), graph.doubles(shifted.origin()));
+            String nanUnlessFinite = graph.cast(graph.apply("Sub", distance, distance), FLOAT);
+            return graph.apply(
+                    "Add",
+                    graph.clamp(graph.cast(distance, FLOAT), -ShiftedNumber.FURTHEST, ShiftedNumber.FURTHEST),
+                    nanUnlessFinite);
         }
         return derived instanceof Code code
                 ? index(code, exact(code.source(), code.element(), values))

@@ -14,6 +14,7 @@ import org.quorumsgd.data.image.Normalisation;
 import org.quorumsgd.features.ExactOffset;
 import org.quorumsgd.features.Input;
 import org.quorumsgd.features.Preprocessing;
+import org.quorumsgd.predict.Members;
 import org.quorumsgd.task.Label;
 import org.quorumsgd.task.NetworkLoss;
 import org.quorumsgd.task.Regression;

@@ -15,6 +15,8 @@ import org.quorumsgd.features.Input;
 import org.quorumsgd.network.Layer;
 import org.quorumsgd.network.Op;
 import org.quorumsgd.network.ParameterSpec;
+import org.quorumsgd.predict.Members;
+import org.quorumsgd.predict.StateDict;
 
 /** Each {@link Op} as nodes of an ONNX graph, for inference. The arrays have the names that they have in {@link StateDict}. */
 final class OnnxOps {

@@ -17,6 +17,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.quorumsgd.features.Column;
 import org.quorumsgd.features.Preprocessing;
+import org.quorumsgd.predict.Members;
 import org.quorumsgd.task.Classification;
 import org.quorumsgd.task.NetworkLoss;
 import org.quorumsgd.task.Regression;

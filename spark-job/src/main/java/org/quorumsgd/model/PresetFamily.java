@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +26,7 @@ import org.quorumsgd.network.Architecture;
 import org.quorumsgd.network.ArchitectureJson;
 import org.quorumsgd.network.NetworkSize;
 import org.quorumsgd.network.Presets;
+import org.quorumsgd.predict.StateDict;
 import org.quorumsgd.random.RandomStreams;
 import org.quorumsgd.run.ModelCard;
 import org.quorumsgd.task.NetworkLoss;
@@ -99,8 +99,8 @@ final class PresetFamily implements ModelFamily {
             return new Loaded(ported(configuration, saved.network(), architecture), saved.model());
         }
         try (InputStream in = run.directory().open(card.file())) {
-            int members = Objects.requireNonNullElse(card.members(), 1);
-            Model model = StateDict.read(run.path(card.file()), in, architecture, members);
+            Model model = StateDict.read(run.path(card.file()), in, architecture, card.memberWeights())
+                    .model();
             return new Loaded(network(configuration, architecture), model);
         }
     }

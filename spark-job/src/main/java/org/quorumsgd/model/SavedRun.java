@@ -9,12 +9,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.quorumsgd.agent.Model;
 import org.quorumsgd.config.BatchNormEvaluation;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.DataFormat;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
+import org.quorumsgd.config.ModelPreset;
 import org.quorumsgd.data.image.DataSettings;
 import org.quorumsgd.data.image.ImageReading;
 import org.quorumsgd.data.image.Normalisation;
@@ -23,6 +25,9 @@ import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.files.HadoopDirectory;
 import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.network.Architecture;
+import org.quorumsgd.predict.Background;
+import org.quorumsgd.predict.Members;
+import org.quorumsgd.predict.RowModel;
 import org.quorumsgd.reading.TableReading;
 import org.quorumsgd.run.DeliveredModel;
 import org.quorumsgd.run.Manifest;
@@ -213,7 +218,25 @@ public record SavedRun(
                 rows,
                 loss,
                 card.classes(),
-                configuration.value(Keys.EVALUATION_BATCH_SIZE));
+                configuration.value(Keys.EVALUATION_BATCH_SIZE),
+                rowModel(loaded.model()));
+    }
+
+    private @Nullable RowModel rowModel(Model model) throws IOException {
+        if (preparation == null || configuration.value(Keys.MODEL_PRESET) != ModelPreset.TABLE) {
+            return null;
+        }
+        Members members = new Members(
+                description().orElseThrow(),
+                card.memberWeights(),
+                model.parameters().hostValues(),
+                new float[0]);
+        return new RowModel(
+                preparation,
+                members,
+                directory.has(Background.FILE)
+                        ? Background.fromJson(path(Background.FILE), bytes(directory, Background.FILE), preparation)
+                        : null);
     }
 
     /** Returns how new images become the model's input. The run must have been trained on images. */

@@ -4,13 +4,16 @@ import com.esotericsoftware.kryo.DefaultSerializer;
 import com.esotericsoftware.kryo.serializers.JavaSerializer;
 import java.io.Serializable;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.Model;
+import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.data.image.ImageShape;
 import org.quorumsgd.data.image.Normalisation;
 import org.quorumsgd.learning.AveragingComputation;
 import org.quorumsgd.learning.ExampleBatch;
 import org.quorumsgd.learning.Network;
 import org.quorumsgd.learning.NetworkComputation;
+import org.quorumsgd.predict.RowModel;
 import org.quorumsgd.task.NetworkLoss;
 import org.quorumsgd.task.Task;
 
@@ -20,10 +23,17 @@ import org.quorumsgd.task.Task;
  * @param loss by which it was judged
  * @param classes names of its outputs, in their order; none where it gives numbers
  * @param batchSize rows in one batch, as in the run's evaluations
+ * @param rows applies a model of the table preset, whichever backend has trained it; null for other models
  */
 @DefaultSerializer(JavaSerializer.class) // Kryo by itself cannot make lists that do not change
 public record TrainedModel(
-        Network network, Model model, ModelInput input, NetworkLoss loss, List<String> classes, int batchSize)
+        Network network,
+        Model model,
+        ModelInput input,
+        NetworkLoss loss,
+        List<String> classes,
+        int batchSize,
+        @Nullable RowModel rows)
         implements Serializable {
     public TrainedModel {
         classes = List.copyOf(classes);
@@ -39,7 +49,7 @@ public record TrainedModel(
             List<String> classes,
             int batchSize) {
         return new TrainedModel(
-                network, model, new ModelInput.Pixels(normalisation, shape.pixels()), loss, classes, batchSize);
+                network, model, new ModelInput.Pixels(normalisation, shape.pixels()), loss, classes, batchSize, null);
     }
 
     /** Made ready here; belongs to one thread. */
@@ -48,6 +58,15 @@ public record TrainedModel(
         NetworkComputation computation = AveragingComputation.of(network.open(loss), network.dimension(), loss);
         computation.load(model);
         return computation;
+    }
+
+    /** @throws InvalidInputException if the model cannot give contributions */
+    public RowModel explainable() {
+        if (rows == null) {
+            throw InvalidInputException.of(
+                    "Invalid model for contributions: another network (expected model.preset = table)");
+        }
+        return rows;
     }
 
     /** Numbers that it takes for a row. */
@@ -62,6 +81,9 @@ public record TrainedModel(
 
     /** What the network gives for one row; for many see {@code RowScoring}. */
     public float[] outputs(float[] row) {
+        if (rows != null) {
+            return rows.outputs(List.of(row));
+        }
         ExampleBatch batch = input.batch(List.of(row));
         try (NetworkComputation computation = open()) {
             return computation.outputs(batch, 0);

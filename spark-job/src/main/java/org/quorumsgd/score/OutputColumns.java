@@ -15,13 +15,13 @@ public interface OutputColumns extends Serializable {
      * @param base that of the row's {@link org.quorumsgd.features.ExactOffset}, or 0
      * @param values one place for each column
      */
-    void write(TrainedModel model, float[] outputs, double base, @Nullable Object[] values);
+    void write(TrainedModel model, float[] record, float[] outputs, double base, @Nullable Object[] values);
 
     /** Writes the columns of {@link Regression#outputs} in the labels' units. They are null for a row whose offset is missing. */
     static OutputColumns regression(Regression task) {
         int[] shown =
                 task.outputs().stream().mapToInt(Regression.Output::output).toArray();
-        return (model, outputs, base, values) -> {
+        return (model, record, outputs, base, values) -> {
             double[] predictions = task.predict(outputs, base);
             for (int column = 0; column < shown.length; column++) {
                 double prediction = predictions[shown[column]];

@@ -19,6 +19,7 @@ import org.quorumsgd.engine.AssignedGpu;
 import org.quorumsgd.features.ExactOffset;
 import org.quorumsgd.learning.NetworkComputation;
 import org.quorumsgd.model.TrainedModel;
+import org.quorumsgd.predict.RowModel;
 
 /** The rows of one partition with a model's predictions, computed batch by batch. The network is opened once, for the first batch. */
 final class ScoredRows implements Iterator<InternalRow> {
@@ -34,6 +35,7 @@ final class ScoredRows implements Iterator<InternalRow> {
     private final Tally.@Nullable OfTask tally;
 
     private final List<InternalRow> batch = new ArrayList<>();
+    private final List<float[]> records = new ArrayList<>();
     private final List<Source> sources = new ArrayList<>();
     private final Optional<ExactOffset> offset;
     private final double[] bases;
@@ -98,7 +100,7 @@ final class ScoredRows implements Iterator<InternalRow> {
             throw new NoSuchElementException();
         }
         System.arraycopy(outputs, next * ofRow.length, ofRow, 0, ofRow.length);
-        pass.outputs().write(model, ofRow, bases[next], values);
+        pass.outputs().write(model, records.get(next), ofRow, bases[next], values);
         show(sources.get(next));
         return result.apply(joined.apply(batch.get(next++), added));
     }
@@ -108,7 +110,7 @@ final class ScoredRows implements Iterator<InternalRow> {
         batch.clear();
         sources.clear();
         next = 0;
-        List<float[]> records = new ArrayList<>();
+        records.clear();
         while (batch.size() < model.batchSize() && rows.hasNext()) {
             InternalRow row = rows.next();
             InternalRow read = inputs.apply(row);
@@ -130,7 +132,10 @@ final class ScoredRows implements Iterator<InternalRow> {
         }
         reading = Source.current();
         shown = reading;
-        outputs = computation().outputs(model.input().batch(records), scored);
+        RowModel ofTable = model.rows();
+        outputs = ofTable != null
+                ? ofTable.outputs(records)
+                : computation().outputs(model.input().batch(records), scored);
         ofRow = new float[outputs.length / records.size()];
         scored += records.size();
         if (tally != null) {

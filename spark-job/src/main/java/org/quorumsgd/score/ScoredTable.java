@@ -30,12 +30,19 @@ public final class ScoredTable {
     private final PartitionTallies tallies = new PartitionTallies();
     private final Dataset<Row> rows;
 
+    public ScoredTable(RunRows.Rows given, TrainedModel model, List<String> kept) {
+        this(given, model, kept, Optional.empty());
+    }
+
     /**
      * @param kept the names of the columns to write beside the predictions
      * @throws InvalidInputException with every problem of the columns
      */
-    public ScoredTable(RunRows.Rows given, TrainedModel model, List<String> kept) {
-        List<StructField> fields = fields(model.task());
+    public ScoredTable(
+            RunRows.Rows given, TrainedModel model, List<String> kept, Optional<ContributionColumn> contributions) {
+        List<StructField> fields = new ArrayList<>(fields(model.task()));
+        contributions.ifPresent(column -> fields.add(column.field(model)));
+        OutputColumns outputs = outputs(model.task());
         check(given, kept, fields);
         this.model = model;
         this.label = given.label();
@@ -56,7 +63,12 @@ public final class ScoredTable {
                 label.isPresent() ? given.features().columns().size() : -1,
                 given.label().flatMap(RunRows.Label::weight).isPresent());
         this.rows = RowScoring.append(
-                        given.table(), model, given.features().and(labelColumns), added, outputs(model.task()), counter)
+                        given.table(),
+                        model,
+                        given.features().and(labelColumns),
+                        added,
+                        contributions.map(column -> column.after(outputs)).orElse(outputs),
+                        counter)
                 .select(columns.toArray(Column[]::new));
     }
 
@@ -124,7 +136,7 @@ public final class ScoredTable {
         List<String> classes = task.classes();
         boolean numbered = isNumbered(classes);
         UTF8String[] names = classes.stream().map(UTF8String::fromString).toArray(UTF8String[]::new);
-        return (model, outputs, base, values) -> {
+        return (model, record, outputs, base, values) -> {
             int best = ((Classification) task).predict(outputs);
             values[0] = best < 0 ? null : numbered ? (Object) best : names[best];
             values[1] = UnsafeArrayData.fromPrimitiveArray(outputs);

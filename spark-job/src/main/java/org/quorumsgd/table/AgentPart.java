@@ -7,8 +7,10 @@ import java.io.OutputStream;
 import java.io.Serializable;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.Iterator;
+import java.util.List;
 import java.util.function.Function;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.quorumsgd.data.io.HadoopFiles;
@@ -20,16 +22,19 @@ import org.quorumsgd.run.Part;
  * @param files where it is
  * @param moments of the first values of the training rows, which begin with label and weight
  * @param labels the moments of their labels
+ * @param first the first training rows, which are a random sample, with their headers
  * @param checksum see {@link TableScan#checksum()}
  * @param sha256 of all its records, in their order
  */
-record AgentPart(DealtTable.Piece files, Moments moments, LabelScaling labels, long checksum, String sha256)
+record AgentPart(
+        DealtTable.Piece files, Moments moments, LabelScaling labels, List<float[]> first, long checksum, String sha256)
         implements Serializable {
     /**
      * Writes the rows, which come in their order.
      *
      * @param numbers of how many values the moments are taken
      * @param labels is empty, and takes in the training rows
+     * @param sampled how many training rows are returned
      * @param length see {@link RecordFile}
      */
     static AgentPart write(
@@ -37,6 +42,7 @@ record AgentPart(DealtTable.Piece files, Moments moments, LabelScaling labels, l
             Function<InternalRow, byte[]> records,
             int numbers,
             LabelScaling labels,
+            int sampled,
             int length,
             HadoopFiles files,
             String directory,
@@ -44,6 +50,7 @@ record AgentPart(DealtTable.Piece files, Moments moments, LabelScaling labels, l
             throws IOException {
         String[] names = {name + ".training", name + ".validation", name + ".test"};
         Moments moments = new Moments(numbers);
+        List<float[]> first = new ArrayList<>();
         long training = 0;
         long checksum = 0;
         MessageDigest digest = newDigest();
@@ -71,6 +78,9 @@ record AgentPart(DealtTable.Piece files, Moments moments, LabelScaling labels, l
                     training++;
                     float[] values = RecordCoder.floats(record);
                     labels.add(values);
+                    if (first.size() < sampled) {
+                        first.add(values);
+                    }
                     for (int j = 0; j < numbers; j++) {
                         moments.add(j, values[j], 1);
                     }
@@ -81,6 +91,7 @@ record AgentPart(DealtTable.Piece files, Moments moments, LabelScaling labels, l
                 new DealtTable.Piece(names[0], names[1], names[2], training),
                 moments,
                 labels,
+                first,
                 checksum,
                 HexFormat.of().formatHex(digest.digest()));
     }

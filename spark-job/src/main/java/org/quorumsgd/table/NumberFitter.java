@@ -34,7 +34,8 @@ record NumberFitter(SelectedColumns selected, TableScan scan, SampleColumns samp
         SelectedColumns.Feature of = selected.features().get(feature);
         Column column = of.numeric(scan.column(feature), new Transform.Bins(List.of()));
         List<BinnedNumber> known = earlier.bins(column).stream()
-                .filter(number -> !of.stated().of(number.index()).isCategorical())
+                .filter(number -> !of.stated().of(number.index()).isCategorical()
+                        && of.stated().of(number.index()).direction() == 0)
                 .toList();
         List<BinnedNumber> binned = new ArrayList<>();
         for (int j = 0; j < column.numbers(); j++) {
@@ -52,7 +53,7 @@ record NumberFitter(SelectedColumns selected, TableScan scan, SampleColumns samp
                     : Optional.empty();
             shifted.ifPresent(derived::add);
             float[] values = varying(sample.floats(slot, 0), column.minimum()[j], column.maximum()[j]);
-            for (CalendarPart part : isDate ? parts(slot) : List.of(CalendarPart.NONE)) {
+            for (CalendarPart part : isDate && direction(slot) == 0 ? parts(slot) : List.of(CalendarPart.NONE)) {
                 if (part != CalendarPart.NONE || shifted.isEmpty()) {
                     fit(column, j, part, values, isDate).ifPresent(binned::add);
                 }
@@ -98,21 +99,39 @@ record NumberFitter(SelectedColumns selected, TableScan scan, SampleColumns samp
                 .toArray();
     }
 
+    private int direction(Slot slot) {
+        return selected.features()
+                .get(slot.feature())
+                .stated()
+                .of(slot.element())
+                .direction();
+    }
+
     private Optional<ShiftedNumber> shifted(Column source, Slot slot, boolean isDate) {
+        int direction = direction(slot);
         Column column = Column.of(
-                source.nameOf(slot.element()) + " (shifted)", Column.Kind.NUMBER, 1, new Transform.Bins(List.of()));
+                source.nameOf(slot.element()) + (direction == 0 ? " (shifted)" : " (monotone)"),
+                Column.Kind.NUMBER,
+                1,
+                new Transform.Bins(List.of()));
         return earlier.derived(column.name(), ShiftedNumber.class)
                 .map(ShiftedNumber::origin)
                 .or(() -> origin(slot))
+                .or(() -> direction == 0 ? Optional.empty() : Optional.of(0.0))
                 .map(origin -> {
-                    float[] values = sample.floats(slot, origin);
-                    List<BinnedNumber> fitted = fit(source, 0, CalendarPart.NONE, values, isDate).stream()
+                    float[] values = varying(
+                            sample.floats(slot, origin), (float) (source.minimum()[slot.element()] - origin), (float)
+                                    (source.maximum()[slot.element()] - origin));
+                    List<BinnedNumber> fitted = fit(source, 0, CalendarPart.NONE, values, isDate)
+                            .map(number -> direction == 0 ? number : number.withoutPoints())
+                            .stream()
                             .toList();
                     return new ShiftedNumber(
                             column.with(continued(source, earlier.bins(column), fitted, element -> values)),
                             slot.feature(),
                             slot.element(),
-                            origin);
+                            origin,
+                            direction);
                 });
     }
 

@@ -38,9 +38,16 @@ import org.quorumsgd.split.TableSplit;
  * @param split which split a row belongs to; empty for none
  * @param binned whether the table preset preprocesses the columns
  * @param derives whether it also makes {@link org.quorumsgd.features.Derived} columns, as it does from behaviour 3 on
+ * @param elementNames see {@link ColumnStatements#elementNames}
  */
 record SelectedColumns(
-        Roles roles, boolean labelIsText, String split, List<Feature> features, boolean binned, boolean derives)
+        Roles roles,
+        boolean labelIsText,
+        String split,
+        List<Feature> features,
+        boolean binned,
+        boolean derives,
+        Map<String, String> elementNames)
         implements Serializable {
     /** One column. */
     record Feature(String name, Kind kind, boolean isDate, NumberStorage storage, StatedKinds stated)
@@ -147,7 +154,7 @@ record SelectedColumns(
             features.add(new Feature(roles.offset(), Kind.NUMBER));
         }
         boolean isText = schema.apply(roles.labels().get(0)).dataType() instanceof StringType;
-        return new SelectedColumns(roles, isText, split, features, false, false);
+        return new SelectedColumns(roles, isText, split, features, false, false, Map.of());
     }
 
     List<String> labels() {
@@ -174,7 +181,7 @@ record SelectedColumns(
                 .map(feature ->
                         isLongVector(table, feature.name()) ? new Feature(feature.name(), Kind.SPARSE) : feature)
                 .toList();
-        return new SelectedColumns(roles, labelIsText, split, kept, true, false);
+        return new SelectedColumns(roles, labelIsText, split, kept, true, false, Map.of());
     }
 
     /** Returns the binned columns with their stated kinds, and with all the digits that the table and its test table have. */
@@ -182,11 +189,12 @@ record SelectedColumns(
         List<Feature> learnt = features.stream()
                 .filter(feature -> !feature.name().equals(roles.offset()))
                 .toList();
-        Map<String, StatedKinds> kinds = StatedKinds.of(schema, learnt, configuration);
+        ColumnStatements statements = new ColumnStatements(schema, learnt, configuration, roles.offset());
         List<Feature> exact = new ArrayList<>();
         for (Feature feature : features) {
-            StatedKinds stated = kinds.getOrDefault(feature.name(), new StatedKinds(StatedKinds.Kind.NUMBER, Map.of()));
-            boolean parsed = feature.kind() == Kind.TEXT && stated.of(0) == StatedKinds.Kind.NUMBER;
+            StatedKinds stated = statements.of(feature.name());
+            boolean parsed = feature.kind() == Kind.TEXT
+                    && (stated.of(0) == StatedKinds.Kind.NUMBER || stated.of(0).direction() != 0);
             StructField field = schema.apply(feature.name());
             NumberStorage storage = NumberStorage.exact(field.dataType())
                     .widened(NumberStorage.exact(TableReading.find(test, feature.name())
@@ -195,7 +203,7 @@ record SelectedColumns(
             exact.add(new Feature(
                     feature.name(), parsed ? Kind.NUMBER : feature.kind(), feature.isDate(), storage, stated));
         }
-        return new SelectedColumns(roles, labelIsText, split, exact, true, true);
+        return new SelectedColumns(roles, labelIsText, split, exact, true, true, statements.elementNames());
     }
 
     /** Returns the offset or exposure in a row of {@link #select}, or 0 if there is none. */

@@ -88,7 +88,10 @@ record TableChecks(SelectedColumns columns, TableScan scan, TrainingLoss loss, L
         feature.stated().elements().keySet().stream()
                 .filter(element -> element >= length)
                 .forEach(element -> problems.invalid(
-                        Keys.DATA_COLUMN_KINDS.name(),
+                        (feature.stated().of(element).direction() == 0
+                                        ? Keys.DATA_COLUMN_KINDS
+                                        : Keys.DATA_MONOTONE_CONSTRAINTS)
+                                .name(),
                         feature.name() + "[" + element + "]",
                         "an index below " + length));
         boolean isCategory = feature.kind() == SelectedColumns.Kind.TEXT;

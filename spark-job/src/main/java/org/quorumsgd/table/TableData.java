@@ -2,6 +2,7 @@ package org.quorumsgd.table;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -26,7 +27,9 @@ import org.quorumsgd.data.io.HadoopFiles;
 import org.quorumsgd.features.Input;
 import org.quorumsgd.features.LabelMatch;
 import org.quorumsgd.features.Preprocessing;
+import org.quorumsgd.features.RecordLayout;
 import org.quorumsgd.features.Transform;
+import org.quorumsgd.predict.Background;
 import org.quorumsgd.reading.TableReading;
 import org.quorumsgd.run.Part;
 import org.quorumsgd.run.SeenRows;
@@ -233,7 +236,7 @@ public final class TableData {
      *
      * @param sha256 of all their records
      */
-    public record Dealt(DealtTable table, String sha256) {}
+    public record Dealt(DealtTable table, String sha256, Background background) {}
 
     /**
      * Partitions the rows among the agents and writes each one's to files.
@@ -284,7 +287,22 @@ public final class TableData {
                 moments.mean(RecordHeader.WEIGHT),
                 DealtTable.Part.of(parts.stream().map(AgentPart::files).toList(), agents),
                 configuration);
-        return new Dealt(table, AgentPart.sha256(sha256.toString().getBytes(StandardCharsets.US_ASCII)));
+        return new Dealt(
+                table,
+                AgentPart.sha256(sha256.toString().getBytes(StandardCharsets.US_ASCII)),
+                background(parts, table));
+    }
+
+    private Background background(List<AgentPart> parts, DealtTable table) {
+        RecordLayout layout = table.preprocessing().layout();
+        return new Background(
+                parts.stream()
+                        .flatMap(part -> part.first().stream())
+                        .limit(Background.ROWS)
+                        .map(row -> layout.asNew(
+                                Arrays.copyOfRange(row, table.header().length(), row.length)))
+                        .toList(),
+                source.columns().elementNames());
     }
 
     /**

@@ -25,6 +25,7 @@ import org.quorumsgd.compat.SparkLine;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.SplitBy;
 import org.quorumsgd.data.io.HadoopFiles;
+import org.quorumsgd.predict.Background;
 import org.quorumsgd.run.Part;
 import org.quorumsgd.task.Task;
 
@@ -80,6 +81,7 @@ record TableDealer(Broadcast<RecordCoder> coder, RowHash hash, RowSplit split, b
                                         encoding.value().records(),
                                         numbers,
                                         coder.value().labelScaling(pieces),
+                                        piece < Background.ROWS ? Background.ROWS : 1,
                                         length,
                                         files,
                                         directory,

@@ -74,9 +74,14 @@ record EarlierRun(SavedRun run, Optional<SplitRule> split, SeenRows seen) {
                 && configuration.value(Keys.DATA_SPLIT_COLUMN).isEmpty();
     }
 
-    /** Returns whether the earlier model has the layers, the loss and the labels of a configuration. */
+    /** Returns whether the earlier model has the layers, the constraints, the loss and the labels of a configuration. */
     boolean hasModelOf(Configuration configuration) {
-        return Stream.<Key<?>>of(Keys.MODEL_HIDDEN, Keys.MODEL_LOSS, Keys.DATA_LABEL_COLUMN, Keys.DATA_LABEL_COLUMNS)
+        return Stream.<Key<?>>of(
+                        Keys.MODEL_HIDDEN,
+                        Keys.DATA_MONOTONE_CONSTRAINTS,
+                        Keys.MODEL_LOSS,
+                        Keys.DATA_LABEL_COLUMN,
+                        Keys.DATA_LABEL_COLUMNS)
                 .allMatch(key -> run.configuration().value(key).equals(configuration.value(key)));
     }
 

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.sql.SparkSession;
+import org.quorumsgd.config.Behaviour;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
@@ -19,8 +20,12 @@ import org.quorumsgd.data.io.HadoopFiles;
 import org.quorumsgd.features.ColumnTreatments;
 import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.learning.LearningProblem;
+import org.quorumsgd.learning.MonotoneNetwork;
+import org.quorumsgd.learning.Network;
 import org.quorumsgd.model.ModelWriter;
 import org.quorumsgd.model.SavedRun;
+import org.quorumsgd.network.MonotoneWeights;
+import org.quorumsgd.predict.Background;
 import org.quorumsgd.reading.TableReading;
 import org.quorumsgd.run.Manifest;
 import org.quorumsgd.run.SeenRows;
@@ -73,6 +78,7 @@ record TableWorkload(
             throw InvalidInputException.of("Invalid number of validation rows: 0 (expected some, on which "
                     + Keys.SELECTION_THRESHOLD_METRIC.name() + " chooses the threshold)");
         }
+        MonotoneWeights.check(table.preprocessing());
         SelectionFigure.check(
                 configuration.value(Keys.SELECTION_METRIC),
                 table.preprocessing().task());
@@ -232,7 +238,9 @@ record TableWorkload(
                 List.of(TableData.lookOf(configuration), configuration.value(Keys.AGENTS), scratch, earlierSha256),
                 keys -> table.deal(session, HadoopFiles.of(context.hadoopConfiguration()), scratch));
         LearningProblem problem = new LearningProblem(
-                network.network(),
+                constraints()
+                        .<Network>map(signs -> new MonotoneNetwork(network.network(), signs))
+                        .orElse(network.network()),
                 dealt.table().with(configuration),
                 table.loss(),
                 configuration.value(Keys.EVALUATION_BATCH_SIZE),
@@ -242,10 +250,15 @@ record TableWorkload(
         sha256.putAll(network.sha256());
         sha256.putAll(earlierSha256);
         Preprocessing trained = dealt.table().preprocessing();
-        return new LoadedWorkload(problem, sha256, task -> files(trained.with(task.orElseThrow())), Optional.empty());
+        return new LoadedWorkload(
+                problem, sha256, task -> files(trained.with(task.orElseThrow()), dealt.background()), Optional.empty());
     }
 
-    private Map<String, ModelWriter> files(Preprocessing preprocessing) {
+    private Optional<MonotoneWeights> constraints() {
+        return network.model().description().flatMap(layers -> MonotoneWeights.of(layers, table.preprocessing()));
+    }
+
+    private Map<String, ModelWriter> files(Preprocessing preprocessing, Background background) {
         byte[] preparation = preprocessing.toJson().getBytes(StandardCharsets.UTF_8);
         byte[] reading = table.reading().toJson().getBytes(StandardCharsets.UTF_8);
         Map<String, ModelWriter> files = new LinkedHashMap<>();
@@ -255,7 +268,13 @@ record TableWorkload(
         files.put(SeenRows.FILE, (out, parameters, statistics) -> out.write(seen));
         files.put(TableReading.NAME, (out, parameters, statistics) -> out.write(reading));
         files.put(Preprocessing.FILE, (out, parameters, statistics) -> out.write(preparation));
-        files.putAll(network.files(preprocessing, table.reading()));
+        if (TableData.isBinned(configuration) && configuration.behaviour().isAtLeast(Behaviour.V3)) {
+            files.put(Background.FILE, (out, parameters, statistics) -> out.write(background.toJson(preprocessing)));
+        }
+        Optional<MonotoneWeights> constraints = constraints();
+        network.files(preprocessing, table.reading())
+                .forEach((name, writer) ->
+                        files.put(name, constraints.map(writer::under).orElse(writer)));
         return files;
     }
 }

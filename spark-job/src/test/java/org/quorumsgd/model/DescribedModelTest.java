@@ -15,6 +15,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.FloatBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -42,6 +43,8 @@ import org.quorumsgd.network.ArchitectureBuilder;
 import org.quorumsgd.network.Initializer;
 import org.quorumsgd.network.Op;
 import org.quorumsgd.network.ParameterSpec;
+import org.quorumsgd.predict.Members;
+import org.quorumsgd.predict.StateDict;
 import org.quorumsgd.random.RandomStreams;
 import org.quorumsgd.task.CrossEntropy;
 import org.quorumsgd.task.NetworkLoss;
@@ -238,14 +241,24 @@ final class DescribedModelTest {
         StateDict.write(out, Members.of(network, model.parameters(), model.statistics()), Map.of());
         byte[] file = out.toByteArray();
 
-        Model read = StateDict.read("m", new ByteArrayInputStream(file), network, 2);
+        Model read = StateDict.read("m", new ByteArrayInputStream(file), network, Collections.nCopies(2, 1.0))
+                .model();
         assertThat(read.parameters().hostValues()).isEqualTo(model.parameters().hostValues());
         assertThat(read.statistics().hostValues()).isEqualTo(model.statistics().hostValues());
-        assertThatThrownBy(() -> StateDict.read("m", new ByteArrayInputStream(file), network, 3))
+        assertThatThrownBy(
+                        () -> StateDict.read("m", new ByteArrayInputStream(file), network, Collections.nCopies(3, 1.0))
+                                .model())
                 .hasMessage("Invalid tensor members.2.conv1.bias in m: missing (expected F32 [3])");
-        assertThatThrownBy(() -> StateDict.read("m", new ByteArrayInputStream(file), residual(4), 2))
+        assertThatThrownBy(() -> StateDict.read(
+                                "m", new ByteArrayInputStream(file), residual(4), Collections.nCopies(2, 1.0))
+                        .model())
                 .hasMessage("Invalid tensor members.0.fc2.weight in m: F32 [3,6] (expected F32 [4,6])");
-        assertThatThrownBy(() -> StateDict.read("m", new ByteArrayInputStream(file, 0, file.length - 1), network, 2))
+        assertThatThrownBy(() -> StateDict.read(
+                                "m",
+                                new ByteArrayInputStream(file, 0, file.length - 1),
+                                network,
+                                Collections.nCopies(2, 1.0))
+                        .model())
                 .isInstanceOf(InvalidInputException.class);
     }
 

@@ -119,7 +119,7 @@ final class FeatureWeightsTest {
     private static TrainedModel model(Preprocessing table, Model values) {
         Network network =
                 new DescribedNetwork(network(table), TorchBackend.of(TORCH), new RandomStreams(9), StartPoint.COMMON);
-        return new TrainedModel(network, values, new ModelInput.Columns(table), LOSS, List.of(), 1);
+        return new TrainedModel(network, values, new ModelInput.Columns(table), LOSS, List.of(), 1, null);
     }
 
     private static float predict(Preprocessing table, Model values, Map<String, Object> row) {

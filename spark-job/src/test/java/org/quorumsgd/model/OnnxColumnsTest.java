@@ -33,6 +33,7 @@ import org.quorumsgd.network.ArchitectureBuilder;
 import org.quorumsgd.network.Initializer;
 import org.quorumsgd.network.Op;
 import org.quorumsgd.network.ParameterSpec;
+import org.quorumsgd.predict.Members;
 import org.quorumsgd.random.RandomStreams;
 import org.quorumsgd.task.Label;
 import org.quorumsgd.task.Regression;

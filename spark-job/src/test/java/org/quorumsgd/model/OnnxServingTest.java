@@ -24,6 +24,7 @@ import org.quorumsgd.network.Architecture;
 import org.quorumsgd.network.ArchitectureBuilder;
 import org.quorumsgd.network.Initializer;
 import org.quorumsgd.network.Op;
+import org.quorumsgd.predict.Members;
 import org.quorumsgd.reading.ColumnReading;
 import org.quorumsgd.reading.ColumnType;
 import org.quorumsgd.reading.TableReading;

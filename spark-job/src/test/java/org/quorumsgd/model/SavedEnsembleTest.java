@@ -28,6 +28,7 @@ import org.quorumsgd.cli.InProcess;
 import org.quorumsgd.cli.RunFiles;
 import org.quorumsgd.features.Column;
 import org.quorumsgd.features.RecordLayout;
+import org.quorumsgd.predict.Members;
 import org.quorumsgd.task.Regression;
 
 /** An ensemble of the table preset, which is only a description, from training to its files and back. */

@@ -3,10 +3,10 @@ package org.quorumsgd.table;
 import org.apache.spark.sql.SparkSession;
 
 /** Opens the session in which tests read tables. */
-final class LocalSession {
+public final class LocalSession {
     private LocalSession() {}
 
-    static SparkSession open() {
+    public static SparkSession open() {
         return SparkSession.builder()
                 .master("local[2]")
                 .config("spark.ui.enabled", "false")

@@ -1,4 +1,4 @@
-package org.quorumsgd.model;
+package org.quorumsgd.predict;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -8,18 +8,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import org.quorumsgd.agent.Model;
 import org.quorumsgd.network.Architecture;
 import org.quorumsgd.network.ParameterSpec;
 import org.quorumsgd.run.Safetensors;
 import org.quorumsgd.run.Safetensors.Tensor;
-import org.quorumsgd.vector.HeapVector;
 
 /** A described model in the safetensors format, with the names and shapes that its arrays have in PyTorch's modules. */
-final class StateDict {
+public final class StateDict {
     private StateDict() {}
 
-    static void write(OutputStream out, Members members, Map<String, String> metadata) throws IOException {
+    public static void write(OutputStream out, Members members, Map<String, String> metadata) throws IOException {
         FloatBuffer flat = FloatBuffer.allocate(members.parameters().length + members.statistics().length);
         for (int member = 0; member < members.count(); member++) {
             for (ParameterSpec spec : members.architecture().parameters()) {
@@ -30,16 +28,18 @@ final class StateDict {
     }
 
     /**
-     * Reads a model of so many members.
+     * Reads a model whose members have these weights.
      *
      * @param file the name that error messages give
      * @throws InvalidInputException if the file holds other arrays
      */
-    static Model read(String file, InputStream in, Architecture architecture, int count) throws IOException {
+    public static Members read(String file, InputStream in, Architecture architecture, List<Double> weights)
+            throws IOException {
+        int count = weights.size();
         Map<String, float[]> arrays = Safetensors.read(file, in, tensors(architecture, count));
         Members members = new Members(
                 architecture,
-                count,
+                weights,
                 new float[count * architecture.parameterCount()],
                 new float[count * architecture.statisticCount()]);
         for (int member = 0; member < count; member++) {
@@ -47,7 +47,7 @@ final class StateDict {
                 members.set(member, spec, Objects.requireNonNull(arrays.remove(Members.name(member, count, spec))));
             }
         }
-        return new Model(HeapVector.owning(members.parameters()), HeapVector.owning(members.statistics()));
+        return members;
     }
 
     private static List<Tensor> tensors(Architecture architecture, int count) {

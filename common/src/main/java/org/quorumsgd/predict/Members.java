@@ -1,18 +1,38 @@
-package org.quorumsgd.model;
+package org.quorumsgd.predict;
 
+import java.io.Serializable;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import org.quorumsgd.agent.Model;
 import org.quorumsgd.network.Architecture;
 import org.quorumsgd.network.ParameterSpec;
+import org.quorumsgd.vector.HeapVector;
 import org.quorumsgd.vector.Vector;
 
 /**
  * The networks of a model, which all have one description. An ensemble has several, whose vectors lie one after another.
  *
- * @param count k, which is 1 unless the model is an ensemble
+ * @param weights each member's share in the mean of the predictions, relative to the others
  */
 @SuppressWarnings("ArrayRecordComponent") // the arrays are a model's own, and no one compares members
-record Members(Architecture architecture, int count, float[] parameters, float[] statistics) {
-    static Members of(Architecture architecture, Vector parameters, Vector statistics) {
+public record Members(Architecture architecture, List<Double> weights, float[] parameters, float[] statistics)
+        implements Serializable {
+    /** Makes so many members of equal weight. */
+    public Members(Architecture architecture, int count, float[] parameters, float[] statistics) {
+        this(architecture, Collections.nCopies(count, 1.0), parameters, statistics);
+    }
+
+    public int count() {
+        return weights.size();
+    }
+
+    public Model model() {
+        return new Model(HeapVector.owning(parameters), HeapVector.owning(statistics));
+    }
+
+    /** Returns the members that training delivers, one for each group of agents. */
+    public static Members of(Architecture architecture, Vector parameters, Vector statistics) {
         int count = parameters.length() / architecture.parameterCount();
         if (count < 1
                 || parameters.length() != count * architecture.parameterCount()
@@ -25,12 +45,12 @@ record Members(Architecture architecture, int count, float[] parameters, float[]
     }
 
     /** Returns the name of a member's array. An ensemble's names are those of a PyTorch {@code ModuleList} called {@code members}. */
-    static String name(int member, int count, ParameterSpec spec) {
+    public static String name(int member, int count, ParameterSpec spec) {
         return count == 1 ? spec.name() : "members." + member + "." + spec.name();
     }
 
     /** Returns a copy of a member's array. */
-    float[] values(int member, ParameterSpec spec) {
+    public float[] values(int member, ParameterSpec spec) {
         int begin = begin(member, spec);
         return Arrays.copyOfRange(vector(spec), begin, begin + spec.length());
     }
@@ -44,7 +64,8 @@ record Members(Architecture architecture, int count, float[] parameters, float[]
         return spec.isStatistic() ? statistics : parameters;
     }
 
-    private int begin(int member, ParameterSpec spec) {
-        return member * (vector(spec).length / count) + spec.offset();
+    /** Returns where a member's array begins in its vector. */
+    int begin(int member, ParameterSpec spec) {
+        return member * (vector(spec).length / count()) + spec.offset();
     }
 }

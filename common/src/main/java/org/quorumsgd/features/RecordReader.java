@@ -1,0 +1,69 @@
+package org.quorumsgd.features;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** Turns a record back into values that give the same record. Free text and sparse vectors are not restored. */
+public final class RecordReader {
+    private final Preprocessing preprocessing;
+    private final RecordLayout layout;
+    private final float[] record;
+
+    public RecordReader(Preprocessing preprocessing, float[] record) {
+        this.preprocessing = preprocessing;
+        this.layout = preprocessing.layout();
+        this.record = record;
+    }
+
+    /** Returns numbers, lists of numbers and texts by the columns' names, with null for what is missing. */
+    public Map<String, @Nullable Object> row() {
+        Map<String, @Nullable Object> row = new LinkedHashMap<>();
+        preprocessing.columns().forEach(column -> row.put(column.name(), value(column, row.size())));
+        return row;
+    }
+
+    private @Nullable Object value(Column column, int index) {
+        if (column.kind() == Column.Kind.NUMBERS) {
+            List<@Nullable Number> numbers = new ArrayList<>();
+            IntStream.range(0, column.numbers()).forEach(element -> numbers.add(number(index, element)));
+            return numbers;
+        }
+        Number x = column.kind().hasEntries() ? null : number(index, 0);
+        if (x == null || column.kind() == Column.Kind.NUMBER) {
+            return x;
+        }
+        if (column.kind() == Column.Kind.CATEGORY) {
+            return x.intValue() < 0 ? "(rare)" : column.categories().get(x.intValue());
+        }
+        return Instant.ofEpochMilli(Math.round(x.doubleValue() * 86_400e3))
+                .toString()
+                .replace("T00:00:00Z", "");
+    }
+
+    private @Nullable Number number(int column, int element) {
+        double x = record[layout.begin(column, record, 0) + element];
+        for (int i = 0; i < preprocessing.derived().size(); i++) {
+            Derived derived = preprocessing.derived().get(i);
+            float value = record[layout.begin(preprocessing.columns().size() + i, record, 0)];
+            if (derived instanceof ShiftedNumber shifted
+                    && shifted.source() == column
+                    && shifted.element() == element) {
+                x = shifted.origin() + value;
+            } else if (derived instanceof Code code
+                    && code.source() == column
+                    && code.element() == element
+                    && value >= 0) {
+                long key = Long.parseLong(code.column().categories().get((int) value));
+                if (!Code.isFraction(key)) {
+                    return key;
+                }
+            }
+        }
+        return Double.isFinite(x) ? (Number) x : null;
+    }
+}

@@ -1,0 +1,177 @@
+package org.quorumsgd.predict;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.apache.commons.rng.UniformRandomProvider;
+import org.apache.commons.rng.sampling.PermutationSampler;
+import org.quorumsgd.features.BinnedNumber;
+import org.quorumsgd.features.InputBatch;
+import org.quorumsgd.features.RecordLayout;
+import org.quorumsgd.features.Transform;
+import org.quorumsgd.random.RandomStreams;
+
+/**
+ * Estimates interventional Shapley values by antithetic permutations (Mitchell, Cooper, Frank and Holmes 2022). A <em>walk</em> turns a background
+ * row into the explained row one column at a time, and then back in the same order. Each column is credited with the changes that it causes, so
+ * the sum is exact, and so is the share of each interaction of two columns. A step only updates the sums of the first layer.
+ */
+final class Explainer {
+    /** A table with few columns gets several walks for each background row, up to so many steps each way. */
+    private static final int STEPS_OF_A_ROW = 24;
+
+    private final RowModel model;
+    private final SourceColumns sources;
+    private final List<FrozenNetwork> networks;
+    private final List<Row> background;
+    private final List<String> outputs;
+
+    /** The order of the sources in each walk. Walk w starts from the background row w modulo their number. */
+    private final int[][] orders;
+
+    /**
+     * @param sums the first layer's, by member
+     * @param parts the same if only one source had features, by source and member
+     * @param values the explained ones
+     */
+    @SuppressWarnings("ArrayRecordComponent") // no one compares rows
+    private record Row(float[] record, float[][] sums, float[][][] parts, double[] values) {}
+
+    /**
+     * @param features the dense features of pairs that change, by {@code amounts}
+     * @param offset the row whose offset holds after the step
+     * @param sums of the members' predictions after the step
+     */
+    @SuppressWarnings("ArrayRecordComponent") // no one compares steps
+    private record Step(
+            int source, Row from, Row to, boolean isLast, int[] features, float[] amounts, Row offset, double[] sums) {}
+
+    Explainer(RowModel model, Background rows) {
+        this.model = model;
+        sources = new SourceColumns(model.preprocessing(), rows.elementNames());
+        networks = model.frozen().networks();
+        outputs = model.preprocessing().task().explainedNames();
+        background = rows.records().stream().map(this::row).toList();
+        int count = sources.names().size();
+        orders = new int[background.size() * Math.max(1, STEPS_OF_A_ROW / count)][];
+        UniformRandomProvider random = RandomStreams.ofKey(0);
+        Arrays.setAll(orders, walk -> new PermutationSampler(random, count, count).sample());
+    }
+
+    private Row row(float[] record) {
+        FrozenNetwork.Room room = new FrozenNetwork.Room(networks.get(0));
+        Function<InputBatch, float[][]> first = inputs -> networks.stream()
+                .map(network -> network.firstLayer(inputs, room))
+                .toArray(float[][]::new);
+        InputBatch inputs = model.inputs(record);
+        float[][][] parts = new float[sources.names().size()][][];
+        Arrays.setAll(
+                parts,
+                source ->
+                        first.apply(sources.only(source, inputs, model.frozen().inputs())));
+        return new Row(record, first.apply(inputs), parts, explained(model.outputs(List.of(record)), record));
+    }
+
+    private double[] explained(float[] ofModel, float[] withOffset) {
+        return model.preprocessing().task().explained(ofModel, model.base(withOffset));
+    }
+
+    List<Contributions> explain(float[] record) {
+        Row own = row(record);
+        List<Step> steps = new ArrayList<>();
+        for (int walk = 0; walk < orders.length; walk++) {
+            Row other = background.get(walk % background.size());
+            BitSet differing = sources.differing(record, other.record);
+            if (model.base(record) != model.base(other.record)) {
+                differing.set(sources.last());
+            }
+            int[] order = IntStream.of(orders[walk]).filter(differing::get).toArray();
+            plan(other, own, order, steps);
+            plan(own, other, order, steps);
+        }
+        for (int member = 0; member < networks.size(); member++) {
+            predict(member, steps);
+        }
+        double[][] credits = credits(own, steps);
+        return IntStream.range(0, credits.length)
+                .mapToObj(j -> new Contributions(
+                        outputs.get(j),
+                        sources.names(),
+                        credits[j],
+                        background.stream()
+                                .mapToDouble(row -> row.values[j])
+                                .average()
+                                .orElseThrow()))
+                .toList();
+    }
+
+    private void plan(Row from, Row to, int[] order, List<Step> steps) {
+        RecordLayout layout = model.frozen().layout();
+        float[] mixed = from.record.clone();
+        Row offset = from;
+        for (int source : order) {
+            sources.copy(source, to.record, mixed);
+            int[] features = {};
+            float[] amounts = {};
+            for (SourceColumns.Pair pair : sources.pairs()) {
+                if (pair.sources().contains(source)) {
+                    List<BinnedNumber> numbers =
+                            ((Transform.Bins) pair.statistics().column().transform()).binned();
+                    int at = layout.begin(pair.column(), mixed, 0);
+                    float[] before = Arrays.copyOfRange(mixed, at, at + numbers.size());
+                    pair.statistics().write(pair.statistics().key(layout, mixed, 0), mixed, at);
+                    int known = features.length;
+                    features = Arrays.copyOf(features, known + before.length);
+                    amounts = Arrays.copyOf(amounts, features.length);
+                    for (int j = 0; j < before.length; j++) {
+                        features[known + j] = pair.firstFeature() + j;
+                        amounts[known + j] = numbers.get(j).dense(mixed[at + j])
+                                - numbers.get(j).dense(before[j]);
+                    }
+                }
+            }
+            offset = source == sources.last() ? to : offset;
+            steps.add(new Step(
+                    source, from, to, source == order[order.length - 1], features, amounts, offset, model.emptySums()));
+        }
+    }
+
+    /** One member takes all steps while its weights are in the processor's cache. The end of each way is known already. */
+    private void predict(int member, List<Step> steps) {
+        FrozenNetwork network = networks.get(member);
+        FrozenNetwork.Room room = new FrozenNetwork.Room(network);
+        float[] sums = null;
+        for (Step step : steps) {
+            if (step.isLast) {
+                sums = null;
+                continue;
+            }
+            sums = sums == null ? step.from.sums[member].clone() : sums;
+            float[] gained = step.to.parts[step.source][member];
+            float[] lost = step.from.parts[step.source][member];
+            for (int j = 0; j < sums.length; j++) {
+                sums[j] += gained[j] - lost[j];
+            }
+            network.change(sums, step.features, step.amounts, room);
+            model.add(step.sums, member, network.rest(sums, room), model.offset(step.offset.record));
+        }
+    }
+
+    private double[][] credits(Row own, List<Step> steps) {
+        double[][] credits = new double[outputs.size()][sources.names().size()];
+        double[] before = null;
+        for (Step step : steps) {
+            before = before == null ? step.from.values : before;
+            double[] after = step.isLast ? step.to.values : explained(model.mean(step.sums), step.offset.record);
+            double share = (step.to.equals(own) ? 0.5 : -0.5) / orders.length;
+            for (int j = 0; j < credits.length; j++) {
+                credits[j][step.source] += share * (after[j] - before[j]);
+            }
+            before = step.isLast ? null : after;
+        }
+        return credits;
+    }
+}

@@ -1,0 +1,83 @@
+package org.quorumsgd.predict;
+
+import java.math.BigInteger;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.config.NearestName;
+import org.quorumsgd.features.RawRow;
+
+/** A row that is given as a map from the names of columns to Java's values. */
+final class JavaRow implements RawRow {
+    private final @Nullable Object[] values;
+
+    /** @throws InvalidInputException if a column is absent, or has a value of the wrong type */
+    JavaRow(List<JavaColumn> columns, Map<String, ?> row) {
+        values = new Object[columns.size()];
+        for (int i = 0; i < values.length; i++) {
+            String name = columns.get(i).name();
+            Object value = row.get(name);
+            if (value == null && !row.containsKey(name)) {
+                throw InvalidInputException.of("Invalid row: it has no column " + name
+                        + " (expected all columns of training, with null for a missing value"
+                        + NearestName.to(name, List.copyOf(row.keySet()))
+                                .map(near -> "; it has " + near)
+                                .orElse("") + ")");
+            }
+            values[i] = value == null ? null : columns.get(i).convert(value);
+        }
+    }
+
+    @Override
+    public double number(int column, int element) {
+        if (values[column] instanceof double[] array && array.length > 0) {
+            return array[element];
+        }
+        return values[column] instanceof Number number ? number.doubleValue() : Double.NaN;
+    }
+
+    @Override
+    public boolean isInteger(int column) {
+        return values[column] instanceof BigInteger;
+    }
+
+    @Override
+    public long key(int column, int element) {
+        return values[column] instanceof BigInteger code ? code.longValue() : RawRow.super.key(column, element);
+    }
+
+    @Override
+    public float category(int column) {
+        return (float) number(column, 0);
+    }
+
+    @Override
+    public String text(int column) {
+        return values[column] instanceof String text ? text : "";
+    }
+
+    @Override
+    public int length(int column) {
+        return values[column] instanceof double[] array ? array.length : 0;
+    }
+
+    @Override
+    public float[] entries(int column) {
+        int[] indices = IntStream.range(0, length(column))
+                .filter(j -> (float) number(column, j) != 0 && Float.isFinite((float) number(column, j)))
+                .toArray();
+        float[] entries = new float[2 * indices.length];
+        for (int i = 0; i < indices.length; i++) {
+            entries[2 * i] = indices[i];
+            entries[2 * i + 1] = (float) number(column, indices[i]);
+        }
+        return entries;
+    }
+
+    @Override
+    public double offset() {
+        return number(values.length - 1, 0);
+    }
+}

@@ -1,0 +1,126 @@
+package org.quorumsgd.predict;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.features.Preprocessing;
+import org.quorumsgd.features.RecordWriter;
+import org.quorumsgd.network.Architecture;
+import org.quorumsgd.network.ArchitectureJson;
+import org.quorumsgd.run.DeliveredModel;
+import org.quorumsgd.run.ModelCard;
+import org.quorumsgd.task.Task;
+
+/**
+ * A model of the table preset inside any Java program. It gives the same bits as {@code score} and {@code transform}, and is thread-safe.
+ *
+ * <pre>{@code
+ * TableModel model = TableModel.load(Path.of("runs/churn"));
+ * double risk = model.predict(Map.of("age", 41, "plan", "basic")).value("yes");
+ * }</pre>
+ */
+public final class TableModel {
+    private final RowModel model;
+    private final List<JavaColumn> columns;
+    private final RecordWriter writer;
+
+    private TableModel(RowModel model, List<JavaColumn> columns) {
+        this.model = model;
+        this.columns = columns;
+        this.writer = new RecordWriter(model.preprocessing());
+    }
+
+    /**
+     * Loads the directory of a finished run or of a saved Spark ML model, from any file system of {@code java.nio}, such as a zip file.
+     *
+     * @throws InvalidInputException if it holds no model of the table preset
+     */
+    public static TableModel load(Path directory) throws IOException {
+        for (String inner : List.of("run", DeliveredModel.FINAL)) {
+            if (Files.isDirectory(directory.resolve(inner))) {
+                return load(directory.resolve(inner));
+            }
+        }
+        if (Files.isDirectory(directory.resolve(DeliveredModel.TUNING))
+                && !Files.isDirectory(directory.resolve(DeliveredModel.FIRST))) {
+            throw invalid(directory, "its final training, which train --resume finishes");
+        }
+        ModelCard card = ModelCard.fromJson(ModelCard.NAME, Files.readAllBytes(file(directory, ModelCard.NAME)));
+        Architecture architecture = Optional.ofNullable(card.architecture())
+                .map(json -> ArchitectureJson.read(ModelCard.NAME, json))
+                .filter(RowModel::suits)
+                .orElseThrow(() -> invalid(directory, "a run with model.preset = table"));
+        Preprocessing preprocessing =
+                Preprocessing.fromJson(Files.readString(file(directory, Preprocessing.FILE)), Preprocessing.FILE);
+        if (!architecture.inputs().equals(preprocessing.inputs())) {
+            throw invalid(directory, "the files of one run");
+        }
+        JsonNode reading = new ObjectMapper().readTree(Files.readAllBytes(file(directory, "reading.json")));
+        Path rows = directory.resolve(Background.FILE);
+        Background background = Files.exists(rows)
+                ? Background.fromJson(rows.toString(), Files.readAllBytes(rows), preprocessing)
+                : null;
+        try (InputStream in = Files.newInputStream(file(directory, card.file()))) {
+            return new TableModel(
+                    new RowModel(
+                            preprocessing,
+                            StateDict.read(card.file(), in, architecture, card.memberWeights()),
+                            background),
+                    preprocessing.columns().stream()
+                            .map(column -> new JavaColumn(column, preprocessing.hasLongCodes(column.name()), reading))
+                            .toList());
+        }
+    }
+
+    private static Path file(Path directory, String name) {
+        if (!Files.isRegularFile(directory.resolve(name))) {
+            throw invalid(directory, "a finished run with its " + name);
+        }
+        return directory.resolve(name);
+    }
+
+    private static InvalidInputException invalid(Path directory, String expected) {
+        return InvalidInputException.of("Invalid model directory: " + directory + " (expected " + expected + ")");
+    }
+
+    /** Returns the columns that a row must have. Others are ignored. */
+    public List<String> columns() {
+        return columns.stream().map(JavaColumn::name).toList();
+    }
+
+    /**
+     * Predicts for the raw values of one row, with null for a missing value.
+     *
+     * @throws InvalidInputException if a column is absent, or has a value of the wrong type
+     */
+    public Prediction predict(Map<String, ?> row) {
+        float[] record = record(row);
+        float[] outputs = model.outputs(List.of(record));
+        Task task = model.preprocessing().task();
+        return new Prediction(task.predicted(outputs), task.values(outputs, model.base(record)));
+    }
+
+    /** Explains the prediction for one row. The list has one element, unless there are several labels or more than two classes. */
+    public List<Contributions> explain(Map<String, ?> row) {
+        return model.explain(record(row));
+    }
+
+    /** Returns the same model with contributions that are measured against these rows, instead of the saved sample of training rows. */
+    public TableModel withBackground(List<? extends Map<String, ?>> rows) {
+        if (rows.isEmpty()) {
+            throw InvalidInputException.of("Invalid background: no rows (expected at least one)");
+        }
+        return new TableModel(model.with(rows.stream().map(this::record).toList()), columns);
+    }
+
+    private float[] record(Map<String, ?> row) {
+        return writer.record(new JavaRow(columns, row), 0);
+    }
+}

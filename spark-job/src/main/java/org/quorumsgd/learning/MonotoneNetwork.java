@@ -1,0 +1,77 @@
+package org.quorumsgd.learning;
+
+import java.util.List;
+import org.quorumsgd.agent.AgentState;
+import org.quorumsgd.agent.Model;
+import org.quorumsgd.agent.ParameterBlock;
+import org.quorumsgd.network.MonotoneWeights;
+import org.quorumsgd.task.NetworkLoss;
+import org.quorumsgd.vector.HeapVector;
+import org.quorumsgd.vector.Vector;
+
+/** A network that computes with the {@link MonotoneWeights} of its parameters. Its vectors stay on the heap, whichever the backend. */
+public record MonotoneNetwork(Network network, MonotoneWeights constraints) implements Network {
+    @Override
+    public int dimension() {
+        return network.dimension();
+    }
+
+    @Override
+    public List<ParameterBlock> blocks() {
+        return network.blocks();
+    }
+
+    @Override
+    public AgentState start(int agent) {
+        return network.start(agent);
+    }
+
+    @Override
+    public String device() {
+        return network.device();
+    }
+
+    @Override
+    public String enable() {
+        return network.enable();
+    }
+
+    @Override
+    public NetworkComputation open(NetworkLoss loss) {
+        return new Computation(network.open(loss), constraints);
+    }
+
+    private record Computation(NetworkComputation inner, MonotoneWeights constraints) implements NetworkComputation {
+        @Override
+        public double gradient(ExampleBatch batch, long key, Vector parameters, Vector statistics, Vector gradient) {
+            double loss = inner.gradient(batch, key, constraints.weights(parameters), statistics, gradient);
+            constraints.chain(parameters.hostValues(), ((HeapVector) gradient).hostValues());
+            return loss;
+        }
+
+        @Override
+        public void load(Model model) {
+            inner.load(new Model(constraints.weights(model.parameters()), model.statistics()));
+        }
+
+        @Override
+        public void unload() {
+            inner.unload();
+        }
+
+        @Override
+        public float[] outputs(ExampleBatch batch, long key) {
+            return inner.outputs(batch, key);
+        }
+
+        @Override
+        public float[] recalibratedStatistics(Iterable<ExampleBatch> batches) {
+            return inner.recalibratedStatistics(batches);
+        }
+
+        @Override
+        public void close() {
+            inner.close();
+        }
+    }
+}

@@ -42,4 +42,14 @@ public interface Predictor {
 
     /** Does the same after example {@code positions[i]} has taken one of the {@link #columns} from example {@code positions[donors[i]]}. */
     void predictPermuted(int[] positions, int column, int[] donors, Consumer<Batch> consumer);
+
+    /** Returns these examples' cells in a column of single values. A cell is a value as the model holds it; its first number identifies it. */
+    default float[][] cells(int[] positions, int column) {
+        throw new IndexOutOfBoundsException(column);
+    }
+
+    /** Predicts these examples as if they all had the same one of a column's {@link #cells}. */
+    default void predictWith(int[] positions, int column, float[] cell, Consumer<Batch> consumer) {
+        throw new IndexOutOfBoundsException(column);
+    }
 }

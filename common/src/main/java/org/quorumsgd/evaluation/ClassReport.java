@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.EvaluationSums;
 import org.quorumsgd.agent.Predictor;
@@ -101,6 +102,22 @@ final class ClassReport implements ReportSums {
     @Override
     public double weight(Predictor.Batch batch, int example) {
         return task.rowWeight(new Targets(batch.targets(), batch.weights()), example);
+    }
+
+    @Override
+    public List<String> shownOutputs() {
+        return shownClasses().mapToObj(task.classes()::get).toList();
+    }
+
+    @Override
+    public double[] shown(Predictor.Batch batch, int example) {
+        return shownClasses()
+                .mapToDouble(c -> batch.values()[example * classes + c])
+                .toArray();
+    }
+
+    private IntStream shownClasses() {
+        return classes == 2 ? IntStream.of(task.positive()) : IntStream.range(0, classes);
     }
 
     @Override

@@ -12,6 +12,7 @@ import org.quorumsgd.agent.Objective;
 import org.quorumsgd.agent.Predictor;
 import org.quorumsgd.agent.Split;
 import org.quorumsgd.ensemble.Agents;
+import org.quorumsgd.features.ColumnValues;
 import org.quorumsgd.random.RandomStreams;
 import org.quorumsgd.run.EvaluationReport;
 import org.quorumsgd.run.TimeColumn;
@@ -21,17 +22,24 @@ import org.quorumsgd.task.Targets;
 import org.quorumsgd.task.Task;
 
 /**
- * Evaluates a delivered model on the agents' own examples. It costs one pass over the split, a second one for quantiles, and a bounded sample
- * for the importance of columns. The report is a function of the model, the data, the seed and the number of agents.
+ * Evaluates a delivered model on the agents' own examples. It costs one pass over the split, a second one for quantiles, and bounded samples
+ * for the importance and the effects of columns. The report is a function of the model, the data, the seed and the number of agents.
  *
  * @param agents the number of agents
  * @param members the number of networks that the model averages
  * @param time the column over which the loss is shown, if there is one
+ * @param columns those whose effects may be shown
  */
-public record FinalEvaluation(Task task, RandomStreams streams, int agents, int members, Optional<TimeColumn> time) {
+public record FinalEvaluation(
+        Task task,
+        RandomStreams streams,
+        int agents,
+        int members,
+        Optional<TimeColumn> time,
+        List<ColumnValues> columns) {
     /** Makes the evaluation of examples that have no time. */
     public FinalEvaluation(Task task, RandomStreams streams, int agents, int members) {
-        this(task, streams, agents, members, Optional.empty());
+        this(task, streams, agents, members, Optional.empty(), List.of());
     }
 
     /**
@@ -49,7 +57,11 @@ public record FinalEvaluation(Task task, RandomStreams streams, int agents, int 
         answers.forEach(answer -> sums.add(answer.predictions));
         ImportanceSums importance = answers.get(0).importance;
         answers.stream().skip(1).forEach(answer -> importance.add(answer.importance));
-        EvaluationReport report = sums.report(split, importance.importance(sums.importanceMetric()));
+        EvaluationReport basic = sums.report(split, importance.importance(sums.importanceMetric()));
+        EvaluationReport report = Optional.ofNullable(basic.importance())
+                .flatMap(new EffectsOfColumns(this, holders, model, split, sums.empty())::of)
+                .map(basic::withEffects)
+                .orElse(basic);
         return time.map(new LossOverTime(holders, model, sums.empty())::of)
                 .map(report::with)
                 .orElse(report);
@@ -79,6 +91,11 @@ public record FinalEvaluation(Task task, RandomStreams streams, int agents, int 
         }
     }
 
+    static Model firstMembers(Model model, int members, int used) {
+        return Model.ensembleOf(
+                model.members(model.parameters().length() / members).subList(0, used));
+    }
+
     /** Returns the outputs that a batch's predictions stand for. */
     static float[] outputs(Task task, Predictor.Batch batch) {
         float[] outputs = new float[batch.values().length];
@@ -104,8 +121,7 @@ public record FinalEvaluation(Task task, RandomStreams streams, int agents, int 
         public Answer answer(Objective objective) {
             ReportSums sums = kind.empty();
             int used = ImportanceSums.affordableMembers(predictAll(objective, split, model, sums::add), members);
-            Model some = Model.ensembleOf(
-                    model.members(model.parameters().length() / members).subList(0, used));
+            Model some = firstMembers(model, members, used);
             return new Answer(
                     sums,
                     objective

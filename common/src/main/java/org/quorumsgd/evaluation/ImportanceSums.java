@@ -65,9 +65,7 @@ final class ImportanceSums implements Serializable {
         }
         int examples = Math.max(FEWEST_EXAMPLES, Math.min(MOST_EXAMPLES, BUDGET / sums.columns.length / members));
         int size = Math.min(predictor.size(), Math.max(2, (examples + agents - 1) / agents));
-        int[] sample = new PermutationSampler(
-                        streams.stream(Purpose.IMPORTANCE, 0, predictor.size()), predictor.size(), size)
-                .sample();
+        int[] sample = sample(predictor, size, streams);
         int[] donors = IntStream.range(0, size).map(i -> (i + 1) % size).toArray();
         DoubleStream.Builder found = DoubleStream.builder();
         double[] own = losses(
@@ -90,6 +88,14 @@ final class ImportanceSums implements Serializable {
             }
         });
         return sums;
+    }
+
+    /** Draws the positions of at most this many examples, in random order. */
+    static int[] sample(Predictor predictor, int most, RandomStreams streams) {
+        int all = predictor.size();
+        return all == 0
+                ? new int[0]
+                : new PermutationSampler(streams.stream(Purpose.IMPORTANCE, 0, all), all, Math.min(all, most)).sample();
     }
 
     private static double[] losses(ReportSums kind, Consumer<Consumer<Predictor.Batch>> predictions) {

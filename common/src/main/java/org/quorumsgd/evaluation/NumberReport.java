@@ -125,6 +125,23 @@ final class NumberReport implements ReportSums {
     }
 
     @Override
+    public List<String> shownOutputs() {
+        return List.of(task.labels().get(0).name());
+    }
+
+    @Override
+    public double[] shown(Predictor.Batch batch, int example) {
+        float[] outputs = new float[task.loss().outputs()];
+        for (int j = 0; j < outputs.length; j++) {
+            outputs[j] = task.loss().link().output(batch.values()[example * outputs.length + j]);
+        }
+        double base = batch.bases().length == 0
+                ? 0
+                : batch.bases()[example] * task.labels().get(0).scale();
+        return new double[] {task.predict(outputs, base)[task.centralOutput()]};
+    }
+
+    @Override
     public EvaluationReport report(Split split, @Nullable Importance importance) {
         Label label = task.labels().get(0);
         double step = label.scale() * width;

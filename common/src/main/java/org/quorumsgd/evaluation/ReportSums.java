@@ -28,6 +28,12 @@ public interface ReportSums extends Serializable {
     /** Returns an example's weight in the metrics. */
     double weight(Predictor.Batch batch, int example);
 
+    /** Returns the first label, or the classes, whose predictions a chart may show. */
+    List<String> shownOutputs();
+
+    /** Returns an example's prediction for each of those, in the label's unit or as a probability. */
+    double[] shown(Predictor.Batch batch, int example);
+
     EvaluationReport report(Split split, EvaluationReport.@Nullable Importance importance);
 
     /** Pairs the metrics of a model with the same ones of a constant prediction, and leaves out those that the rows do not define. */

@@ -25,6 +25,7 @@ import org.quorumsgd.config.InvalidInputException;
  * @param importance the permutation importance of a table's columns, or null
  * @param overTime the loss in successive periods; null without a time column
  * @param positiveClass the positive one of two classes; if null, it is the second
+ * @param effects partial dependence and the worst segments; null without importance or columns of single values, and in version 1
  */
 public record EvaluationReport(
         int version,
@@ -42,11 +43,14 @@ public record EvaluationReport(
         OverTime overTime,
 
         @JsonProperty @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
-        String positiveClass) {
+        String positiveClass,
+
+        @JsonProperty @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+        ColumnEffects effects) {
     public static final String FILE = "evaluation.json";
 
     /** The format that this version writes. */
-    public static final int VERSION = 1;
+    public static final int VERSION = 2;
 
     /** A gain over the baseline that is smaller than this share of it counts as none. */
     private static final double MARGIN = 1e-3;
@@ -143,6 +147,36 @@ public record EvaluationReport(
                 null);
     }
 
+    /** Makes a report without the effects of columns. */
+    public EvaluationReport(
+            int version,
+            String split,
+            long examples,
+            List<Metric> metrics,
+            List<String> classes,
+            List<Cell> confusion,
+            List<RocPoint> roc,
+            List<CalibrationBin> calibration,
+            List<ResidualBin> residuals,
+            @Nullable Importance importance,
+            @Nullable OverTime overTime,
+            @Nullable String positiveClass) {
+        this(
+                version,
+                split,
+                examples,
+                metrics,
+                classes,
+                confusion,
+                roc,
+                calibration,
+                residuals,
+                importance,
+                overTime,
+                positiveClass,
+                null);
+    }
+
     public EvaluationReport {
         if (metrics.isEmpty()) {
             throw new IllegalArgumentException("no metrics");
@@ -169,7 +203,26 @@ public record EvaluationReport(
                 residuals,
                 importance,
                 loss,
-                positiveClass);
+                positiveClass,
+                effects);
+    }
+
+    /** Returns the report with the effects of columns. */
+    public EvaluationReport withEffects(ColumnEffects measured) {
+        return new EvaluationReport(
+                version,
+                split,
+                examples,
+                metrics,
+                classes,
+                confusion,
+                roc,
+                calibration,
+                residuals,
+                importance,
+                overTime,
+                positiveClass,
+                measured);
     }
 
     /** Returns whether the first metric is better than its baseline, or null if the examples all have the same label. */

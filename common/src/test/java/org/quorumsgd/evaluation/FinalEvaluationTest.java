@@ -132,8 +132,8 @@ final class FinalEvaluationTest {
 
         assertThatThrownBy(() -> EvaluationReport.fromJson(
                         "file",
-                        json.replace("\"version\" : 1", "\"version\" : 2").getBytes(StandardCharsets.UTF_8)))
-                .hasMessageStartingWith("Invalid version of file: 2");
+                        json.replace("\"version\" : 2", "\"version\" : 3").getBytes(StandardCharsets.UTF_8)))
+                .hasMessageStartingWith("Invalid version of file: 3");
     }
 
     private static EvaluationReport merged(Task task, Predictor.Batch... ofAgents) {

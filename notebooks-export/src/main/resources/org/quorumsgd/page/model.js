@@ -1,6 +1,6 @@
 /*
  * The section of a run's page about the model that it delivered, drawn from summary.json and evaluation.json.
- * Names of classes and columns enter the page as text nodes only.
+ * Names of classes and columns, and their values, enter the page as text nodes only.
  */
 'use strict';
 
@@ -69,7 +69,8 @@ const DeliveredModel = (() => {
     return figure('metrics', 'Metrics', null,
       el('table', {class: 'rows'},
         el('thead', null, el('tr', null, ...['metric', 'model', 'baseline'].map((text, at) => el('th', {scope: 'col', class: at ? null : 'text'}, text)))),
-        el('tbody', null, ...rows.map(row => el('tr', null, name(row), cell(row.model, beats(row) ? 'own' : 'own failure'), cell(row.baseline))))),
+        el('tbody', null, ...rows.map(row => el('tr', null, name(row), cell(row.model, beats(row) ? 'own' : 'own failure'),
+          cell(row.name.startsWith('R²') && Math.abs(row.baseline) < 1e-9 ? 0 : row.baseline))))),
       footnote(`The baseline is a constant prediction: ${classes.length ? 'the class frequencies' : 'the mean label'} of these examples. `
         + 'An arrow shows which direction is better.'));
   }
@@ -188,6 +189,54 @@ const DeliveredModel = (() => {
         + `${measured.members < members ? `, using ${measured.members} of the ${members} networks to save time` : ''}. The lines show one standard error.`));
   }
 
+  function segments({effects}) {
+    const rows = effects.worst_segments;
+    const titles = ['column', 'values', 'examples', effects.metric, 'against all'];
+    return figure('segments', 'Worst segments', `${effects.metric} of all: ${number(effects.overall, 3)}`,
+      rows.length ? el('div', {class: 'scroll', tabindex: 0, role: 'region', 'aria-label': 'Worst segments'}, el('table', {class: 'rows'},
+        el('thead', null, el('tr', null, ...titles.map((text, at) => el('th', {scope: 'col', class: at < 2 ? 'text' : null}, text)))),
+        el('tbody', null, ...rows.map(row => el('tr', null, el('td', {class: 'text'}, row.column), el('td', {class: 'text'}, row.values),
+          el('td', null, count(row.examples)), el('td', null, `${number(row.value, 3)} ± ${number(row.standard_error, 2)}`),
+          el('td', {class: 'own'}, `${(row.value / effects.overall).toFixed(1)} ×`)))))) : null,
+      footnote(`${rows.length ? 'These segments are' : 'No segment is'} more than two standard errors worse than all ${count(effects.examples)} sampled examples.`));
+  }
+
+  function dependenceCurve({column, kind, points}, yLabel, yRange) {
+    const known = points.filter(point => point.position != null);
+    const [first, last] = [known[0], known.at(-1)];
+    const margin = (last.position - first.position) / (kind === 'date' ? 7 : 25);
+    const ends = kind === 'date' || margin < 1e-4 * Math.abs(last.position) ? () => [first, last].map(point => [point.position, point.value]) : undefined;
+    return [plot(column, [first.position - margin, last.position + margin], yLabel, yRange, (x, y) => [
+      svg('path', {class: 'curve', d: path(known.map(point => [x(point.position), y(point.prediction)]))}),
+      ...known.map(point => svg('circle', {cx: x(point.position), cy: y(point.prediction), r: 3.5}, svg('title', null, `${point.value}: ${number(point.prediction)}`)))], ends),
+    ...points.filter(point => point.position == null).map(point => footnote(`If missing (${percent(point.share)} of the examples): ${number(point.prediction, 3)}`))];
+  }
+
+  function dependenceDots({points}, [low, high]) {
+    const decimals = Math.min(8, Math.max(0, 2 - Math.floor(Math.log10(high - low))));
+    const isCode = points.every(point => /^(-?[\d.]+|\(.*\))$/.test(point.value));
+    const order = point => (!isCode ? -point.prediction : Number.isNaN(+point.value) ? Number.MAX_VALUE : +point.value);
+    return [el('div', {class: 'bars'}, ...[...points].sort((a, b) => order(a) - order(b)).flatMap(point => [
+      el('span', {class: 'name', title: point.value}, point.value),
+      el('span', {class: 'dot', title: `${percent(point.share)} of the examples`}, el('i', {style: `left: ${100 * (point.prediction - low) / (high - low)}%`})),
+      el('span', null, point.prediction.toLocaleString('en', {minimumFractionDigits: decimals, maximumFractionDigits: decimals}))]))];
+  }
+
+  /** All columns share one scale, so that their effects can be compared. */
+  function dependence({effects, classes}, members) {
+    const curves = effects.dependence.filter(curve => curve.points.every(point => Number.isFinite(point.prediction)));
+    const predictions = curves.flatMap(curve => curve.points.map(point => point.prediction));
+    const [low, high] = [Math.min(...predictions), Math.max(...predictions)];
+    if (!(high > low)) return [];
+    const range = [low - (high - low) / 20, high + (high - low) / 20];
+    return [el('h3', null, 'How the prediction depends on the columns'),
+      el('p', null, `Each point is the mean prediction for ${count(effects.averaged_examples)} examples that were all given that value`
+        + `${effects.members < members ? `, by ${effects.members} of the ${members} networks` : ''}. It describes the model, not cause and effect.`),
+      el('div', {class: 'charts'}, ...curves.map(curve => figure('dependence', curve.column, `${classes.length ? 'probability of' : 'predicted'} ${curve.output}`,
+        ...(curve.points.filter(point => point.position != null).length > 1
+          ? dependenceCurve(curve, classes.length ? 'mean probability' : 'mean prediction', range) : dependenceDots(curve, range)))))];
+  }
+
   function sentences({delivered, epochs}, evaluation) {
     const epoch = value => count(+value.toFixed(2));
     return [
@@ -210,7 +259,9 @@ const DeliveredModel = (() => {
       el('p', {id: 'quorum-delivered'}, sentences(summary, evaluation)),
       evaluation?.warning && el('p', {class: 'warning', role: 'alert'}, evaluation.warning),
       evaluation && el('div', {class: 'charts'}, metrics(evaluation), evaluation.classes.length ? confusion(evaluation) : null,
-        roc(evaluation), calibration(evaluation), residuals(evaluation), overTime(evaluation), importance(evaluation, summary.delivered?.members)),
+        roc(evaluation), calibration(evaluation), residuals(evaluation), overTime(evaluation), importance(evaluation, summary.delivered?.members),
+        evaluation.effects ? segments(evaluation) : null),
+      ...(evaluation?.effects ? dependence(evaluation, summary.delivered?.members) : []),
       el('h3', null, 'Training'),
     ].filter(Boolean);
   }

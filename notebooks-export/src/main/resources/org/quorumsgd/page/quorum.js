@@ -364,6 +364,8 @@ const Quorum = (() => {
     }
 
     show({round, distance}) {
+      // An agent that is alone in its group is its own centre.
+      this.canvas.parentNode.style.display = distance.some(row => row.some(value => value > 0)) ? '' : 'none';
       this.round = round;
       this.distance = distance;
       this.typical = round.map((_, column) => {
@@ -564,7 +566,7 @@ const Quorum = (() => {
         ['test loss', format(latest.test_loss)],
         ['validation error', format(latest.validation_error)],
         ['test error', format(latest.test_error)],
-        ['spread', format(latest.spread)],
+        ['spread', latest.spread === 0 ? null : format(latest.spread)],
         ...stalenessTiles(run),
       ]));
       if (!parts.configuration.childElementCount) {

@@ -50,4 +50,14 @@ public interface Examples {
     default Examples permuted(int column, int[] donors) {
         throw new IndexOutOfBoundsException(column);
     }
+
+    /** Returns each example's {@link org.quorumsgd.features.ColumnCells cell} in a column of single values. */
+    default float[][] cells(int column) {
+        throw new IndexOutOfBoundsException(column);
+    }
+
+    /** Returns a view in which all examples have the same one of a column's {@link #cells}. */
+    default Examples with(int column, float[] cell) {
+        throw new IndexOutOfBoundsException(column);
+    }
 }

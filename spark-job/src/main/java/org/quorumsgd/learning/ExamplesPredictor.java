@@ -38,6 +38,16 @@ record ExamplesPredictor(LearningProblem problem, NetworkComputation computation
         predictAll(examples.select(positions).permuted(column, donors), consumer);
     }
 
+    @Override
+    public float[][] cells(int[] positions, int column) {
+        return examples.select(positions).cells(column);
+    }
+
+    @Override
+    public void predictWith(int[] positions, int column, float[] cell, Consumer<Batch> consumer) {
+        predictAll(examples.select(positions).with(column, cell), consumer);
+    }
+
     /** Cuts the examples into the batches of an evaluation, so that the predictions are the evaluated ones. */
     private void predictAll(Examples chosen, Consumer<Batch> consumer) {
 

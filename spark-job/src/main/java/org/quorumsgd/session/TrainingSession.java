@@ -174,7 +174,8 @@ final class TrainingSession {
                             streams,
                             experiment.agents(),
                             outcome.delivery().members(),
-                            experiment.workload().time())
+                            experiment.workload().time(),
+                            ShownColumns.of(directory.files()))
                     .of(exchange.agents(), outcome.model(), split, known);
             record.evaluated(report);
             report.warning().ifPresent(warnings::keep);

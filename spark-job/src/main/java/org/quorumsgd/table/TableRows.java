@@ -4,8 +4,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import org.quorumsgd.data.Examples;
 import org.quorumsgd.features.Column;
+import org.quorumsgd.features.ColumnCells;
 import org.quorumsgd.features.ExactOffset;
 import org.quorumsgd.features.FeatureWriter;
 import org.quorumsgd.features.InputBatch;
@@ -130,5 +132,25 @@ record TableRows(
                 meanWeight,
                 size,
                 position -> layout.mixed(rows.apply(position), rows.apply(donors[position]), column, header.length()));
+    }
+
+    @Override
+    public float[][] cells(int column) {
+        ColumnCells cells = new ColumnCells(preprocessing, layout, column);
+        return IntStream.range(0, size)
+                .mapToObj(position -> cells.of(rows.apply(position), header.length()))
+                .toArray(float[][]::new);
+    }
+
+    @Override
+    public Examples with(int column, float[] cell) {
+        ColumnCells cells = new ColumnCells(preprocessing, layout, column);
+        return new TableRows(
+                preprocessing,
+                header,
+                layout,
+                meanWeight,
+                size,
+                position -> cells.with(rows.apply(position), header.length(), cell));
     }
 }

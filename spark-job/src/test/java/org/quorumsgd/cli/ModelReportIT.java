@@ -67,7 +67,8 @@ final class ModelReportIT {
 
         try (Chromium browser = Chromium.start(directory)) {
             browser.open(files.directory().resolve("report.html").toUri().toString());
-            browser.await("document.querySelectorAll('#quorum-model figure').length === 5");
+            browser.await("document.querySelectorAll('#quorum-model figure').length === 8");
+            assertThat(browser.text("[data-figure=dependence] figcaption")).startsWith(COLUMN);
             assertThat(browser.text("#quorum-delivered"))
                     .contains("epoch "
                             + Objects.requireNonNull(files.summary().delivered())

@@ -119,6 +119,7 @@ class Keywords(TypedDict, total=False):
     model_batch_norm_evaluation: str | None
     column_kinds: list[str] | None
     monotone_constraints: list[str] | None
+    background_rows: int | None
     class_weights: str | None
     positive_class: str | None
     time_column: str | None
@@ -266,6 +267,7 @@ KEYS = (
     Key("model.batch-norm-evaluation", "model_batch_norm_evaluation", str, "running", False, "Statistics that batch normalisation uses in evaluation: those of the evaluated minibatch, the running ones, or those of one pass over the training images. Allowed: one of batch, running, recalibrated."),
     Key("data.column-kinds", "column_kinds", list[str], [], False, "How the table preset treats columns, such as [\"zip=category\", \"features[3]=id\"]; the kinds of all others are detected; table only. Allowed: a list, each element COLUMN=KIND, where KIND is number, category, id, text or date."),
     Key("data.monotone-constraints", "monotone_constraints", list[str], [], False, "Columns in which the table preset's prediction never falls (1) or never rises (-1), such as [\"income=1\"]; table only. Allowed: a list, each element COLUMN=1, COLUMN=-1 or COLUMN=0."),
+    Key("data.background-rows", "background_rows", int, 32, False, "Training rows that a model of the table preset saves as the background of its contributions; 0 saves none; table only. Allowed: a whole number from 0 to 1000."),
     Key("data.class-weights", "class_weights", str, "none", False, "With balanced, rare classes count as much as common ones in training; table only. Allowed: one of none, balanced."),
     Key("data.positive-class", "positive_class", str, None, False, "Which of two classes the decision threshold, precision, recall, F1 and average precision refer to. By default it is 1, true or yes, and otherwise the rarer class; with selection.threshold it is the second class. Table only. Allowed: null or a value of the label."),
     Key("data.time-column", "time_column", str, None, False, "Column of dates, timestamps or numbers. The newest rows are then held out for the test, and the next newest for validation. In a table it stays a feature. Allowed: null or a column name."),

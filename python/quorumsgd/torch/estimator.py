@@ -31,7 +31,16 @@ if TYPE_CHECKING:
 _FUNCTIONS = ("model", "loss", "predict", "optimizer", "scheduler", "metrics")
 _OPTIONS = ("scheduler_interval", "micro_batch_size")
 # The other keys describe Quorum's own networks and their ensembles.
-_OF_PRESETS = ("model.", "groups", "selection.models", "data.class-weights", "data.positive-class")
+_OF_PRESETS = (
+    "model.",
+    "groups",
+    "selection.models",
+    "data.class-weights",
+    "data.positive-class",
+    "data.column-kinds",
+    "data.monotone-constraints",
+    "data.background-rows",
+)
 _KEYS = [key for key in KEYS if not key.name.startswith(_OF_PRESETS)]
 _PARAM_OF_KEY = {key.name: key.name for key in _KEYS} | {
     "data.label-column": "labelCol",

@@ -22,6 +22,7 @@ public final class EstimatorKeys {
     private static final List<Key<?>> OF_DATA = List.of(
             Keys.DATA_COLUMN_KINDS,
             Keys.DATA_MONOTONE_CONSTRAINTS,
+            Keys.DATA_BACKGROUND_ROWS,
             Keys.DATA_CLASS_WEIGHTS,
             Keys.DATA_POSITIVE_CLASS,
             Keys.DATA_TIME_COLUMN,

@@ -50,7 +50,7 @@ public final class RecordWriter {
             at += columns[i].numbers();
         }
         for (int i : withLongCodes) {
-            if (!row.isInteger(i) && Math.abs(row.number(i, 0)) > 0x1p53) {
+            if (!row.isInteger(i) && Double.isFinite(row.number(i, 0)) && Math.abs(row.number(i, 0)) > 0x1p53) {
                 throw InvalidInputException.of("Invalid value of column " + columns[i].name() + ": " + row.number(i, 0)
                         + " (expected an integer with all its digits, as in training)");
             }

@@ -7,12 +7,14 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.features.Column;
 import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.features.ShiftedNumber;
 import org.quorumsgd.features.Transform;
+import org.quorumsgd.task.Classification;
 import org.quorumsgd.vector.HeapVector;
 import org.quorumsgd.vector.Vector;
 
@@ -29,8 +31,17 @@ import org.quorumsgd.vector.Vector;
  */
 @SuppressWarnings("ArrayRecordComponent") // no one compares constraints
 public record MonotoneWeights(int dimension, int[] places, int[] signs) implements Serializable {
-    /** Rejects constraints on predictions that have no order. */
-    public static void check(Preprocessing preprocessing) {
+    /** Rejects constraints on predictions that have no order, or only one that the frequencies of two classes would decide. */
+    public static void check(Preprocessing preprocessing, Configuration configuration) {
+        List<String> classes = preprocessing.classes();
+        if (constrains(preprocessing)
+                && classes.size() == 2
+                && Classification.conventional(classes).isEmpty()
+                && configuration.value(Keys.DATA_POSITIVE_CLASS).isEmpty()) {
+            throw InvalidInputException.of(
+                    "Invalid " + Keys.DATA_POSITIVE_CLASS.name() + ": none (expected " + String.join(" or ", classes)
+                            + ", whose probability " + Keys.DATA_MONOTONE_CONSTRAINTS.name() + " refers to)");
+        }
         if (constrains(preprocessing) && preprocessing.task().directions().length == 0) {
             throw InvalidInputException.of("Invalid number of classes in " + preprocessing.label() + ": "
                     + preprocessing.classes().size() + " (expected 2 with " + Keys.DATA_MONOTONE_CONSTRAINTS.name()

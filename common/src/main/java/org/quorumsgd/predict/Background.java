@@ -21,9 +21,6 @@ import org.quorumsgd.features.RecordReader;
 public record Background(List<float[]> records, Map<String, String> elementNames) implements Serializable {
     public static final String FILE = "background.json";
 
-    /** The time for a row's contributions is proportional to it. */
-    public static final int ROWS = 32;
-
     private static final int FORMAT = 1;
     private static final JsonMapper MAPPER = JsonMapper.builder()
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)

@@ -55,6 +55,7 @@ final class JavaColumn {
         isTrimmed = reading.path("trimmed").asBoolean();
         reading.path("missing").forEach(text -> missing.add(text.asText()));
         missingNumbers = missing.stream()
+                .filter(text -> column.kind() == Column.Kind.NUMBER)
                 .filter(NUMBER.asMatchPredicate())
                 .mapToDouble(Double::parseDouble)
                 .toArray();

@@ -158,7 +158,7 @@ public final class RowModel implements Serializable {
     private Background background() {
         if (background == null) {
             throw InvalidInputException.of("Invalid model for contributions: it has no " + Background.FILE
-                    + " (expected the sample of training rows that new runs save; train it again)");
+                    + " (expected a new run with data.background-rows above 0)");
         }
         return background;
     }

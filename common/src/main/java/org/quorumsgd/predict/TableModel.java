@@ -48,8 +48,13 @@ public final class TableModel {
                 return load(directory.resolve(inner));
             }
         }
-        if (Files.isDirectory(directory.resolve(DeliveredModel.TUNING))
-                && !Files.isDirectory(directory.resolve(DeliveredModel.FIRST))) {
+        Path manifest = directory.resolve("manifest.json");
+        if (Files.exists(manifest)
+                && !directory.endsWith(DeliveredModel.FIRST)
+                && new ObjectMapper()
+                        .readTree(Files.readAllBytes(manifest))
+                        .at("/configuration/selection/refit")
+                        .asBoolean()) {
             throw invalid(directory, "its final training, which train --resume finishes");
         }
         ModelCard card = ModelCard.fromJson(ModelCard.NAME, Files.readAllBytes(file(directory, ModelCard.NAME)));

@@ -5,6 +5,7 @@ import java.util.Optional;
 import org.apache.spark.ml.param.IntParam;
 import org.apache.spark.ml.param.Param;
 import org.apache.spark.ml.param.Params;
+import org.apache.spark.sql.types.StructType;
 import org.quorumsgd.compat.PlainParams;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.score.ContributionColumn;
@@ -37,5 +38,15 @@ final class ContributionParams {
                     "Invalid " + TOP + ": " + top.get() + " (expected at least 1, together with " + COL + ")");
         }
         return KeyParams.text(stage, COL).map(name -> new ContributionColumn(name, top.orElse(0), true));
+    }
+
+    /** Appends the column that an estimator's model will add. The length of its vector is not known yet. */
+    static StructType appended(Params estimator, StructType schema) {
+        return Schemas.append(
+                schema,
+                column(estimator)
+                        .map(column -> column.top() > 0 ? column.ofStrongest() : Schemas.vector(column.name(), -1))
+                        .stream()
+                        .toList());
     }
 }

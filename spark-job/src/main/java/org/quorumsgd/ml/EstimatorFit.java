@@ -74,6 +74,11 @@ final class EstimatorFit {
         EstimatorFit fit = new EstimatorFit(estimator, rows, classes);
         fit.checkLoss();
         Optional<ImageFit> images = ImageFit.of(estimator, fit.columns, rows.schema(), classes);
+        if (ContributionParams.column(estimator).isPresent() && (images.isPresent() || !fit.savesBackground())) {
+            throw InvalidInputException.of("Invalid " + ContributionParams.COL + ": "
+                    + KeyParams.text(estimator, ContributionParams.COL).orElseThrow()
+                    + " (expected none without model.preset = table and its background rows)");
+        }
         if (images.isEmpty()) {
             fit.configuration(false); // reports invalid parameters before any job runs
         }
@@ -94,6 +99,13 @@ final class EstimatorFit {
             return fit.train(
                     training, () -> fit.withAgents(tiny, rows.sparkSession().sparkContext()));
         });
+    }
+
+    private boolean savesBackground() {
+        Configuration given = configuration(false);
+        return usesTablePreset()
+                && given.behaviour().isAtLeast(Behaviour.V3)
+                && given.value(Keys.DATA_BACKGROUND_ROWS) > 0;
     }
 
     private void checkLoss() {

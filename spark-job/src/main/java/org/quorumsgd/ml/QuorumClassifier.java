@@ -105,13 +105,16 @@ public final class QuorumClassifier extends ProbabilisticClassifier<Vector, Quor
     @Override
     public StructType transformSchema(StructType schema) {
 
-        return Schemas.append(
-                schema,
-                List.of(
-                        Schemas.vector(getRawPredictionCol(), -1),
-                        Schemas.vector(getProbabilityCol(), -1),
-                        ClassLabels.field(
-                                getPredictionCol(), FitColumns.of(this, schema).labelType(schema))));
+        return ContributionParams.appended(
+                this,
+                Schemas.append(
+                        schema,
+                        List.of(
+                                Schemas.vector(getRawPredictionCol(), -1),
+                                Schemas.vector(getProbabilityCol(), -1),
+                                ClassLabels.field(
+                                        getPredictionCol(),
+                                        FitColumns.of(this, schema).labelType(schema)))));
     }
 
     /** Trains a model. Unlike the inherited method, it does not cast the label to a double. */

@@ -137,12 +137,14 @@ public final class QuorumRegressor extends Regressor<Vector, QuorumRegressor, Qu
         List<Double> levels = KeyParams.value(this, Keys.MODEL_QUANTILES.name())
                 .map(given -> DoubleStream.of((double[]) given).boxed().toList())
                 .orElse(Keys.MODEL_QUANTILES.defaultValue());
-        return Schemas.append(
-                schema,
-                Regression.of(ofQuantiles ? new Pinball(levels) : new Squared(), labels).outputs().stream()
-                        .map(output -> DataTypes.createStructField(
-                                getPredictionCol() + output.suffix(), DataTypes.DoubleType, false))
-                        .toList());
+        return ContributionParams.appended(
+                this,
+                Schemas.append(
+                        schema,
+                        Regression.of(ofQuantiles ? new Pinball(levels) : new Squared(), labels).outputs().stream()
+                                .map(output -> DataTypes.createStructField(
+                                        getPredictionCol() + output.suffix(), DataTypes.DoubleType, false))
+                                .toList()));
     }
 
     /** Trains a model. Unlike the inherited method, it does not cast the label to a double. */

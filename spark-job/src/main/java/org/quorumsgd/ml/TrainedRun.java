@@ -28,6 +28,7 @@ import org.quorumsgd.features.ColumnTreatments;
 import org.quorumsgd.model.ModelInput;
 import org.quorumsgd.model.SavedRun;
 import org.quorumsgd.model.TrainedModel;
+import org.quorumsgd.predict.Background;
 import org.quorumsgd.reading.ColumnReading;
 import org.quorumsgd.reading.ColumnType;
 import org.quorumsgd.reading.TableReading;
@@ -56,7 +57,7 @@ record TrainedRun(
     private static final List<String> FIGURES =
             List.of(SUMMARY, ROUNDS, EvaluationReport.FILE, RunWarnings.FILE, "report.html");
     private static final Predicate<String> TO_CONTINUE =
-            name -> name.matches(".*\\.(json|safetensors)|model\\.(?!onnx).*");
+            name -> name.matches(".*\\.(json|safetensors)|model\\.(?!onnx).*") && !name.equals(Background.FILE);
     private static final String LABEL_TYPE = "label-type.txt";
     private static final Pattern NUMBER = Pattern.compile("-?(0|[1-9]\\d*)(\\.\\d+(E-?\\d+)?)?");
 

@@ -40,6 +40,11 @@ public final class TableStart {
         Architecture from = run.description().orElse(null);
         Architecture to = planned.description().orElse(null);
         List<String> notes = changes(earlier, later, labels);
+        if (!run.configuration()
+                .value(Keys.DATA_MONOTONE_CONSTRAINTS)
+                .equals(configuration.value(Keys.DATA_MONOTONE_CONSTRAINTS))) {
+            notes.add("the weights that depend on " + Keys.DATA_MONOTONE_CONSTRAINTS.name() + ", which has changed");
+        }
         if (from == null || to == null) {
             if (!FeatureWeights.keepsPlaces(earlier, later)) {
                 notes.add(

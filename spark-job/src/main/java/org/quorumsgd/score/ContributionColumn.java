@@ -33,7 +33,7 @@ public record ContributionColumn(String name, int top, boolean asVector) impleme
     public StructField field(TrainedModel model) {
         List<String> columns = new ArrayList<>(model.explainable().explainedColumns());
         if (top > 0) {
-            return DataTypes.createStructField(name, DataTypes.createArrayType(STRONG), false);
+            return ofStrongest();
         }
         columns.add(Stream.iterate("base_value", base -> base + "_")
                 .filter(base -> columns.stream().noneMatch(base::equalsIgnoreCase))
@@ -55,6 +55,11 @@ public record ContributionColumn(String name, int top, boolean asVector) impleme
                                 names.map(each -> DataTypes.createStructField(each, DataTypes.DoubleType, false))
                                         .toList()),
                         false);
+    }
+
+    /** Returns the field if only the strongest are wanted, which is the same for every model. */
+    public StructField ofStrongest() {
+        return DataTypes.createStructField(name, DataTypes.createArrayType(STRONG), false);
     }
 
     /** Returns what writes the other columns and this one. */

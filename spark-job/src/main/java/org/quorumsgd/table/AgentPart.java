@@ -7,13 +7,13 @@ import java.io.OutputStream;
 import java.io.Serializable;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.Iterator;
-import java.util.List;
+import java.util.TreeMap;
 import java.util.function.Function;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.quorumsgd.data.io.HadoopFiles;
+import org.quorumsgd.random.RandomStreams;
 import org.quorumsgd.run.Part;
 
 /**
@@ -22,12 +22,17 @@ import org.quorumsgd.run.Part;
  * @param files where it is
  * @param moments of the first values of the training rows, which begin with label and weight
  * @param labels the moments of their labels
- * @param first the first training rows, which are a random sample, with their headers
+ * @param sample the training rows with the smallest random keys, with their headers
  * @param checksum see {@link TableScan#checksum()}
  * @param sha256 of all its records, in their order
  */
 record AgentPart(
-        DealtTable.Piece files, Moments moments, LabelScaling labels, List<float[]> first, long checksum, String sha256)
+        DealtTable.Piece files,
+        Moments moments,
+        LabelScaling labels,
+        TreeMap<Long, float[]> sample,
+        long checksum,
+        String sha256)
         implements Serializable {
     /**
      * Writes the rows, which come in their order.
@@ -50,7 +55,7 @@ record AgentPart(
             throws IOException {
         String[] names = {name + ".training", name + ".validation", name + ".test"};
         Moments moments = new Moments(numbers);
-        List<float[]> first = new ArrayList<>();
+        TreeMap<Long, float[]> sample = new TreeMap<>();
         long training = 0;
         long checksum = 0;
         MessageDigest digest = newDigest();
@@ -78,8 +83,9 @@ record AgentPart(
                     training++;
                     float[] values = RecordCoder.floats(record);
                     labels.add(values);
-                    if (first.size() < sampled) {
-                        first.add(values);
+                    sample.put(RandomStreams.absorb(row.getLong(TableDealer.HASH), -1000 - training), values);
+                    if (sample.size() > sampled) {
+                        sample.pollLastEntry();
                     }
                     for (int j = 0; j < numbers; j++) {
                         moments.add(j, values[j], 1);
@@ -91,7 +97,7 @@ record AgentPart(
                 new DealtTable.Piece(names[0], names[1], names[2], training),
                 moments,
                 labels,
-                first,
+                sample,
                 checksum,
                 HexFormat.of().formatHex(digest.digest()));
     }

@@ -54,11 +54,10 @@ final class ColumnStatements {
                 addElements(field);
             }
         }
-        elements.keySet().removeIf(name -> features.containsKey(name) || name.equals(offset));
+
         entries(configuration, Keys.DATA_COLUMN_KINDS).forEach(this::addKind);
-        entries(configuration, Keys.DATA_MONOTONE_CONSTRAINTS).stream()
-                .filter(entry -> !entry.value.equals("0"))
-                .forEach(this::addConstraint);
+        entries(configuration, Keys.DATA_MONOTONE_CONSTRAINTS).forEach(this::addConstraint);
+        elements.keySet().removeIf(name -> features.containsKey(name) || name.equals(offset));
         problems.throwIfAny();
     }
 
@@ -137,6 +136,18 @@ final class ColumnStatements {
 
     private void addConstraint(Entry entry) {
         StatedKinds known = of(entry.feature.name());
+        if (entry.value.equals("0")) {
+            kinds.put(
+                    entry.feature.name(),
+                    known.of(entry.element).direction() == 0 ? known : known.with(entry.element, Kind.NUMBER));
+            return;
+        }
+        if (elements.containsKey(entry.feature.name())) {
+            problems.invalid(
+                    Keys.DATA_MONOTONE_CONSTRAINTS.name(),
+                    entry.text,
+                    "a column that is a feature once; it is also " + elements.get(entry.feature.name()));
+        }
         boolean isCategorical = known.of(entry.element).isCategorical()
                 || (entry.element < 0 && known.elements().values().stream().anyMatch(Kind::isCategorical))
                 || (entry.feature.kind() == SelectedColumns.Kind.TEXT && known.of(0) != Kind.NUMBER);

@@ -262,7 +262,14 @@ public final class TableData {
             Broadcast<TargetEncoding> sent =
                     JavaSparkContext.fromSparkContext(session.sparkContext()).broadcast(encoding.withoutCategories());
             try {
-                parts = dealer.deal(shuffled, sent, summed, DealtTable.length(preprocessing, header), files, directory);
+                parts = dealer.deal(
+                        shuffled,
+                        sent,
+                        summed,
+                        configuration.value(Keys.DATA_BACKGROUND_ROWS),
+                        DealtTable.length(preprocessing, header),
+                        files,
+                        directory);
             } finally {
                 sent.destroy();
             }
@@ -297,8 +304,10 @@ public final class TableData {
         RecordLayout layout = table.preprocessing().layout();
         return new Background(
                 parts.stream()
-                        .flatMap(part -> part.first().stream())
-                        .limit(Background.ROWS)
+                        .flatMap(part -> part.sample().entrySet().stream())
+                        .sorted(Map.Entry.comparingByKey())
+                        .limit(configuration.value(Keys.DATA_BACKGROUND_ROWS))
+                        .map(Map.Entry::getValue)
                         .map(row -> layout.asNew(
                                 Arrays.copyOfRange(row, table.header().length(), row.length)))
                         .toList(),

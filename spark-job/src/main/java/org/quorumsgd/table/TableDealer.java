@@ -25,7 +25,6 @@ import org.quorumsgd.compat.SparkLine;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.SplitBy;
 import org.quorumsgd.data.io.HadoopFiles;
-import org.quorumsgd.predict.Background;
 import org.quorumsgd.run.Part;
 import org.quorumsgd.task.Task;
 
@@ -71,6 +70,7 @@ record TableDealer(Broadcast<RecordCoder> coder, RowHash hash, RowSplit split, b
             JavaRDD<InternalRow> shuffled,
             Broadcast<TargetEncoding> encoding,
             int numbers,
+            int sampled,
             int length,
             HadoopFiles files,
             String directory) {
@@ -81,7 +81,7 @@ record TableDealer(Broadcast<RecordCoder> coder, RowHash hash, RowSplit split, b
                                         encoding.value().records(),
                                         numbers,
                                         coder.value().labelScaling(pieces),
-                                        piece < Background.ROWS ? Background.ROWS : 1,
+                                        Math.min(sampled, 4 + 4 * sampled / pieces),
                                         length,
                                         files,
                                         directory,

@@ -78,7 +78,7 @@ record TableWorkload(
             throw InvalidInputException.of("Invalid number of validation rows: 0 (expected some, on which "
                     + Keys.SELECTION_THRESHOLD_METRIC.name() + " chooses the threshold)");
         }
-        MonotoneWeights.check(table.preprocessing());
+        MonotoneWeights.check(table.preprocessing(), configuration);
         SelectionFigure.check(
                 configuration.value(Keys.SELECTION_METRIC),
                 table.preprocessing().task());
@@ -268,7 +268,9 @@ record TableWorkload(
         files.put(SeenRows.FILE, (out, parameters, statistics) -> out.write(seen));
         files.put(TableReading.NAME, (out, parameters, statistics) -> out.write(reading));
         files.put(Preprocessing.FILE, (out, parameters, statistics) -> out.write(preparation));
-        if (TableData.isBinned(configuration) && configuration.behaviour().isAtLeast(Behaviour.V3)) {
+        if (TableData.isBinned(configuration)
+                && configuration.behaviour().isAtLeast(Behaviour.V3)
+                && !background.records().isEmpty()) {
             files.put(Background.FILE, (out, parameters, statistics) -> out.write(background.toJson(preprocessing)));
         }
         Optional<MonotoneWeights> constraints = constraints();

@@ -99,7 +99,12 @@ final class MonotoneTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"state, city=1, categorical", "state, dwon=1, down", "state, up=2, COLUMN=-1", "grade, up=1, expected 2"
+    @CsvSource({
+        "state, city=1, categorical",
+        "state, dwon=1, down",
+        "state, up=2, COLUMN=-1",
+        "grade, up=1, expected 2",
+        "state, up=1, alarm or ok"
     })
     void anImpossibleConstraintIsReported(String label, String constraint, String expected) {
         assertThatThrownBy(() -> constrained(new QuorumClassifier().setLabelCol(label), constraint)

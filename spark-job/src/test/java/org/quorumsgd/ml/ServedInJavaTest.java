@@ -113,7 +113,7 @@ final class ServedInJavaTest {
         assertThat(trained.network().blocks()).anyMatch(block -> block.name().endsWith("_fc.weight"));
         try (NetworkComputation training = trained.open()) {
             assertThat(trained.explainable().outputs(records))
-                    .hasSize(2 * Background.ROWS)
+                    .hasSize(2 * 32)
                     .isEqualTo(training.outputs(trained.input().batch(records), 0));
         }
     }
@@ -122,8 +122,9 @@ final class ServedInJavaTest {
     @ParameterizedTest
     @CsvSource({"shop, item", "note, amount", "moment, shop"})
     void contributionsAreShapleyValues(String first, String second) {
-        List<Map<String, Object>> some =
-                rows.filter("id in (0, 3)").collectAsList().stream().map(ServedInJavaTest::values).toList();
+        List<Map<String, Object>> some = rows.filter("id in (0, 3)").collectAsList().stream()
+                .map(ServedInJavaTest::values)
+                .toList();
         Map<String, Object> start = some.get(0);
         Map<String, Object> withFirst = with(start, first, some.get(1).get(first));
         Map<String, Object> withSecond = with(start, second, some.get(1).get(second));

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Any
 
 from quorumsgd import jars
 from quorumsgd.errors import CancelledError, InvalidInputError, QuorumWarning, TrainingError
+from quorumsgd.predictor import load_predictor
 
 if TYPE_CHECKING:
     from quorumsgd.estimators import QuorumClassifier, QuorumRegressor
@@ -26,6 +27,7 @@ __all__ = [
     "QuorumWarning",
     "TrainingError",
     "jars",
+    "load_predictor",
 ]
 
 # These need pyspark, which a process that only trains or serves a model may lack, so they are imported on first use.

@@ -4,20 +4,26 @@ from __future__ import annotations
 
 import os
 from pathlib import Path
-from typing import Any
+from typing import TYPE_CHECKING, Any, overload
 
 from pyspark.ml.linalg import Vector
 from pyspark.ml.wrapper import JavaModel
 from pyspark.sql import DataFrame
 
+from quorumsgd import predictor
 from quorumsgd.errors import one_line
 from quorumsgd.params import declare, with_aliases
 from quorumsgd.results import RunResults
 from quorumsgd.stages import JAVA_PACKAGE, ClassifierStage, Stage, active_session
 
+if TYPE_CHECKING:
+    import pandas as pd
+
 
 class _Model(Stage, JavaModel, RunResults):
     describe = declare("describe", "Internal: makes transform describe the model instead of applying it.", str)
+
+    _predictor: predictor.Predictor | None = None
 
     def _transfer_params_to_java(self) -> None:
         assert self._java_obj is not None
@@ -71,9 +77,32 @@ class _Model(Stage, JavaModel, RunResults):
         with one_line():
             return self._call_java(method, features)
 
-    def predict(self, value: Vector) -> float:
-        """Predicts for one vector. Of a label that is not a number, it returns the index in `classes`."""
-        return float(self._apply("predict", value))
+    @overload
+    def predict(self, value: Vector) -> float: ...
+
+    @overload
+    def predict(self, value: pd.DataFrame) -> pd.DataFrame: ...
+
+    def predict(self, value: Any) -> Any:
+        """Predicts for the rows of a pandas DataFrame without Spark, as the MLflow model does, or for one vector.
+
+        For a vector and a label that is not a number, it returns the index in `classes`.
+        """
+        if not hasattr(value, "columns"):
+            return float(self._apply("predict", value))
+        if self.hasParam("thresholds") and self.isSet("thresholds"):
+            predictor.refuse_thresholds(self.getOrDefault("thresholds"))
+        if self._predictor is None:
+            self._predictor = predictor.Predictor(self._serving_onnx())
+        return self._predictor.predict(value)
+
+    def _serving_onnx(self) -> bytes | None:
+        """The JVM of a classic session outlives it. On Spark Connect, the model is only a reference."""
+        java: Any = self._java_obj
+        if not hasattr(java, "servingOnnx"):
+            return self.run_file(predictor.FILE)
+        content = java.servingOnnx().orElse(None)
+        return None if content is None else bytes(content)
 
 
 @with_aliases

@@ -25,7 +25,7 @@ from pyspark.ml.functions import vector_to_array
 from pyspark.sql import DataFrame, SparkSession
 from pyspark.sql import functions as F
 
-from quorumsgd import QuorumClassifier, QuorumRegressor, jars
+from quorumsgd import QuorumClassifier, QuorumRegressor, jars, load_predictor
 
 ZONE = "America/New_York"
 SCHEMA = (
@@ -139,6 +139,18 @@ def test_pyfunc_agrees_with_transform(pyfunc: Any, run: Path, new: DataFrame, ex
     predicted = pyfunc.predict(rows)
     assert list(predicted.columns) == OUTPUTS
     _assert_same(predicted, expected)
+
+
+def test_predict_agrees_with_transform(model: Any, new: DataFrame, expected: pd.DataFrame, tmp_path: Path) -> None:
+    rows = _pandas(new).astype({"age": "Int64", "member": "boolean", "plan.name": "category"})
+    model.save(tmp_path / "saved")
+    _assert_same(load_predictor(tmp_path / "saved").predict(rows), expected)
+    _assert_same(pd.concat(model.predict(rows.iloc[at : at + 3]) for at in range(0, len(rows), 3)), expected)
+    biased = model.copy().setThresholds([0.1, 0.2, 0.7])
+    biased.save(tmp_path / "biased")
+    for refused in (lambda: biased.predict(rows), lambda: load_predictor(tmp_path / "biased")):
+        with pytest.raises(ValueError, match="Invalid thresholds"):
+            refused()
 
 
 def test_pyfunc_takes_every_type_in_which_pandas_holds_a_column(

@@ -274,4 +274,9 @@ public final class QuorumClassificationModel extends ProbabilisticClassification
     public static QuorumClassificationModel load(String path) {
         return read().load(path);
     }
+
+    /** Returns the content of {@code serving.onnx}, if the run has one. It needs no Spark session. */
+    public Optional<byte[]> servingOnnx() {
+        return Optional.ofNullable(run.files().get("serving.onnx"));
+    }
 }

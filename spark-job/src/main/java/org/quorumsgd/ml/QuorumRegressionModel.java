@@ -181,4 +181,9 @@ public final class QuorumRegressionModel extends RegressionModel<Vector, QuorumR
     public static QuorumRegressionModel load(String path) {
         return read().load(path);
     }
+
+    /** Returns the content of {@code serving.onnx}, if the run has one. It needs no Spark session. */
+    public Optional<byte[]> servingOnnx() {
+        return Optional.ofNullable(run.files().get("serving.onnx"));
+    }
 }

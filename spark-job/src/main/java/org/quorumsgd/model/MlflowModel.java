@@ -128,7 +128,7 @@ public final class MlflowModel {
                         new ServingSchema(preprocessing, reading),
                         loss));
         ModelWriter loader = (out, parameters, statistics) -> {
-            try (InputStream in = MlflowModel.class.getResourceAsStream(LOADER)) {
+            try (InputStream in = MlflowModel.class.getResourceAsStream("/quorumsgd/" + LOADER)) {
                 Objects.requireNonNull(in, LOADER).transferTo(out);
             }
         };

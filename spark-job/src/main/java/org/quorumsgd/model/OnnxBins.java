@@ -19,10 +19,19 @@ final class OnnxBins {
     private final List<String> values = new ArrayList<>();
     private final List<Integer> indices = new ArrayList<>();
 
+    /** The tensors of the columns that wait for {@link #flush}, their total width, and their numbers. */
+    private final List<String> columns = new ArrayList<>();
+
+    private int width;
+    private final List<Waiting> waiting = new ArrayList<>();
+
+    /** A number, its place in the joined columns, and the index of its first feature among the shared lookups. */
+    private record Waiting(BinnedNumber binned, int place, int first) {}
+
     /**
      * One sparse feature.
      *
-     * @param number which of the column's binned numbers it belongs to
+     * @param number which of the waiting numbers it belongs to
      * @param index its index among the shared lookups
      * @param position which of that number's bins or points it is
      */
@@ -37,18 +46,40 @@ final class OnnxBins {
     }
 
     /**
-     * Adds the sparse features of one column.
+     * Notes a column. Many columns share their nodes, because for a few rows a node costs more than its arithmetic.
      *
      * @param column the column's numbers, [batch, numbers]
      * @param first the index of its first feature among the shared lookups
-     * @return (x - median) / scale of each binned number, and 0 where x is missing
      */
-    String add(String column, List<BinnedNumber> binned, int first) {
+    void add(String column, int numbers, List<BinnedNumber> binned, int first) {
+        int index = first;
+        for (BinnedNumber number : binned) {
+            waiting.add(new Waiting(number, width + number.index(), index));
+            index += number.lookups();
+        }
+        columns.add(column);
+        width += numbers;
+    }
+
+    /** Adds the sparse features of the noted columns, if any. Returns (x - median) / scale of each binned number, and 0 where x is missing. */
+    Optional<String> flush() {
+        if (waiting.isEmpty()) {
+            return Optional.empty();
+        }
+        String scaled = features(
+                graph.concat(columns), waiting.stream().map(Waiting::binned).toList());
+        columns.clear();
+        waiting.clear();
+        width = 0;
+        return Optional.of(scaled);
+    }
+
+    private String features(String column, List<BinnedNumber> binned) {
         List<Feature> bins = new ArrayList<>();
         List<Feature> points = new ArrayList<>();
         List<Feature> gaps = new ArrayList<>();
-        int index = first;
         for (int i = 0; i < binned.size(); i++) {
+            int index = waiting.get(i).first();
             BinnedNumber number = binned.get(i);
             for (int j = 0; j < number.bins(); j++) {
                 bins.add(new Feature(i, index++, number, j));
@@ -100,7 +131,7 @@ final class OnnxBins {
             CalendarPart part = binned.get(begin).part();
             if (end == binned.size() || binned.get(end).part() != part) {
                 String run = graph.columns(
-                        column, binned.subList(begin, end).stream().mapToLong(BinnedNumber::index));
+                        column, waiting.subList(begin, end).stream().mapToLong(Waiting::place));
                 runs.add(OnnxCalendar.part(graph, run, part));
                 begin = end;
             }

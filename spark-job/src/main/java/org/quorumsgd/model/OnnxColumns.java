@@ -108,14 +108,16 @@ final class OnnxColumns {
         }
         String values = ofRecord.get();
         if (transform instanceof Transform.Standardize scaling) {
+            flushBins();
             dense.add(standardized(values, scaling));
         } else if (transform instanceof Transform.OneHot oneHot) {
             // NaN and -1 equal no index, so a missing or unseen value is none of the categories.
             String indices = graph.floats(
                     IntStream.range(0, oneHot.size()).asDoubleStream().toArray());
+            flushBins();
             dense.add(graph.cast(graph.apply("Equal", values, indices), FLOAT));
         } else if (transform instanceof Transform.Bins binning) {
-            dense.add(softClip(bins.add(values, binning.binned(), firstLookup)));
+            bins.add(values, column.numbers(), binning.binned(), firstLookup);
         } else if (transform instanceof Transform.Lookup lookup && lookup.embedded()) {
             sparse.put(ownInput, List.of(lookup(values, lookup, 0)));
         } else {
@@ -123,8 +125,14 @@ final class OnnxColumns {
         }
     }
 
+    /** Precedes any other dense feature, to keep their order. */
+    private void flushBins() {
+        bins.flush().map(this::softClip).ifPresent(dense::add);
+    }
+
     /** @param any a float input of the graph, which gives the size of the batch */
     private OnnxInputs finish(String any) {
+        flushBins();
         List<OnnxInputs.Entries> lookups = new ArrayList<>();
         bins.lookups().ifPresent(lookups::add);
         if (!categories.isEmpty()) {

@@ -10,6 +10,7 @@ import json
 import math
 import re
 import unicodedata
+from collections import Counter
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
 from datetime import date, datetime, timedelta, timezone, tzinfo
@@ -25,6 +26,7 @@ from numpy.typing import NDArray
 
 _FORMAT = 2
 _ROWS_PER_CALL = 1024
+_FEW_ROWS = 8
 _EPOCH = datetime(1970, 1, 1, tzinfo=timezone.utc)
 _UNSEEN = "\uffff"  # Unicode reserves it as a noncharacter, so it is no category.
 _MISSING = re.compile(
@@ -41,6 +43,7 @@ _UNSPACED = re.compile(
     "[\u0e00-\u109f\u1780-\u17ff\u2600-\u27bf\u3000-\ua4cf\uac00-\ud7af\uf900-\ufaff\U0001f000-\U0010ffff]"
 )
 _IGNORED = re.compile("[\xad\u200c\u200d\ufe00-\ufe0f\U000e0000-\U0010ffff]")
+_NUMBERS = (float, Real, Decimal, np.bool_)
 _TRUTH = {"true": 1.0, "false": 0.0}
 _BOOLEAN = {**_TRUTH, "t": 1.0, "f": 0.0, "yes": 1.0, "no": 0.0}
 
@@ -126,6 +129,17 @@ class _Column:
             return {self.input: tensor, self.code_input: self._convert(values, self._code, 0, np.int64)}
         return {self.input: tensor}
 
+    def is_plain(self) -> bool:
+        """Whether the column takes single values, and fills one input."""
+        return self.kind not in ("text", "sparse", "numbers") and not self.code_input
+
+    def few(self, values: NDArray[Any]) -> NDArray[Any]:
+        """Returns the input of a plain column, value by value. For a few rows that is much faster than pandas."""
+        if self.kind == "category":
+            return np.array([self.nulls[0] if _is_null(each) else self._category(each) for each in values], object)
+        convert = self._days if self.kind in ("date", "timestamp") else self._number
+        return np.array([math.nan if _is_null(each) else convert(each) for each in values], np.float64)
+
     def _code(self, value: Any) -> int:
         """Returns the lowest 64 bits of an integer. A float of that size has already lost some."""
         number = self._number(value)
@@ -152,7 +166,7 @@ class _Column:
         return math.nan if number in self.missing_numbers else number
 
     def _number(self, value: Any) -> float:
-        if isinstance(value, Real | Decimal | np.bool_):
+        if isinstance(value, _NUMBERS):
             return self._unless_missing(float(value))
         if self._is_missing(value):
             return math.nan
@@ -246,15 +260,15 @@ class _Column:
 
 
 class Model:
-    """The model in a file serving.onnx."""
+    """The model in a file serving.onnx, given by its path or its content."""
 
-    def __init__(self, path: str) -> None:
+    def __init__(self, path: str | bytes) -> None:
         self._session = onnxruntime.InferenceSession(path, providers=["CPUExecutionProvider"])
         schema = json.loads(self._session.get_modelmeta().custom_metadata_map["quorum"])
         if schema["format"] > _FORMAT:
             raise ValueError(
-                f"Invalid format of {path}: {schema['format']} (expected at most {_FORMAT}; "
-                "this process has already imported the quorum_serving.py of an older model)"
+                f"Invalid format of serving.onnx: {schema['format']} (expected at most {_FORMAT}; "
+                "it needs a newer quorumsgd, or the quorum_serving.py beside it)"
             )
         zone = schema["zone"]
         zone = timezone(timedelta(seconds=zone)) if isinstance(zone, int) else ZoneInfo(zone)
@@ -266,8 +280,9 @@ class Model:
 
     def predict(self, data: pd.DataFrame, params: dict[str, Any] | None = None) -> pd.DataFrame:
         """Returns the prediction and each class's probability, with the index of the given rows."""
+        counts = Counter(data.columns.tolist())
         for column in self._columns:
-            if (found := list(data.columns).count(column.name)) != 1:
+            if (found := counts[column.name]) != 1:
                 raise ValueError(f"Invalid rows: {found} columns named {column.name} (expected one, as in training)")
         names = [output.name for output in self._session.get_outputs()]
         if len(data) == 0:
@@ -275,7 +290,8 @@ class Model:
         given = self._given(data)
         if codes := {column.name: given[column.name].array for column in self._columns if column.code_input}:
             data = data.assign(**codes)
-        calls = [self._run(data.iloc[row : row + _ROWS_PER_CALL]) for row in range(0, len(data), _ROWS_PER_CALL)]
+        starts = range(0, len(data), _ROWS_PER_CALL)
+        calls = [self._run(data.iloc[row : row + _ROWS_PER_CALL] if len(starts) > 1 else data) for row in starts]
         outputs = {name: np.concatenate([call[place] for call in calls]) for place, name in enumerate(names)}
         return pd.DataFrame(outputs, index=given.index)
 
@@ -289,7 +305,17 @@ class Model:
         return data
 
     def _run(self, rows: pd.DataFrame) -> Any:
-        feeds = {name: tensor for column in self._columns for name, tensor in column.tensors(rows[column.name]).items()}
+        few = {}
+        if len(rows) <= _FEW_ROWS:
+            # As objects, narrow floats would gain digits, and no longer equal a category or a code for "missing".
+            columns = zip(rows.columns.tolist(), rows.dtypes, rows.to_numpy(object).T, strict=True)
+            few = {name: values for name, dtype, values in columns if dtype.kind != "f" or dtype == np.float64}
+        feeds = {}
+        for column in self._columns:
+            if column.name in few and column.is_plain():
+                feeds[column.input] = column.few(few[column.name])
+            else:
+                feeds.update(column.tensors(rows[column.name]))
         return self._session.run(None, feeds)
 
 

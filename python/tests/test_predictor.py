@@ -1,0 +1,68 @@
+"""A table's model predicts on pandas DataFrames without Spark."""
+
+import shutil
+import subprocess
+import sys
+import zipfile
+from pathlib import Path
+
+import numpy as np
+import pandas as pd
+import pytest
+from conftest import ROOT
+
+from quorumsgd import InvalidInputError, load_predictor
+
+AFTER_STOP = """
+import numpy as np, quorumsgd
+from pyspark.sql import SparkSession
+
+spark = SparkSession.builder.master("local[1]").config("spark.ui.enabled", "false").getOrCreate()
+rows = spark.range(200).selectExpr("sin(id) x", "3 * sin(id) label")
+model = quorumsgd.QuorumRegressor(features_col=["x"], agents=1, epochs=2).option("selection.refit", True).fit(rows)
+model.save("saved")
+loaded = quorumsgd.QuorumRegressionModel.load("saved")
+frame = model.transform(rows).toPandas()
+spark.stop()
+for each in model, loaded, quorumsgd.load_predictor("saved"):
+    np.testing.assert_allclose(each.predict(frame).prediction, frame.prediction, atol=1e-5)
+assert SparkSession.getActiveSession() is None
+"""
+
+
+def unpack(release: str, tmp_path: Path) -> Path:
+    with zipfile.ZipFile(ROOT / f"spark-job/src/test/resources/org/quorumsgd/cli/runs-{release}.zip") as archive:
+        archive.extractall(tmp_path, [name for name in archive.namelist() if not name.endswith(".py")])
+    return tmp_path
+
+
+@pytest.mark.long
+def test_a_refitted_model_predicts_after_its_session_has_stopped(tmp_path: Path) -> None:
+    subprocess.run([sys.executable, "-c", AFTER_STOP], cwd=tmp_path, check=True, timeout=300)
+
+
+@pytest.mark.parametrize(("release", "run"), [("e4a4e34c", "prices"), ("9cf37c62", "quantiles")])
+def test_a_released_run_predicts_what_it_did(release: str, run: str, tmp_path: Path) -> None:
+    predicted = load_predictor(unpack(release, tmp_path) / "whole" / run).predict(pd.read_csv(tmp_path / "rows.csv"))
+    expected = pd.read_json(tmp_path / f"predictions/{run}.json", lines=True)
+    np.testing.assert_allclose(predicted.prediction, expected.prediction, rtol=1e-4, atol=1e-4)
+
+
+def test_an_unfinished_refit_is_refused(tmp_path: Path) -> None:
+    run = unpack("9cf37c62", tmp_path) / "whole/quantiles"
+    shutil.rmtree(run / "final")
+    with pytest.raises(InvalidInputError, match="--resume"):
+        load_predictor(run)
+
+
+def test_mistakes_are_explained(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    released = unpack("e4a4e34c", tmp_path)
+    with pytest.raises(InvalidInputError, match="expected the local directory"):
+        load_predictor(released / "absent")
+    with pytest.raises(InvalidInputError, match="trained on a table"):
+        load_predictor(released / "whole/resnet")
+    with pytest.raises(InvalidInputError, match="0 columns named"):
+        load_predictor(released / "whole/prices").predict(pd.DataFrame({"other": [1]}))
+    monkeypatch.setitem(sys.modules, "onnxruntime", None)
+    with pytest.raises(ImportError, match="pip install onnxruntime"):
+        load_predictor(released / "whole/prices")

@@ -2,7 +2,7 @@ package org.quorumsgd.features;
 
 import java.util.Arrays;
 import java.util.Optional;
-import org.quorumsgd.task.Regression;
+import org.quorumsgd.task.Task;
 
 /**
  * An offset in the label's unit that never passes through the network's floats. A row's <em>base</em>, its offset less the center, is subtracted
@@ -11,9 +11,9 @@ import org.quorumsgd.task.Regression;
  * @param place where the rounded offset stands in a record
  */
 public record ExactOffset(int place, double center) {
-    /** Returns the offset of a model whose task {@link Regression#subtractsOffset subtracts} it. */
+    /** Returns the offset of a model whose task {@link Task#subtractsOffset subtracts} it. */
     public static Optional<ExactOffset> of(Preprocessing preprocessing) {
-        return preprocessing.task() instanceof Regression task && task.subtractsOffset()
+        return preprocessing.task().subtractsOffset()
                 ? preprocessing.offset().map(offset -> new ExactOffset(preprocessing.numbers() - 1, offset.center()))
                 : Optional.empty();
     }

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Optional;
 import org.quorumsgd.config.Behaviour;
 import org.quorumsgd.task.Label;
-import org.quorumsgd.task.Regression;
 
 /** Matches the outputs of a warm start with those of the earlier model: classes and labels by name, and quantiles by the nearest level. */
 public record LabelMatch(Preprocessing earlier, Preprocessing later, Behaviour behaviour) {
@@ -47,47 +46,33 @@ public record LabelMatch(Preprocessing earlier, Preprocessing later, Behaviour b
 
     /** Returns the later preprocessing with the earlier scaling of the labels that both have, and of the offset. Floors follow the later rows. */
     public Preprocessing scaled() {
-        if (!(later.task() instanceof Regression task) || newLabels().equals(later.labelNames())) {
+        if (newLabels().equals(later.labelNames())) {
             return later;
         }
-        Preprocessing scaled = later.with(task.withLabels(task.labels().stream()
+        List<Label> labels = later.task().labels().stream()
                 .map(label -> source(label.name()).map(label::scaledLike).orElse(label))
-                .toList()));
+                .toList();
+        Preprocessing scaled = later.with(later.task().rescaled(labels::get));
         return earlier.offset().map(scaled::withOffset).orElse(scaled);
     }
 
     /** Returns a name for each output of the earlier network, or none if outputs are matched by their places. */
     public List<String> earlierOutputs() {
-        return byName() && earlier.classes().isEmpty()
-                ? earlier.labelNames().stream()
-                        .flatMap(label -> levels(earlier).stream().map(level -> name(label, level)))
-                        .toList()
-                : earlier.classes();
+        return byName() ? earlier.task().outputKeys(LabelMatch::name) : earlier.classes();
     }
 
     /** Returns for each later output the name of the earlier one that it continues, or another name if there is none. */
     public List<String> laterOutputs() {
-        if (!byName() || !later.classes().isEmpty()) {
-            return later.classes();
-        }
-        return later.labelNames().stream()
-                .flatMap(label -> levels(later).stream()
-                        .map(level -> source(label)
+        return byName()
+                ? later.task()
+                        .outputKeys((label, level) -> source(label)
                                 .map(known -> name(known.name(), nearest(level)))
-                                .orElse("")))
-                .toList();
+                                .orElse(""))
+                : later.classes();
     }
 
     private double nearest(double level) {
-        return Collections.min(levels(earlier), Comparator.comparingDouble(known -> Math.abs(known - level)));
-    }
-
-    /** A point prediction counts as the median. */
-    private static List<Double> levels(Preprocessing of) {
-        return of.task() instanceof Regression task
-                        && !task.ofLabel().quantiles().isEmpty()
-                ? task.ofLabel().quantiles()
-                : List.of(0.5);
+        return Collections.min(earlier.task().levels(), Comparator.comparingDouble(known -> Math.abs(known - level)));
     }
 
     private static String name(String label, double level) {

@@ -13,6 +13,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.TrainingLoss;
+import org.quorumsgd.task.TaskJson;
 
 /**
  * The file {@code preparation.json}. A column's object holds the column's fields, the name of its transform and the transform's fields.

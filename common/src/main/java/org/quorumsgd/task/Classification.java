@@ -1,13 +1,18 @@
 package org.quorumsgd.task;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.EvaluationSums;
+import org.quorumsgd.config.Configuration;
+import org.quorumsgd.config.Keys;
 import org.quorumsgd.metric.ClassSums;
 import org.quorumsgd.metric.Metric;
 import org.quorumsgd.metric.MetricSums;
@@ -172,5 +177,71 @@ public record Classification(
             }
         }
         return sums;
+    }
+
+    @Override
+    public double read(RawLabels row, int label) {
+        int index = row.classIndex(label);
+        return index < 0 ? Double.NaN : index;
+    }
+
+    @Override
+    public String unreadable() {
+        return "training has not seen";
+    }
+
+    @Override
+    public double weightOf(double target) {
+        return classWeight((int) target);
+    }
+
+    @Override
+    public Task rescaled(IntFunction<Label> scaling) {
+        return this;
+    }
+
+    @Override
+    public List<String> predictionColumns() {
+        return List.of("prediction");
+    }
+
+    @Override
+    public List<Double> levels() {
+        return List.of(0.5);
+    }
+
+    @Override
+    public List<String> outputKeys(BiFunction<String, Double, String> ofNumber) {
+        return classes;
+    }
+
+    @Override
+    public boolean subtractsOffset() {
+        return false;
+    }
+
+    @Override
+    public Optional<String> chosenClass() {
+        return Optional.ofNullable(positiveClass);
+    }
+
+    @Override
+    public Optional<String> calibrationSetting() {
+        // The key excludes 0 and 1. Its neighbours are the same threshold for probabilities in single precision.
+        return Optional.ofNullable(threshold)
+                .map(value -> Math.min(Math.max(value, Double.MIN_NORMAL), Math.nextDown(1.0)))
+                .map(value -> Keys.SELECTION_THRESHOLD.name() + "=" + value);
+    }
+
+    @Override
+    public Optional<Task> calibrated(Configuration configuration, Calibrator rows) {
+        return configuration.value(Keys.SELECTION_THRESHOLD_METRIC).map(metric -> rows.threshold(this, metric));
+    }
+
+    @Override
+    public void write(ObjectNode root) {
+        root.putPOJO("classWeights", classWeights);
+        root.put("threshold", threshold);
+        root.put("positiveClass", positiveClass);
     }
 }

@@ -1,5 +1,7 @@
 package org.quorumsgd.task;
 
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -7,8 +9,13 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.quorumsgd.agent.EvaluationSums;
+import org.quorumsgd.config.Configuration;
+import org.quorumsgd.config.Keys;
 import org.quorumsgd.metric.LabelSums;
 import org.quorumsgd.metric.Metric;
 import org.quorumsgd.metric.MetricSums;
@@ -126,7 +133,7 @@ public record Regression(
     }
 
     /** Returns the outputs of a batch with its quantiles calibrated and sorted. The argument stays as it is. */
-    private float[] calibrated(float[] outputs) {
+    private float[] shifted(float[] outputs) {
         if (ofLabel.quantiles().isEmpty()) {
             return outputs;
         }
@@ -142,7 +149,7 @@ public record Regression(
 
     /** Returns the outputs as they are compared with their targets: calibrated, sorted and raised to the labels' floors. The argument stays as it is. */
     public float[] adjusted(float[] outputs, Targets targets) {
-        float[] adjusted = calibrated(outputs).clone();
+        float[] adjusted = shifted(outputs).clone();
         for (int at = 0; at < targets.values().length; at++) {
             if (labels.get(at % labels.size()).nonNegative()) {
                 float floor = scaledZero(targets, at);
@@ -169,7 +176,7 @@ public record Regression(
 
     /** Does the same for one example, whose base in the label's unit is added before the floor applies. A base of NaN gives NaN. */
     public double[] predict(float[] outputs, double base) {
-        double[] predictions = unscaled(calibrated(outputs));
+        double[] predictions = unscaled(shifted(outputs));
         Arrays.setAll(predictions, j -> labelOf(j).floored(base + predictions[j]));
         return predictions;
     }
@@ -303,5 +310,70 @@ public record Regression(
         metrics.add(Metric.error(Metric.MAE, label.scale() * sums.meanAbsolute()));
         metrics.add(Metric.score("R²", 1 - sums.unexplained()));
         return metrics;
+    }
+
+    @Override
+    public double read(RawLabels row, int label) {
+        return row.number(label);
+    }
+
+    @Override
+    public String unreadable() {
+        return "is not a number";
+    }
+
+    @Override
+    public double weightOf(double target) {
+        return 1;
+    }
+
+    @Override
+    public Task rescaled(IntFunction<Label> scaling) {
+        return withLabels(IntStream.range(0, labels.size()).mapToObj(scaling).toList());
+    }
+
+    @Override
+    public List<String> predictionColumns() {
+        return outputs().stream().map(output -> "prediction" + output.suffix()).toList();
+    }
+
+    @Override
+    public List<Double> levels() {
+        return ofLabel.quantiles().isEmpty() ? List.of(0.5) : ofLabel.quantiles();
+    }
+
+    @Override
+    public List<String> outputKeys(BiFunction<String, Double, String> ofNumber) {
+        return labels.stream()
+                .flatMap(label -> levels().stream().map(level -> ofNumber.apply(label.name(), level)))
+                .toList();
+    }
+
+    @Override
+    public Optional<String> chosenClass() {
+        return Optional.empty();
+    }
+
+    @Override
+    public Optional<String> calibrationSetting() {
+        return Optional.of(Keys.SELECTION_QUANTILE_SHIFTS.name() + "=" + unscaledShifts());
+    }
+
+    @Override
+    public Optional<Task> calibrated(Configuration configuration, Calibrator rows) {
+        List<Double> given = configuration.value(Keys.SELECTION_QUANTILE_SHIFTS);
+        if (!given.isEmpty()) {
+            return Optional.of(withUnscaledShifts(given));
+        }
+        return ofLabel.quantiles().isEmpty() ? Optional.empty() : rows.quantiles(this);
+    }
+
+    @Override
+    public void write(ObjectNode root) {
+        root.putPOJO("lossParameters", ofLabel.parameters());
+        root.putPOJO("quantileShifts", shifts);
+        root.put("subtractsOffset", subtractsOffset);
+        ArrayNode further = root.putArray("furtherLabels");
+        labels.stream().skip(1).forEach(label -> TaskJson.write(label, further.addObject()));
     }
 }

@@ -1,11 +1,16 @@
 package org.quorumsgd.task;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.Serializable;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.IntFunction;
 import org.quorumsgd.agent.EvaluationSums;
 import org.quorumsgd.agent.Scores;
+import org.quorumsgd.config.Configuration;
 import org.quorumsgd.metric.Metric;
 import org.quorumsgd.metric.MetricSums;
 
@@ -75,6 +80,42 @@ public sealed interface Task extends Serializable permits Classification, Regres
     default List<Metric> metrics(EvaluationSums evaluation) {
         return metrics(evaluation.scores().sums().orElseGet(this::emptySums));
     }
+
+    /** Returns a label as the number that training scales, or NaN if it is unreadable. */
+    double read(RawLabels row, int label);
+
+    /** Describes a label that {@link #read} cannot read, to follow "a value that". */
+    String unreadable();
+
+    /** Returns the factor of a row's weight in the loss, given its first target. */
+    double weightOf(double target);
+
+    /** Returns the task with another scaling of each label. Classes have none. */
+    Task rescaled(IntFunction<Label> scaling);
+
+    /** Returns the names of the columns that hold predicted labels. */
+    List<String> predictionColumns();
+
+    /** Returns the quantile that each output of a label predicts. A point prediction counts as the median. */
+    List<Double> levels();
+
+    /** Returns a key for each output, by which a warm start matches it: its class, or what the function makes of its label and level. */
+    List<String> outputKeys(BiFunction<String, Double, String> ofNumber);
+
+    /** Returns whether targets and outputs leave out the row's offset. */
+    boolean subtractsOffset();
+
+    /** Returns the positive class if it was named or chosen; a later training keeps it. */
+    Optional<String> chosenClass();
+
+    /** Returns the setting that gives this threshold or calibration to a training that has no validation rows to fit it. */
+    Optional<String> calibrationSetting();
+
+    /** Returns the task with its threshold or its quantiles fitted, or nothing if there is nothing to fit. Given shifts take precedence. */
+    Optional<Task> calibrated(Configuration configuration, Calibrator rows);
+
+    /** Adds the fields of {@code preparation.json} that only this kind of task has. */
+    void write(ObjectNode root);
 
     /** Begins an evaluation. */
     default Evaluator evaluator() {

@@ -28,7 +28,6 @@ import org.quorumsgd.reading.ColumnReading;
 import org.quorumsgd.reading.ColumnType;
 import org.quorumsgd.reading.TableReading;
 import org.quorumsgd.reading.WrittenForm;
-import org.quorumsgd.task.Regression;
 
 /** The names and types of what a served model takes and gives, and what a client must know to convert a table's values to them. */
 final class ServingSchema {
@@ -93,11 +92,7 @@ final class ServingSchema {
 
     /** Returns the names of the outputs that have the {@link #predictionType}. */
     List<String> predictions() {
-        return preprocessing.task() instanceof Regression task
-                ? task.outputs().stream()
-                        .map(output -> PREDICTION + output.suffix())
-                        .toList()
-                : List.of(PREDICTION);
+        return preprocessing.task().predictionColumns();
     }
 
     /** Returns the name of the output that holds a class's probability. */

@@ -32,7 +32,6 @@ public final class DataReport {
     private final List<Shares> columns = new ArrayList<>();
     private final Optional<RunRows.Label> label;
     private final Task task;
-    private final boolean isRegression;
 
     /**
      * The shares of all rows, from 0 to 1; NaN where one does not apply to the column or the run has not saved its range.
@@ -54,7 +53,6 @@ public final class DataReport {
         this.task = model.task();
         this.tally = tally;
         this.label = label;
-        this.isRegression = model.classes().isEmpty();
         if (model.input() instanceof ModelInput.Columns table) {
             RecordLayout layout = table.preparation().layout();
             for (Column column : table.preparation().columns()) {
@@ -156,7 +154,7 @@ public final class DataReport {
                     tally.rowsWithUnseenLabel,
                     tally.rows,
                     label.orElseThrow().name(),
-                    isRegression ? "is not a number" : "training has not seen",
+                    task.unreadable(),
                     String.join(", ", names),
                     names.size() < tally.unseenLabels.size() ? ", ..." : ""));
         }

@@ -6,8 +6,8 @@ import java.util.stream.IntStream;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.quorumsgd.agent.EvaluationSums;
 import org.quorumsgd.model.TrainedModel;
-import org.quorumsgd.task.Classification;
 import org.quorumsgd.task.Label;
+import org.quorumsgd.task.RawLabels;
 import org.quorumsgd.task.Targets;
 import org.quorumsgd.task.Task;
 
@@ -58,20 +58,20 @@ final class LabelledRows {
             tally.rowsWithoutWeight++;
             return;
         }
-        double ofClass = task instanceof Classification classes ? classes.classWeight((int) targets[evaluated]) : 1;
+        double ofClass = task.weightOf(targets[evaluated * labels.size()]);
         bases[evaluated] = (float) (base / scalings.get(0).scale());
         weights[evaluated++] = (float) (weight * ofClass);
     }
 
     private boolean readTargets(InternalRow row, double base) {
-        boolean isNumber = task.classes().isEmpty();
+        RawLabels raw = new InRow(labels, row);
         for (int j = 0; j < labels.size(); j++) {
             Labels label = labels.get(j);
             if (label.isMissing(row)) {
                 return false;
             }
-            double value = isNumber ? label.number(row) : label.index(row);
-            if (!Double.isFinite(value) || (!isNumber && value == Labels.UNKNOWN)) {
+            double value = task.read(raw, j);
+            if (!Double.isFinite(value)) {
                 tally.rowsWithUnseenLabel++;
                 tally.name(label.text(row), 1);
                 return false;
@@ -95,5 +95,17 @@ final class LabelledRows {
 
     EvaluationSums result() {
         return evaluator.result();
+    }
+
+    private record InRow(List<Labels> labels, InternalRow row) implements RawLabels {
+        @Override
+        public double number(int label) {
+            return labels.get(label).number(row);
+        }
+
+        @Override
+        public int classIndex(int label) {
+            return labels.get(label).index(row);
+        }
     }
 }

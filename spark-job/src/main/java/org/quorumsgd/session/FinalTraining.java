@@ -22,8 +22,6 @@ import org.quorumsgd.run.Manifest;
 import org.quorumsgd.run.RunStatus;
 import org.quorumsgd.run.SplitRule;
 import org.quorumsgd.run.Summary;
-import org.quorumsgd.task.Classification;
-import org.quorumsgd.task.Regression;
 import org.quorumsgd.task.Task;
 import org.quorumsgd.workload.Workload;
 
@@ -168,7 +166,7 @@ final class FinalTraining {
                 Keys.SELECTION_THRESHOLD_METRIC.name() + "=null",
                 Keys.EVALUATION_EACH_AGENT.name() + "=false"));
 
-        task(validated).flatMap(FinalTraining::calibration).ifPresent(keys::add);
+        task(validated).flatMap(Task::calibrationSetting).ifPresent(keys::add);
         return plan(DeliveredModel.FINAL, keys);
     }
 
@@ -179,9 +177,9 @@ final class FinalTraining {
     }
 
     private PlannedRun plan(String name, List<String> keys) throws IOException {
-        if (task(directory).orElse(null) instanceof Classification classes && classes.positiveClass() != null) {
-            keys.add(Keys.DATA_POSITIVE_CLASS.name() + "=" + ConfigUtil.quoteString(classes.positiveClass()));
-        }
+        task(directory)
+                .flatMap(Task::chosenClass)
+                .ifPresent(own -> keys.add(Keys.DATA_POSITIVE_CLASS.name() + "=" + ConfigUtil.quoteString(own)));
         keys.add(Keys.SELECTION_REFIT.name() + "=false");
         return PlannedRun.check(
                 ConfigurationLoader.fromText(configuration.render(), "the final training", keys),
@@ -206,16 +204,5 @@ final class FinalTraining {
 
     private RunDirectory inner(String name) throws IOException {
         return RunDirectory.open(first.hadoop(), directory.path().toString(), name);
-    }
-
-    /** Returns the setting that keeps a model's threshold or calibration, because no validation rows are left to fit them again. */
-    private static Optional<String> calibration(Task task) {
-        if (task instanceof Regression regression) {
-            return Optional.of(Keys.SELECTION_QUANTILE_SHIFTS.name() + "=" + regression.unscaledShifts());
-        }
-        // The key excludes 0 and 1. Its neighbours are the same threshold for probabilities in single precision.
-        return Optional.ofNullable(((Classification) task).threshold())
-                .map(threshold -> Math.min(Math.max(threshold, Double.MIN_NORMAL), Math.nextDown(1.0)))
-                .map(threshold -> Keys.SELECTION_THRESHOLD.name() + "=" + threshold);
     }
 }

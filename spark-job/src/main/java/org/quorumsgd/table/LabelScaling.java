@@ -1,14 +1,12 @@
 package org.quorumsgd.table;
 
 import java.io.Serializable;
-import java.util.List;
-import java.util.stream.IntStream;
 import org.quorumsgd.features.ExactOffset;
 import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.features.Transform;
 import org.quorumsgd.task.Label;
 import org.quorumsgd.task.Link;
-import org.quorumsgd.task.Regression;
+import org.quorumsgd.task.Task;
 
 /**
  * The weighted moments of the training rows' labels and offsets, from which their scaling follows. It is chosen so that a network whose
@@ -84,20 +82,20 @@ final class LabelScaling implements Serializable {
 
     /** Returns the preprocessing with its labels and its offset scaled. That of a classifier stays as it is. */
     Preprocessing scaled(Preprocessing preprocessing) {
-        if (!(preprocessing.task() instanceof Regression task)) {
-            return preprocessing;
+        Task task = preprocessing
+                .task()
+                .rescaled(label -> label(preprocessing.task().labels().get(label), label));
+        if (preprocessing.offset().isEmpty()) {
+            return preprocessing.with(task);
         }
-        List<Label> labels = IntStream.range(0, header.labels())
-                .mapToObj(label -> label(task.labels().get(label), label))
-                .toList();
         double mean = moments.exactMean(header.labels());
         return preprocessing
-                .with(task.withLabels(labels))
+                .with(task)
                 .withOffset(
                         switch (link) {
                             case IDENTITY ->
                                 new Transform.Offset(false, (float) mean, (float)
-                                        labels.get(0).scale());
+                                        task.labels().get(0).scale());
                             case LOG -> new Transform.Offset(isExposure, (float) StrictMath.log(mean), 1);
                             case LOGIT, SOFTMAX -> new Transform.Offset(false, 0, 1);
                         });

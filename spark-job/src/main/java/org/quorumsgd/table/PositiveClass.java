@@ -38,9 +38,7 @@ final class PositiveClass {
                 || !configuration.behaviour().isAtLeast(Behaviour.V3)) {
             return named;
         }
-        return earlier.flatMap(task -> task instanceof Classification before
-                        ? Optional.ofNullable(before.positiveClass())
-                        : Optional.<String>empty())
+        return earlier.flatMap(Task::chosenClass)
                 .filter(classes::contains)
                 .or(() -> Classification.conventional(classes))
                 .or(() -> Optional.of(

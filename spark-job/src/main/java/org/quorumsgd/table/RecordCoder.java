@@ -13,6 +13,7 @@ import org.apache.spark.sql.catalyst.InternalRow;
 import org.quorumsgd.features.Column;
 import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.features.Transform;
+import org.quorumsgd.task.RawLabels;
 
 /** Turns training rows into the bytes that agents keep: little-endian floats of the {@link RecordHeader} and the row's record. */
 @DefaultSerializer(JavaSerializer.class) // Kryo cannot read unmodifiable lists
@@ -76,20 +77,13 @@ final class RecordCoder implements Serializable {
     /** Encodes a row of {@link SelectedColumns#select} that has a label. */
     byte[] bytes(InternalRow row) {
         float[] values = features.record(row, SelectedColumns.FIRST_FEATURE, header.length());
-        double weight = row.getFloat(SelectedColumns.WEIGHT);
-        if (classes.isEmpty()) {
-            for (int label = 0; label < header.labels(); label++) {
-                header.put(values, label, columns.number(row, label));
-            }
-        } else {
-            Integer index = classes.get(LabelName.of(columns.label(row)));
-            if (index == null) {
-                throw TableDealer.changedSource();
-            }
-            values[0] = index;
-            weight *= classWeights.length == 0 ? 1 : classWeights[index];
+        RawLabels labels = labels(row);
+        for (int label = 0; label < header.labels(); label++) {
+            header.put(values, label, preprocessing.task().read(labels, label));
         }
-        values[RecordHeader.WEIGHT] = (float) weight;
+        double weight = row.getFloat(SelectedColumns.WEIGHT);
+        values[RecordHeader.WEIGHT] =
+                (float) (classWeights.length == 0 ? weight : weight * classWeights[(int) values[0]]);
         if (header.timed()) {
             header.putTime(values, row.getDouble(SelectedColumns.TIME));
         }
@@ -105,5 +99,23 @@ final class RecordCoder implements Serializable {
             bytes.putInt(Float.floatToIntBits(value + 0f)); // one 0 and one NaN, so that equal rows have equal bytes
         }
         return bytes.array();
+    }
+
+    private RawLabels labels(InternalRow row) {
+        return new RawLabels() {
+            @Override
+            public double number(int label) {
+                return columns.number(row, label);
+            }
+
+            @Override
+            public int classIndex(int label) {
+                Integer index = classes.get(LabelName.of(columns.label(row)));
+                if (index == null) {
+                    throw TableDealer.changedSource();
+                }
+                return index;
+            }
+        };
     }
 }

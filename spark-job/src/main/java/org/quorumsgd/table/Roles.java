@@ -75,9 +75,7 @@ record Roles(
         if (roles.labels.contains(roles.offset)) {
             problems.invalid(offsetKey.name(), roles.offset, "another column than the label");
         }
-        if (isExposure
-                && (configuration.value(Keys.MODEL_LOSS).isOfClasses()
-                        || Losses.of(configuration).link() != Link.LOG)) {
+        if (isExposure && TableTask.link(configuration) != Link.LOG) {
             problems.invalid(
                     Keys.MODEL_LOSS.name(),
                     configuration.value(Keys.MODEL_LOSS).label(),

@@ -204,7 +204,7 @@ const DeliveredModel = (() => {
   function dependenceCurve({column, kind, points}, yLabel, yRange) {
     const known = points.filter(point => point.position != null);
     const [first, last] = [known[0], known.at(-1)];
-    const margin = (last.position - first.position) / (kind === 'date' ? 7 : 25);
+    const margin = (last.position - first.position) / (kind === 'date' ? 5 : 25);
     const ends = kind === 'date' || margin < 1e-4 * Math.abs(last.position) ? () => [first, last].map(point => [point.position, point.value]) : undefined;
     return [plot(column, [first.position - margin, last.position + margin], yLabel, yRange, (x, y) => [
       svg('path', {class: 'curve', d: path(known.map(point => [x(point.position), y(point.prediction)]))}),

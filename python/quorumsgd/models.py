@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import os
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, overload
@@ -10,7 +11,7 @@ from pyspark.ml.linalg import Vector
 from pyspark.ml.wrapper import JavaModel
 from pyspark.sql import DataFrame
 
-from quorumsgd import predictor
+from quorumsgd import explanations, predictor
 from quorumsgd.errors import one_line
 from quorumsgd.params import declare, with_aliases
 from quorumsgd.results import RunResults
@@ -67,6 +68,18 @@ class _Model(Stage, JavaModel, RunResults):
     def column_kinds(self) -> dict[str, str]:
         """How each column is treated, such as "number and category" for a code."""
         return {row["name"]: row["kind"] for row in self._describe("kinds").collect()}
+
+    @property
+    def background(self) -> pd.DataFrame:
+        """The training rows against which contributions are measured, without free text and sparse vectors."""
+        import pandas as pd
+
+        return pd.DataFrame(json.loads(self._required_file("background.json"))["rows"])
+
+    def explain(self, rows: DataFrame) -> Any:
+        """Collects the rows with their contributions, as a shap.Explanation."""
+        model = self.copy().setParams(predContribCol=explanations.COLUMN, predContribTop=None)
+        return explanations.explanation(model.transform(rows).collect(), self._json("background.json"))
 
     @property
     def numFeatures(self) -> int:

@@ -20,7 +20,7 @@ import onnx
 import pandas as pd
 import pyspark
 import pytest
-from pyspark.ml.feature import HashingTF
+from pyspark.ml.feature import HashingTF, VectorAssembler
 from pyspark.ml.functions import vector_to_array
 from pyspark.sql import DataFrame, SparkSession
 from pyspark.sql import functions as F
@@ -335,3 +335,33 @@ def test_codes_ids_and_text_in_any_script_are_served_as_they_are_transformed(spa
         model.transform(rows).select("prediction").toPandas().prediction,
         atol=1e-4,
     )
+
+
+def test_an_assembled_vector_is_explained_and_constrained_by_the_names_of_its_columns(spark):
+    rows = spark.range(600).selectExpr("sin(id) income", "cos(3 * id) debt", "income + sin(9 * income) - debt label")
+    rows = VectorAssembler(inputCols=["income", "debt"], outputCol="features").transform(rows)
+    keys = {"monotone_constraints": {"income": 1}, "background_rows": 5, "agents": 1, "epochs": 20}
+    model = QuorumRegressor(pred_contrib_col="why", output_mlflow=False, **keys).fit(rows)
+    scored = model.transform(rows.limit(20))
+    why, predictions = zip(*scored.select(vector_to_array("why"), "prediction").collect(), strict=True)
+    incomes = [-1e300, -1e9, *np.linspace(-2, 2, 200), 1e9, 1e300]
+    served = model.predict(pd.DataFrame({"features": [[income, 0.3] for income in incomes]})).prediction
+
+    names = [each["name"] for each in scored.schema["why"].metadata["ml_attr"]["attrs"]["numeric"]]
+    assert names == ["income", "debt", "base_value"]
+    np.testing.assert_allclose(np.sum(why, axis=1), predictions, atol=1e-9)
+    assert why[0][-1] == pytest.approx(model.predict(model.background).prediction.mean(), abs=1e-5)
+    assert len(model.background) == 5
+    assert np.diff(served).min() > -1e-5
+    assert served.iloc[-1] > served.iloc[0] + 1
+
+
+def test_score_writes_contributions_by_name(spark, model, new, tmp_path):
+    model.save_run(tmp_path / "run")
+    new.write.parquet(str(tmp_path / "new"))
+    _quorum(tmp_path, "score", "run", "--data", "./new", "--to", "./scores", "--keep", "id", "--contributions")
+    row = spark.read.parquet(str(tmp_path / "scores")).first()
+
+    of_yes = {name: value for name, value in row.contributions.asDict().items() if name.startswith("yes:")}
+    assert {"yes:net income", "yes:usage[1]", "yes:base_value"} < set(of_yes)
+    assert sum(of_yes.values()) == pytest.approx(np.log(row.probability[2]))

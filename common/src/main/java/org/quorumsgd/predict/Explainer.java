@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.function.Function;
+import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 import org.apache.commons.rng.UniformRandomProvider;
 import org.apache.commons.rng.sampling.PermutationSampler;
@@ -16,18 +17,24 @@ import org.quorumsgd.random.RandomStreams;
 
 /**
  * Estimates interventional Shapley values by antithetic permutations (Mitchell, Cooper, Frank and Holmes 2022). A <em>walk</em> turns a background
- * row into the explained row one column at a time, and then back in the same order. Each column is credited with the changes that it causes, so
- * the sum is exact, and so is the share of each interaction of two columns. A step only updates the sums of the first layer.
+ * row into the explained row one column at a time, and then back in the same order. Each column is credited with the changes that it causes, which
+ * is exact for interactions of two columns. A step only updates the sums of the first layer.
  */
 final class Explainer {
-    /** A table with few columns gets several walks for each background row, up to so many steps each way. */
-    private static final int STEPS_OF_A_ROW = 24;
+    /** With up to so many columns, each background row gets several walks through the whole ensemble. */
+    private static final int FEW_COLUMNS = 10;
+
+    private static final int WALKS_WITH_FEW_COLUMNS = 6;
+
+    /** With more columns it gets one, and the members take turns, so many at a time. */
+    private static final int MEMBERS_OF_A_WALK = 2;
 
     private final RowModel model;
     private final SourceColumns sources;
     private final List<FrozenNetwork> networks;
     private final List<Row> background;
     private final List<String> outputs;
+    private final int membersOfAWalk;
 
     /** The order of the sources in each walk. Walk w starts from the background row w modulo their number. */
     private final int[][] orders;
@@ -46,8 +53,7 @@ final class Explainer {
      * @param sums of the members' predictions after the step
      */
     @SuppressWarnings("ArrayRecordComponent") // no one compares steps
-    private record Step(
-            int source, Row from, Row to, boolean isLast, int[] features, float[] amounts, Row offset, double[] sums) {}
+    private record Step(int source, Row from, Row to, int[] features, float[] amounts, Row offset, double[] sums) {}
 
     Explainer(RowModel model, Background rows) {
         this.model = model;
@@ -56,7 +62,8 @@ final class Explainer {
         outputs = model.preprocessing().task().explainedNames();
         background = rows.records().stream().map(this::row).toList();
         int count = sources.names().size();
-        orders = new int[background.size() * Math.max(1, STEPS_OF_A_ROW / count)][];
+        orders = new int[background.size() * (count <= FEW_COLUMNS ? WALKS_WITH_FEW_COLUMNS : 1)][];
+        membersOfAWalk = count <= FEW_COLUMNS ? networks.size() : Math.min(MEMBERS_OF_A_WALK, networks.size());
         UniformRandomProvider random = RandomStreams.ofKey(0);
         Arrays.setAll(orders, walk -> new PermutationSampler(random, count, count).sample());
     }
@@ -81,8 +88,9 @@ final class Explainer {
 
     List<Contributions> explain(float[] record) {
         Row own = row(record);
-        List<Step> steps = new ArrayList<>();
+        double[][] credits = new double[outputs.size()][sources.names().size()];
         for (int walk = 0; walk < orders.length; walk++) {
+            List<Step> steps = new ArrayList<>();
             Row other = background.get(walk % background.size());
             BitSet differing = sources.differing(record, other.record);
             if (model.base(record) != model.base(other.record)) {
@@ -91,21 +99,28 @@ final class Explainer {
             int[] order = IntStream.of(orders[walk]).filter(differing::get).toArray();
             plan(other, own, order, steps);
             plan(own, other, order, steps);
+            for (int i = 0; i < membersOfAWalk; i++) {
+                predict((walk * membersOfAWalk + i) % networks.size(), other, steps);
+            }
+            credit(steps, credits);
         }
-        for (int member = 0; member < networks.size(); member++) {
-            predict(member, steps);
-        }
-        double[][] credits = credits(own, steps);
         return IntStream.range(0, credits.length)
-                .mapToObj(j -> new Contributions(
-                        outputs.get(j),
-                        sources.names(),
-                        credits[j],
-                        background.stream()
-                                .mapToDouble(row -> row.values[j])
-                                .average()
-                                .orElseThrow()))
+                .mapToObj(output -> completed(output, credits[output], own))
                 .toList();
+    }
+
+    /** Walks through a part of the ensemble miss its prediction a little. The columns share that difference by the size of their credits. */
+    private Contributions completed(int output, double[] credits, Row own) {
+        double base = background.stream()
+                .mapToDouble(row -> row.values[output])
+                .average()
+                .orElseThrow();
+        double missing = own.values[output] - base - DoubleStream.of(credits).sum();
+        double size = DoubleStream.of(credits).map(Math::abs).sum();
+        double[] values = DoubleStream.of(credits)
+                .map(credit -> credit + missing * (size > 0 ? Math.abs(credit) / size : 1.0 / credits.length))
+                .toArray();
+        return new Contributions(outputs.get(output), sources.names(), values, base);
     }
 
     private void plan(Row from, Row to, int[] order, List<Step> steps) {
@@ -134,22 +149,15 @@ final class Explainer {
                 }
             }
             offset = source == sources.last() ? to : offset;
-            steps.add(new Step(
-                    source, from, to, source == order[order.length - 1], features, amounts, offset, model.emptySums()));
+            steps.add(new Step(source, from, to, features, amounts, offset, model.emptySums()));
         }
     }
 
-    /** One member takes all steps while its weights are in the processor's cache. The end of each way is known already. */
-    private void predict(int member, List<Step> steps) {
+    private void predict(int member, Row start, List<Step> steps) {
         FrozenNetwork network = networks.get(member);
         FrozenNetwork.Room room = new FrozenNetwork.Room(network);
-        float[] sums = null;
+        float[] sums = start.sums[member].clone();
         for (Step step : steps) {
-            if (step.isLast) {
-                sums = null;
-                continue;
-            }
-            sums = sums == null ? step.from.sums[member].clone() : sums;
             float[] gained = step.to.parts[step.source][member];
             float[] lost = step.from.parts[step.source][member];
             for (int j = 0; j < sums.length; j++) {
@@ -160,18 +168,17 @@ final class Explainer {
         }
     }
 
-    private double[][] credits(Row own, List<Step> steps) {
-        double[][] credits = new double[outputs.size()][sources.names().size()];
-        double[] before = null;
-        for (Step step : steps) {
-            before = before == null ? step.from.values : before;
-            double[] after = step.isLast ? step.to.values : explained(model.mean(step.sums), step.offset.record);
-            double share = (step.to.equals(own) ? 0.5 : -0.5) / orders.length;
+    /** A walk ends where it has begun, and its second half takes the explained row's values away. */
+    private void credit(List<Step> steps, double[][] credits) {
+        double[][] values = steps.stream()
+                .map(step -> explained(model.mean(step.sums), step.offset.record))
+                .toArray(double[][]::new);
+        for (int i = 0; i < values.length; i++) {
+            double[] before = values[Math.floorMod(i - 1, values.length)];
+            double share = (2 * i < values.length ? 0.5 : -0.5) / orders.length;
             for (int j = 0; j < credits.length; j++) {
-                credits[j][step.source] += share * (after[j] - before[j]);
+                credits[j][steps.get(i).source] += share * (values[i][j] - before[j]);
             }
-            before = step.isLast ? null : after;
         }
-        return credits;
     }
 }

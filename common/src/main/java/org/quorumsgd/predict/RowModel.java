@@ -25,7 +25,6 @@ public final class RowModel implements Serializable {
     private final @Nullable Background background;
     private final Link link;
     private final int outputs;
-    private final double totalWeight;
 
     /** These two are made where they are used, because they are larger than the model. */
     private transient volatile @Nullable Frozen frozen;
@@ -42,8 +41,6 @@ public final class RowModel implements Serializable {
         this.background = background;
         this.link = preprocessing.task().loss().link();
         this.outputs = preprocessing.task().loss().outputs();
-        this.totalWeight =
-                members.weights().stream().mapToDouble(Double::doubleValue).sum();
     }
 
     public static boolean suits(Architecture architecture) {
@@ -113,12 +110,14 @@ public final class RowModel implements Serializable {
         return frozen().offset().isPresent() ? frozen().offset().get().base(record, 0) : 0;
     }
 
+    /** Returns room for the sum of each output, and for that of the members' weights. */
     double[] emptySums() {
-        return new double[outputs];
+        return new double[outputs + 1];
     }
 
     /** Adds a member's weighted predictions. A single network's outputs do not pass through the link and back. */
     void add(double[] sums, int member, float[] logits, float offset) {
+        sums[outputs] += members.weights().get(member);
         if (link == Link.SOFTMAX) {
             CrossEntropy.softmax(logits, outputs);
         }
@@ -131,7 +130,7 @@ public final class RowModel implements Serializable {
     float[] mean(double[] sums) {
         float[] mean = new float[outputs];
         for (int j = 0; j < outputs; j++) {
-            mean[j] = members.count() == 1 ? (float) sums[j] : link.output(sums[j] / totalWeight);
+            mean[j] = members.count() == 1 ? (float) sums[j] : link.output(sums[j] / sums[outputs]);
         }
         return mean;
     }

@@ -140,7 +140,8 @@ final class PreprocessingTest {
     @Test
     void aDateHasItsCalendarParts() {
         float days = 19_782.75f; // Thursday, 2024-02-29, at 18:00
-        assertThat(Stream.of(CalendarPart.values()).map(part -> part.of(days))).containsExactly(days, 2f, 29f, 3f, 18f);
+        assertThat(Stream.of(CalendarPart.values()).map(part -> part.of(days)))
+                .containsExactly(days, 2f, 29f, 3f, 18f, 365f);
         assertThat(CalendarPart.WEEKDAY.of(-0.5f)).isEqualTo(2);
     }
 

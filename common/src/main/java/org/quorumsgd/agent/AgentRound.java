@@ -54,18 +54,19 @@ public final class AgentRound {
         for (int local = 0; local < plan.localSteps(); local++) {
             long step = state.step() + local;
             Vector point = rules.optimiser().gradientPoint(position, velocity);
-            double loss = objective.gradient(step, point, statistics, gradient);
+            SparseGradient found = objective.sparseGradient(step, point, statistics, gradient);
+            double loss = found.loss();
             if (point != position) {
                 point.free();
             }
-            Ranges support = GradientSupport.of(gradient, objective.blocks());
+            Ranges support = GradientSupport.of(gradient, objective.blocks(), found.written());
             double gradientNorm = support.norm(gradient);
             Divergence early = firstNonFinite(step, "training loss", loss, "gradient norm", gradientNorm);
             if (early != null) {
                 Divergence where = early.in(NonFiniteBlocks.of(gradient, objective.blocks()));
                 return new RoundResult(state, loss, gradientNorm, Double.NaN, where, here.crossedBytes());
             }
-            rules.clip().apply(gradient, gradientNorm);
+            rules.clip().apply(gradient, gradientNorm, support);
             double learningRate = rules.learningRate().at(step) * plan.learningRateFactor(state.agent());
             if (rules.decay().rate() != 0) {
                 here.update(
@@ -83,6 +84,7 @@ public final class AgentRound {
             } else {
                 descend.run();
             }
+            GradientSupport.clear(gradient, objective.blocks(), support);
             lossSum += loss;
             gradientNormSum += gradientNorm;
         }

@@ -13,8 +13,22 @@ final class GradientSupport {
     private GradientSupport() {}
 
     /** A gradient on a device counts as dense, because a pass over it there costs less than looking at it. */
-    static Ranges of(Vector gradient, List<ParameterBlock> blocks) {
-        if (!(gradient instanceof HeapVector) || blocks.stream().allMatch(block -> block.sparseRow() == 0)) {
+    private static boolean isDense(Vector gradient, List<ParameterBlock> blocks) {
+        return !(gradient instanceof HeapVector) || blocks.stream().allMatch(block -> block.sparseRow() == 0);
+    }
+
+    /** Makes the large embeddings 0 again, for the next step. */
+    static void clear(Vector gradient, List<ParameterBlock> blocks, Ranges support) {
+        if (!isDense(gradient, blocks)) {
+            for (int range = 0; range < support.count(); range++) {
+                Arrays.fill(gradient.hostValues(), support.begin(range), support.end(range), 0);
+            }
+        }
+    }
+
+    /** Looks only at the coordinates that have been written. */
+    static Ranges of(Vector gradient, List<ParameterBlock> blocks, Ranges written) {
+        if (isDense(gradient, blocks)) {
             return Ranges.whole(gradient.length());
         }
         Ranges support = new Ranges();
@@ -23,7 +37,14 @@ final class GradientSupport {
             if (block.sparseRow() == 0) {
                 support.add(begin, begin + block.length());
             } else {
-                addRows(gradient.hostValues(), begin, begin + block.length(), block.sparseRow(), support);
+                for (int range = 0; range < written.count(); range++) {
+                    addRows(
+                            gradient.hostValues(),
+                            Math.max(begin, written.begin(range)),
+                            Math.min(begin + block.length(), written.end(range)),
+                            block.sparseRow(),
+                            support);
+                }
             }
             begin += block.length();
         }

@@ -3,6 +3,7 @@ package org.quorumsgd.agent;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import org.quorumsgd.vector.Ranges;
 import org.quorumsgd.vector.Vector;
 
 /**
@@ -23,6 +24,11 @@ public interface Objective extends AutoCloseable {
      * @return the mean loss
      */
     double gradient(long step, Vector parameters, Vector statistics, Vector gradient);
+
+    /** Does the same for a gradient whose {@link ParameterBlock#sparseRow large embeddings} are 0, so that only the used rows need to be written. */
+    default SparseGradient sparseGradient(long step, Vector parameters, Vector statistics, Vector gradient) {
+        return new SparseGradient(gradient(step, parameters, statistics, gradient), Ranges.whole(gradient.length()));
+    }
 
     /**
      * The mean loss over this agent's part of the probe batch and its gradient: {@link #gradient} with the same images and the

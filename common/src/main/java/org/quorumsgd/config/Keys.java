@@ -76,7 +76,7 @@ public final class Keys {
 
     public static final Key<Shuffle> SHUFFLE = choice("shuffle", Shuffle.AUTO)
             .text(
-                    "How the rows of a table are ordered in each epoch: stored keeps a permutation in up to 12 bytes of heap per row; auto does the same for up to 67,108,864 rows of all agents together, and above that computes another permutation that needs no memory. A resumed run keeps the value that it started with.")
+                    "How the rows of a table are ordered in each epoch: stored keeps a permutation in up to 12 bytes of heap per row; auto does the same for up to 67,108,864 rows of all agents together, and above that computes another permutation that needs no memory; blocks shuffles blocks of 32,768 rows and the rows within each, for rows that do not fit into memory, and is what auto means for a new run of a preset on more than 1 GiB of rows. A resumed run keeps the value that it started with.")
             .free();
     public static final Key<Integer> BEHAVIOUR = key(
                     "behaviour", integerFromTo(1, Behaviour.LATEST.number()), Behaviour.LATEST.number())

@@ -1,6 +1,7 @@
 package org.quorumsgd.optimise;
 
 import java.io.Serializable;
+import org.quorumsgd.vector.Ranges;
 import org.quorumsgd.vector.Vector;
 
 /**
@@ -27,6 +28,13 @@ public record GradientClip(double norm) implements Serializable {
     public void apply(Vector gradient, double gradientNorm) {
         if (gradientNorm > norm) {
             gradient.scale((float) (norm / gradientNorm));
+        }
+    }
+
+    /** Does the same for a gradient that is 0 outside some coordinates. */
+    public void apply(Vector gradient, double gradientNorm, Ranges support) {
+        for (int range = 0; gradientNorm > norm && range < support.count(); range++) {
+            gradient.scale((float) (norm / gradientNorm), support.begin(range), support.end(range));
         }
     }
 }

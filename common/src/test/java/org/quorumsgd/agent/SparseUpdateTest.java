@@ -28,7 +28,7 @@ final class SparseUpdateTest {
         values[0] = 12;
         USED.forEach(row -> values[FIRST + row * ROW + row % ROW] = 2.5f);
         Vector gradient = HeapVector.owning(values);
-        Ranges support = GradientSupport.of(gradient, blocks);
+        Ranges support = GradientSupport.of(gradient, blocks, Ranges.whole(gradient.length()));
         assertThat(support.norm(gradient)).isEqualTo(13);
         float[] ones = new float[LENGTH];
         Arrays.fill(ones, 1);

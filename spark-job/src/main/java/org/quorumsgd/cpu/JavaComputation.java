@@ -3,15 +3,21 @@ package org.quorumsgd.cpu;
 import java.util.Arrays;
 import java.util.List;
 import org.quorumsgd.agent.Model;
+import org.quorumsgd.agent.ParameterBlock;
+import org.quorumsgd.agent.SparseGradient;
+import org.quorumsgd.features.SparseRows;
 import org.quorumsgd.learning.ExampleBatch;
 import org.quorumsgd.learning.NetworkComputation;
 import org.quorumsgd.learning.OutputGradient;
 import org.quorumsgd.network.Architecture;
+import org.quorumsgd.network.Layer;
+import org.quorumsgd.network.Op;
 import org.quorumsgd.network.ParameterSpec;
 import org.quorumsgd.random.RandomStreams;
 import org.quorumsgd.task.CrossEntropy;
 import org.quorumsgd.task.NetworkLoss;
 import org.quorumsgd.vector.HeapVector;
+import org.quorumsgd.vector.Ranges;
 import org.quorumsgd.vector.Vector;
 
 /** Computes a network in plain Java. Its results have the same bits on every processor and JVM. */
@@ -21,6 +27,11 @@ final class JavaComputation implements NetworkComputation {
     private final Kernels kernels;
     private final Step network;
     private final List<ParameterSpec> weights;
+    private final List<Layer> embeddings;
+
+    /** The embeddings of which a step updates only the rows that it uses. */
+    private final List<Layer> large;
+
     private float[] loaded = new float[0];
 
     /** @param l2 the coefficient c of the penalty c/2 |w|^2 on weights */
@@ -30,10 +41,52 @@ final class JavaComputation implements NetworkComputation {
         this.kernels = kernels;
         network = Steps.of(architecture);
         weights = architecture.penalized();
+        embeddings = architecture.layers().stream()
+                .filter(layer -> layer.op() instanceof Op.Embedding)
+                .toList();
+        List<String> sparse = architecture.blocks().stream()
+                .filter(block -> block.sparseRow() > 0)
+                .map(ParameterBlock::name)
+                .toList();
+        large = embeddings.stream()
+                .filter(layer -> sparse.contains(layer.parameter("weight").name()))
+                .toList();
     }
 
     @Override
     public double gradient(ExampleBatch batch, long key, Vector parameters, Vector statistics, Vector gradient) {
+        embeddings.forEach(layer -> clear(layer, gradient));
+        return backpropagate(batch, key, parameters, gradient);
+    }
+
+    @Override
+    public SparseGradient sparseGradient(
+            ExampleBatch batch, long key, Vector parameters, Vector statistics, Vector gradient) {
+        embeddings.stream().filter(layer -> !large.contains(layer)).forEach(layer -> clear(layer, gradient));
+        Ranges written = new Ranges();
+        int end = 0;
+        for (Layer layer : large) {
+            ParameterSpec table = layer.parameter("weight");
+            int width = layer.size();
+            SparseRows rows = batch.inputs().sparse(layer.inputs().get(0)).unchained();
+            written.add(end, table.offset());
+            Arrays.stream(rows.indices(), 0, rows.begin(rows.rows()))
+                    .sorted()
+                    .distinct()
+                    .forEachOrdered(
+                            row -> written.add(table.offset() + row * width, table.offset() + (row + 1) * width));
+            end = table.offset() + table.length();
+        }
+        written.add(end, gradient.length());
+        return new SparseGradient(backpropagate(batch, key, parameters, gradient), written);
+    }
+
+    private static void clear(Layer embedding, Vector gradient) {
+        ParameterSpec table = embedding.parameter("weight");
+        Arrays.fill(gradient.hostValues(), table.offset(), table.offset() + table.length(), 0);
+    }
+
+    private double backpropagate(ExampleBatch batch, long key, Vector parameters, Vector gradient) {
         Step.Pass pass =
                 new Step.Pass(batch.inputs(), batch.size(), parameters.hostValues(), kernels, RandomStreams.ofKey(key));
         OutputGradient ofOutputs = OutputGradient.of(loss, forward(pass), batch);

@@ -59,6 +59,7 @@ final class Steps {
         throw new IllegalArgumentException("Java does not compute the layer " + layer.name() + ": " + op);
     }
 
+    /** It adds to its gradient, which {@link JavaComputation} has cleared. */
     private static final class Embedding implements Step {
         private final String input;
         private final int width;
@@ -87,7 +88,7 @@ final class Steps {
 
         @Override
         public void backward(Pass pass, float[] gradient, float[] parameterGradient) {
-            Arrays.fill(parameterGradient, weights, weights + rows * width, 0);
+
             pass.kernels().scatter(entries(pass), gradient, Matrix.of(parameterGradient, weights, rows, width));
         }
 

@@ -27,6 +27,7 @@ public final class BatchSampler {
     private final int size;
     private final int batchSize;
     private final boolean stored;
+    private final boolean inBlocks;
     private final LongFunction<? extends UniformRandomProvider> randomOfEpoch;
     private final AtomicReferenceArray<@Nullable Epoch> cache = new AtomicReferenceArray<>(CACHED_EPOCHS);
 
@@ -53,11 +54,12 @@ public final class BatchSampler {
         this.size = size;
         this.batchSize = batchSize;
         this.randomOfEpoch = randomOfEpoch;
+        this.inBlocks = shuffle == Shuffle.BLOCKS;
         this.stored = isStored(size, agents, shuffle);
     }
 
     private static boolean isStored(long size, int agents, Shuffle shuffle) {
-        return shuffle == Shuffle.STORED || size * agents <= MOST_STORED;
+        return shuffle == Shuffle.STORED || (shuffle == Shuffle.AUTO && size * agents <= MOST_STORED);
     }
 
     /** Returns the bytes of heap that a sampler needs at most: the permutations that it keeps and the one that it is making. */
@@ -100,7 +102,11 @@ public final class BatchSampler {
         Epoch cached = cache.get(slot);
         if (cached == null || cached.index != epoch) {
             UniformRandomProvider random = randomOfEpoch.apply(epoch);
-            cached = new Epoch(epoch, stored ? shuffled(random) : new ComputedPermutation(size, random));
+            cached = new Epoch(
+                    epoch,
+                    stored
+                            ? shuffled(random)
+                            : inBlocks ? new BlockPermutation(size, random) : new ComputedPermutation(size, random));
             cache.set(slot, cached);
         }
         return cached.permutation;

@@ -16,6 +16,7 @@ import org.quorumsgd.agent.Objective;
 import org.quorumsgd.agent.ParameterBlock;
 import org.quorumsgd.agent.Predictor;
 import org.quorumsgd.agent.Residence;
+import org.quorumsgd.agent.SparseGradient;
 import org.quorumsgd.agent.Split;
 import org.quorumsgd.optimise.Optimiser;
 import org.quorumsgd.vector.Vector;
@@ -98,6 +99,13 @@ final class PrefetchingObjective implements Objective {
         statistics.assign(ready.statistics);
         ready.free();
         return loss;
+    }
+
+    @Override
+    public SparseGradient sparseGradient(long step, Vector parameters, Vector statistics, Vector gradient) {
+        return prefetched == null
+                ? compute(() -> objective.sparseGradient(step, parameters, statistics, gradient))
+                : Objective.super.sparseGradient(step, parameters, statistics, gradient);
     }
 
     @Override

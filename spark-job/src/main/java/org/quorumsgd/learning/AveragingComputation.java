@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.quorumsgd.agent.Model;
 import org.quorumsgd.agent.Residence;
+import org.quorumsgd.agent.SparseGradient;
 import org.quorumsgd.task.NetworkLoss;
 import org.quorumsgd.vector.HeapVector;
 import org.quorumsgd.vector.JoinedVector;
@@ -35,6 +36,12 @@ public final class AveragingComputation implements NetworkComputation {
     @Override
     public double gradient(ExampleBatch batch, long key, Vector parameters, Vector statistics, Vector gradient) {
         return computation.gradient(batch, key, parameters, statistics, gradient);
+    }
+
+    @Override
+    public SparseGradient sparseGradient(
+            ExampleBatch batch, long key, Vector parameters, Vector statistics, Vector gradient) {
+        return computation.sparseGradient(batch, key, parameters, statistics, gradient);
     }
 
     @Override

@@ -11,6 +11,7 @@ import org.quorumsgd.agent.Objective;
 import org.quorumsgd.agent.ParameterBlock;
 import org.quorumsgd.agent.Predictor;
 import org.quorumsgd.agent.Residence;
+import org.quorumsgd.agent.SparseGradient;
 import org.quorumsgd.agent.Split;
 import org.quorumsgd.data.AgentExamples;
 import org.quorumsgd.data.Examples;
@@ -46,9 +47,20 @@ final class LearningObjective implements Objective {
 
     @Override
     public double gradient(long step, Vector parameters, Vector statistics, Vector gradient) {
+        return computation.gradient(
+                minibatch(step), streams.key(Purpose.LAYERS, agent, step), parameters, statistics, gradient);
+    }
+
+    @Override
+    public SparseGradient sparseGradient(long step, Vector parameters, Vector statistics, Vector gradient) {
+        return computation.sparseGradient(
+                minibatch(step), streams.key(Purpose.LAYERS, agent, step), parameters, statistics, gradient);
+    }
+
+    private ExampleBatch minibatch(long step) {
         ExampleBatch batch = training(examples.training(), examples.sampler().batch(step));
         problem.examples().augment(agent, batch.features(), streams.stream(Purpose.AUGMENTATION, agent, step));
-        return computation.gradient(batch, streams.key(Purpose.LAYERS, agent, step), parameters, statistics, gradient);
+        return batch;
     }
 
     @Override

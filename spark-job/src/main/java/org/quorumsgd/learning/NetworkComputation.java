@@ -2,6 +2,8 @@ package org.quorumsgd.learning;
 
 import org.quorumsgd.agent.Model;
 import org.quorumsgd.agent.Residence;
+import org.quorumsgd.agent.SparseGradient;
+import org.quorumsgd.vector.Ranges;
 import org.quorumsgd.vector.Vector;
 
 /** What a backend computes: gradients and outputs of a batch. Used by one thread at a time. */
@@ -12,6 +14,13 @@ public interface NetworkComputation extends AutoCloseable {
      * @param key of what the network draws, such as dropout
      */
     double gradient(ExampleBatch batch, long key, Vector parameters, Vector statistics, Vector gradient);
+
+    /** See {@link org.quorumsgd.agent.Objective#sparseGradient}. */
+    default SparseGradient sparseGradient(
+            ExampleBatch batch, long key, Vector parameters, Vector statistics, Vector gradient) {
+        return new SparseGradient(
+                gradient(batch, key, parameters, statistics, gradient), Ranges.whole(gradient.length()));
+    }
 
     /** Takes over the model that is judged until the next call; it must not change meanwhile. */
     void load(Model model);

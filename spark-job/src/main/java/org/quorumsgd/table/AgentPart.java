@@ -57,6 +57,7 @@ record AgentPart(
         Moments moments = new Moments(numbers);
         TreeMap<Long, float[]> sample = new TreeMap<>();
         long training = 0;
+        long bytes = 0;
         long checksum = 0;
         MessageDigest digest = newDigest();
         try (OutputStream forTraining = open(files, directory, names[0]);
@@ -81,6 +82,7 @@ record AgentPart(
                 out.write(record);
                 if (part == Part.TRAINING) {
                     training++;
+                    bytes += record.length;
                     float[] values = RecordCoder.floats(record);
                     labels.add(values);
                     sample.put(RandomStreams.absorb(row.getLong(TableDealer.HASH), -1000 - training), values);
@@ -94,7 +96,7 @@ record AgentPart(
             }
         }
         return new AgentPart(
-                new DealtTable.Piece(names[0], names[1], names[2], training),
+                new DealtTable.Piece(names[0], names[1], names[2], training, bytes),
                 moments,
                 labels,
                 sample,

@@ -5,6 +5,7 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.apache.hadoop.fs.Path;
 import org.quorumsgd.config.Assignment;
+import org.quorumsgd.config.Behaviour;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.Shuffle;
@@ -47,7 +48,7 @@ public record DealtTable(
         RandomStreams streams)
         implements DealtExamples {
     /** The names of the files that one task has written. */
-    public record Piece(String training, String validation, String test, long trainingRows)
+    public record Piece(String training, String validation, String test, long trainingRows, long trainingBytes)
             implements java.io.Serializable {}
 
     /** An agent's rows. */
@@ -97,8 +98,18 @@ public record DealtTable(
                 parts,
                 shared,
                 AgentImages.batchSizes(run),
-                run.value(Keys.SHUFFLE),
+                shuffle(parts, run),
                 new RandomStreams(run.value(Keys.SEED)));
+    }
+
+    /** The order decides the result, so it follows from the size of the rows and not from a machine's memory. */
+    private static Shuffle shuffle(List<Part> parts, Configuration run) {
+        long bytes = parts.stream()
+                .flatMap(part -> part.pieces().stream())
+                .mapToLong(Piece::trainingBytes)
+                .sum();
+        boolean isLarge = run.behaviour().isAtLeast(Behaviour.V3) && bytes > 1L << 30;
+        return isLarge && run.value(Keys.SHUFFLE) == Shuffle.AUTO ? Shuffle.BLOCKS : run.value(Keys.SHUFFLE);
     }
 
     private static long trainingRows(List<Part> parts) {

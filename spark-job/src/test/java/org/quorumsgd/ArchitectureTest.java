@@ -66,6 +66,7 @@ final class ArchitectureTest {
             .that()
             .resideOutsideOfPackages(
                     "..quorumsgd.engine..",
+                    "..quorumsgd.sharding..",
                     "..quorumsgd.table..",
                     "..quorumsgd.split..",
                     "..quorumsgd.arrow..",
@@ -119,6 +120,7 @@ final class ArchitectureTest {
                     "..quorumsgd.random..",
                     "..quorumsgd.run..",
                     "..quorumsgd.engine..",
+                    "..quorumsgd.sharding..",
                     "..quorumsgd.bench..",
                     "..quorumsgd.session..",
                     "..quorumsgd.batch..",

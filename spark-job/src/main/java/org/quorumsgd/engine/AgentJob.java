@@ -29,7 +29,7 @@ import scala.runtime.BoxedUnit;
  * <p>What {@code map(...).collectAsync()} does, without its lambdas: Spark's closure cleaner parses the class files around every
  * lambda anew, which would take a good part of a short round. It passes over functions that are classes of their own.
  */
-final class AgentJob<R> implements AgentAnswers<R> {
+public final class AgentJob<R> implements AgentAnswers<R> {
     private final JavaSparkContext context;
     private final List<Integer> asked;
     private final AtomicReferenceArray<R> results;
@@ -52,7 +52,7 @@ final class AgentJob<R> implements AgentAnswers<R> {
     }
 
     /** @param asked agents, in agent order */
-    static <T, R> AgentJob<R> submit(
+    public static <T, R> AgentJob<R> submit(
             JavaSparkContext context, JavaRDD<T> agents, List<Integer> asked, Function<T, R> function) {
         return submit(context, agents, asked, function, answer -> {});
     }
@@ -62,7 +62,7 @@ final class AgentJob<R> implements AgentAnswers<R> {
      *
      * @param answered called with each answer, on a thread that must not be held up
      */
-    static <T, R> AgentJob<R> submit(
+    public static <T, R> AgentJob<R> submit(
             JavaSparkContext context,
             JavaRDD<T> agents,
             List<Integer> asked,
@@ -140,7 +140,7 @@ final class AgentJob<R> implements AgentAnswers<R> {
     }
 
     /** Waits so many seconds at most for its end, good or bad, and then cancels it. */
-    void endWithin(double seconds) {
+    public void endWithin(double seconds) {
         try {
             if (await(Math.max(0, seconds))) {
                 return;
@@ -154,7 +154,7 @@ final class AgentJob<R> implements AgentAnswers<R> {
     }
 
     /** Lets nobody work on it any more, as far as threads heed interrupts. */
-    void cancel() {
+    public void cancel() {
         action.cancel();
     }
 

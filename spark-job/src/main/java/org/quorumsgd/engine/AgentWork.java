@@ -4,7 +4,7 @@ import java.util.List;
 import org.quorumsgd.event.AgentsLate;
 
 /** What agents do while the driver waits. */
-interface AgentWork {
+public interface AgentWork {
     /**
      * Waits so many seconds at most; fails if the work has failed.
      *

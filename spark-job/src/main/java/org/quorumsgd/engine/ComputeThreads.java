@@ -62,7 +62,7 @@ public final class ComputeThreads {
     }
 
     /** Where nobody says how many cores an executor has, a standalone worker gives it all, YARN and Kubernetes one. */
-    static int taskSlots(SparkConf conf, int processors) {
+    public static int taskSlots(SparkConf conf, int processors) {
         String master = conf.get("spark.master", "");
         int local = SparkContext$.MODULE$.numDriverCores(master);
         int unsaid = master.startsWith("yarn") || master.startsWith("k8s:") ? 1 : processors;

@@ -21,11 +21,11 @@ import org.slf4j.LoggerFactory;
  * Waits for the agents of a run. Past the deadline it says who is late, in the log and to Spark's listener bus, and does what the
  * rule says. In a round that is in time it costs one timed wait.
  */
-final class DeadlineWatch {
+public final class DeadlineWatch {
     private static final Logger LOG = LoggerFactory.getLogger(DeadlineWatch.class);
 
     /** No number of reports is enough: all that were asked have to report. */
-    static final int ALL = Integer.MAX_VALUE;
+    public static final int ALL = Integer.MAX_VALUE;
 
     /** Past the deadline, between two looks at how many reports have come. */
     private static final double LOOK_SECONDS = 0.05;
@@ -45,7 +45,7 @@ final class DeadlineWatch {
     private boolean someoneIsLate;
 
     /** Of agents that live in tasks. */
-    DeadlineWatch(JavaSparkContext context, String runId, DeadlineRule rule, int agents) {
+    public DeadlineWatch(JavaSparkContext context, String runId, DeadlineRule rule, int agents) {
         this(
                 event -> context.sc().listenerBus().post(event),
                 context.isLocal() ? null : context.sc()::killAndReplaceExecutor,
@@ -59,7 +59,7 @@ final class DeadlineWatch {
      *
      * @param told of those that are late, and when nobody is any more
      */
-    DeadlineWatch(Consumer<AgentsLate> told, String runId, DeadlineRule rule, int agents) {
+    public DeadlineWatch(Consumer<AgentsLate> told, String runId, DeadlineRule rule, int agents) {
         this(told, null, runId, rule, agents);
     }
 
@@ -82,13 +82,13 @@ final class DeadlineWatch {
      *
      * @param what it is, in words
      */
-    <R> List<R> answers(String what, AgentAnswers<R> job) {
+    public <R> List<R> answers(String what, AgentAnswers<R> job) {
         await(what, job);
         return job.answers();
     }
 
     /** Waits until every agent is done with something that is not a round. */
-    void await(String what, AgentWork work) {
+    public void await(String what, AgentWork work) {
         await(what, work, System.nanoTime(), deadline.longSeconds(), ALL);
         nobodyIsLate();
     }
@@ -145,7 +145,7 @@ final class DeadlineWatch {
      * @param enough how many reports are; {@link #ALL}
      * @return whether all that were asked have reported
      */
-    boolean round(long number, AgentWork job, int enough) {
+    public boolean round(long number, AgentWork job, int enough) {
         round = number;
         long begin = System.nanoTime();
         boolean complete = await("round " + number, job, begin, deadline.seconds(), enough);
@@ -154,11 +154,11 @@ final class DeadlineWatch {
     }
 
     /** Remembers where the agents are. */
-    void seen(List<AgentReport> reports) {
+    public void seen(List<AgentReport> reports) {
         reports.forEach(report -> hosts.set(report.agent(), report.place().host()));
     }
 
-    void nobodyIsLate() {
+    public void nobodyIsLate() {
         if (someoneIsLate) {
             someoneIsLate = false;
             LOG.info("{}: after round {} no agent is late any more", runId, round);

@@ -3,15 +3,19 @@ package org.quorumsgd.engine;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.function.Function;
+import org.quorumsgd.agent.AgentQuestion;
+import org.quorumsgd.agent.AgentState;
 import org.quorumsgd.agent.LostObjectiveException;
+import org.quorumsgd.agent.Objective;
 import org.quorumsgd.agent.Problem;
+import org.quorumsgd.agent.RoundResult;
 
 /**
  * The loaded objectives (data and model) of the agents that live in this JVM, so that an agent loads once and not in every
  * round. They carry no state of a run but a gradient begun early, which is checked before it is used: a missing one is opened anew and gives the same bits. A task takes its objective
  * out while it works, so a second attempt of the same agent in the same JVM opens its own.
  */
-final class ExecutorObjectives {
+public final class ExecutorObjectives {
     /** An agent that has not been at work here for so many rounds lives elsewhere now. */
     private static final long ROUNDS_TO_FORGET = 20;
 
@@ -23,6 +27,21 @@ final class ExecutorObjectives {
     /** Lets an agent's objective work. One that failed is not used again: nobody knows what it left half done. */
     static <R> R use(String runId, int agent, Problem problem, Function<PrefetchingObjective, R> work) {
         return LostObjectiveException.retrying(() -> useOnce(runId, agent, problem, work));
+    }
+
+    /** Lets an agent answer with its objective. */
+    public static <R> R answer(String runId, Problem problem, AgentState state, AgentQuestion<R> question) {
+        return use(runId, state.agent(), problem, objective -> question.answer(state, objective));
+    }
+
+    /** Computes an agent's round with its objective, and measures the work. */
+    public static PlacedResult timed(String runId, int agent, Problem problem, Function<Objective, RoundResult> round) {
+        return use(runId, agent, problem, objective -> {
+            objective.beginRound();
+            long begin = System.nanoTime();
+            RoundResult result = round.apply(objective);
+            return PlacedResult.here(result, objective.workSeconds(System.nanoTime() - begin), problem);
+        });
     }
 
     private static <R> R useOnce(String runId, int agent, Problem problem, Function<PrefetchingObjective, R> work) {
@@ -42,7 +61,7 @@ final class ExecutorObjectives {
     }
 
     /** Frees the objectives of agents of a run that have moved away from this JVM. */
-    static void forgetTheMoved(String runId, int agent, long round) {
+    public static void forgetTheMoved(String runId, int agent, long round) {
         LAST_ROUND.put(new Key(runId, agent), round);
         LAST_ROUND.forEach((key, last) -> {
             if (key.runId.equals(runId) && last + ROUNDS_TO_FORGET < round && LAST_ROUND.remove(key, last)) {
@@ -67,7 +86,7 @@ final class ExecutorObjectives {
     }
 
     /** Frees all objectives of a run that live in this JVM; tells how many. */
-    static int close(String runId) {
+    public static int close(String runId) {
         int closed = 0;
         LAST_ROUND.keySet().removeIf(key -> key.runId.equals(runId));
         for (Key key : IDLE.keySet()) {

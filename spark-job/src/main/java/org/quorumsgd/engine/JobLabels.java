@@ -27,7 +27,7 @@ public record JobLabels(String runId, String runName, long rounds) {
         return "quorum " + runName + " · " + what;
     }
 
-    String round(int index) {
+    public String round(int index) {
         return "round " + (index + 1) + "/" + rounds;
     }
 }

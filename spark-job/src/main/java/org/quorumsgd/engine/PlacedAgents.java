@@ -15,7 +15,7 @@ import scala.collection.immutable.Seq;
 import scala.reflect.ClassTag;
 
 /** The agents as they are, to be worked on where a {@link Placement} wants them. */
-final class PlacedAgents<T> extends RDD<T> {
+public final class PlacedAgents<T> extends RDD<T> {
     private static final long serialVersionUID = 1L;
 
     /** In the driver. */
@@ -27,7 +27,7 @@ final class PlacedAgents<T> extends RDD<T> {
     }
 
     /** The same agents; in local mode, where nothing is placed, as they are. */
-    static <T> JavaRDD<T> of(JavaRDD<T> agents, Placement placement) {
+    public static <T> JavaRDD<T> of(JavaRDD<T> agents, Placement placement) {
         return agents.context().isLocal()
                 ? agents
                 : JavaRDD.fromRDD(new PlacedAgents<>(agents.rdd(), placement, agents.classTag()), agents.classTag());

@@ -11,14 +11,14 @@ import org.quorumsgd.coupling.Coupled;
 import org.quorumsgd.driver.Kernels;
 
 /** The one element of an agent's partition: what the last round made of the agent, and where and how fast. */
-record PlacedResult(RoundResult result, double seconds, Place place) implements Serializable {
+public record PlacedResult(RoundResult result, double seconds, Place place) implements Serializable {
     /** Of an agent that lives in this JVM. */
-    static PlacedResult here(RoundResult result, double seconds, Problem problem) {
+    public static PlacedResult here(RoundResult result, double seconds, Problem problem) {
         return new PlacedResult(result, seconds, here(problem));
     }
 
     /** Where this JVM is. */
-    static Place here(Problem problem) {
+    public static Place here(Problem problem) {
         return new Place(Utils.localHostName(), executor(), problem.device(), Kernels.here());
     }
 
@@ -27,7 +27,7 @@ record PlacedResult(RoundResult result, double seconds, Place place) implements 
         return SparkEnv.get().executorId();
     }
 
-    AgentReport report(Coupled coupled) {
+    public AgentReport report(Coupled coupled) {
         return AgentReport.of(result, coupled, seconds, place);
     }
 }

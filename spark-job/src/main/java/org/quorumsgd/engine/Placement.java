@@ -23,7 +23,7 @@ import org.quorumsgd.agent.AgentReport;
  * and at a {@link #level cut of the lineage} agents move from crowded executors to empty ones. It decides where, never what: no bit depends
  * on it.
  */
-final class Placement {
+public final class Placement {
     /**
      * @param host as Spark names it where it looks for an executor
      * @param slots how many agents can be at work in it at a time
@@ -37,9 +37,9 @@ final class Placement {
      * @param slots of that executor
      * @param agents in their order
      */
-    record Team(String executor, int slots, List<Integer> agents) {
+    public record Team(String executor, int slots, List<Integer> agents) {
         /** The same agents, each alone. */
-        Stream<Team> apart() {
+        public Stream<Team> apart() {
             return agents.stream().map(agent -> new Team(executor, slots, List.of(agent)));
         }
     }
@@ -66,7 +66,7 @@ final class Placement {
     }
 
     /** Of the agents of the next run of this application. */
-    static Placement of(JavaSparkContext context, int agents) {
+    public static Placement of(JavaSparkContext context, int agents) {
         return new Placement(agents, DEALT.getAndAdd(agents), new LivingExecutors(context));
     }
 
@@ -88,7 +88,7 @@ final class Placement {
      *
      * @param slotsHere for agents without an executor
      */
-    synchronized List<Team> teams(int slotsHere) {
+    public synchronized List<Team> teams(int slotsHere) {
         Map<String, Executor> byId = living.get().stream().collect(Collectors.toMap(Executor::id, each -> each));
         Map<Optional<Executor>, List<Integer>> residents = new LinkedHashMap<>();
         for (int agent = 0; agent < homes.length; agent++) {
@@ -111,17 +111,17 @@ final class Placement {
     }
 
     /** Of all executors together. */
-    int slots() {
+    public int slots() {
         return living.get().stream().mapToInt(Executor::slots).sum();
     }
 
     /** Remembers where the agents are. */
-    synchronized void seen(List<AgentReport> reports) {
+    public synchronized void seen(List<AgentReport> reports) {
         reports.forEach(report -> homes[report.agent()] = report.place().executor());
     }
 
     /** Lets agents move as long as one that moves finds less crowd than it leaves; tells how many. */
-    synchronized int level() {
+    public synchronized int level() {
         List<Executor> executors = inTurn();
         int moved = 0;
         while (!executors.isEmpty()) {

@@ -5,12 +5,12 @@ import org.quorumsgd.agent.AgentRules;
 import org.quorumsgd.agent.Problem;
 import org.quorumsgd.asynchronous.AsynchronousEnsemble;
 import org.quorumsgd.coupling.Coupled;
-import org.quorumsgd.engine.AgentHeap;
 import org.quorumsgd.engine.JobLabels;
-import org.quorumsgd.engine.ShardedEnsemble;
 import org.quorumsgd.ensemble.Ensemble;
 import org.quorumsgd.experiment.Experiment;
 import org.quorumsgd.preflight.MemoryPreflight;
+import org.quorumsgd.sharding.AgentHeap;
+import org.quorumsgd.sharding.ShardedEnsemble;
 import org.quorumsgd.workload.MemoryEstimate;
 
 /** Agents whose vectors stay on the executors, as an experiment wants them. */

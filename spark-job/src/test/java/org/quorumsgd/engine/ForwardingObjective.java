@@ -10,10 +10,10 @@ import org.quorumsgd.agent.Split;
 import org.quorumsgd.vector.Vector;
 
 /** Hands every call on; a test overrides the one that it watches or disturbs. */
-class ForwardingObjective implements Objective {
+public class ForwardingObjective implements Objective {
     private final Objective objective;
 
-    ForwardingObjective(Objective objective) {
+    public ForwardingObjective(Objective objective) {
         this.objective = objective;
     }
 

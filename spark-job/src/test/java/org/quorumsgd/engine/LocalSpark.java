@@ -4,10 +4,10 @@ import org.apache.spark.SparkConf;
 import org.apache.spark.api.java.JavaSparkContext;
 
 /** A Spark context inside the test's JVM. */
-final class LocalSpark {
+public final class LocalSpark {
     private LocalSpark() {}
 
-    static JavaSparkContext context(String master) {
+    public static JavaSparkContext context(String master) {
         SparkConf conf = new SparkConf()
                 .setMaster(master)
                 .setAppName("test")

@@ -64,13 +64,13 @@ import org.quorumsgd.schedule.Plateau;
 import org.quorumsgd.vector.Vector;
 import scala.reflect.ClassTag$;
 
-final class SparkEnsembleTest {
+public final class SparkEnsembleTest {
     private static final int AGENTS = 5;
     private static final int ROUNDS = 11;
     private static final AtomicInteger RUNS = new AtomicInteger();
     private static final AgentRules RULES = new AgentRules(new Nesterov(0.9), new ConstantSchedule(0.05));
 
-    static final AgentRules COMPRESSING = new AgentRules(
+    public static final AgentRules COMPRESSING = new AgentRules(
             RULES.optimiser(),
             RULES.learningRate(),
             GradientClip.NONE,
@@ -80,7 +80,7 @@ final class SparkEnsembleTest {
     private static final QuorumRules QSGD = QuorumRules.of(GAINS, new InstantMean());
 
     /** One of everything that the driver decides: dynamics, gains, velocities, learning rates, averages. */
-    static Stream<QuorumRules> algorithms() {
+    public static Stream<QuorumRules> algorithms() {
         double none = Double.POSITIVE_INFINITY;
         Judging everyFiveSteps = new Judging(5, true, (report, validation) -> validation.meanLoss() + report.agent());
         Reporting exponential = new Reporting(

@@ -8,9 +8,9 @@ import org.quorumsgd.agent.ParameterBlock;
 import org.quorumsgd.agent.Problem;
 
 /** A problem with something put in front of each agent's objective. */
-record WatchedProblem(Problem problem, Watch watch) implements Problem {
+public record WatchedProblem(Problem problem, Watch watch) implements Problem {
     @FunctionalInterface
-    interface Watch extends Serializable {
+    public interface Watch extends Serializable {
         Objective inFrontOf(Objective objective, int agent);
     }
 

@@ -1,4 +1,4 @@
-package org.quorumsgd.engine;
+package org.quorumsgd.sharding;
 
 import java.util.ArrayList;
 import java.util.Collections;
@@ -16,6 +16,9 @@ import org.quorumsgd.agent.Problem;
 import org.quorumsgd.agent.RoundPlan;
 import org.quorumsgd.compress.Compression;
 import org.quorumsgd.coupling.Coupled;
+import org.quorumsgd.engine.DeadlineRule;
+import org.quorumsgd.engine.ExecutorObjectives;
+import org.quorumsgd.engine.JobLabels;
 import org.quorumsgd.ensemble.Ensemble;
 import org.quorumsgd.vector.HeapVector;
 import org.quorumsgd.vector.Vector;

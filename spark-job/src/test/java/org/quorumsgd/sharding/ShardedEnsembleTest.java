@@ -1,4 +1,4 @@
-package org.quorumsgd.engine;
+package org.quorumsgd.sharding;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -28,6 +28,12 @@ import org.quorumsgd.agent.Problem;
 import org.quorumsgd.agent.RoundPlan;
 import org.quorumsgd.agent.Split;
 import org.quorumsgd.coupling.EqualGains;
+import org.quorumsgd.engine.DeadlineRule;
+import org.quorumsgd.engine.ForwardingObjective;
+import org.quorumsgd.engine.JobLabels;
+import org.quorumsgd.engine.LocalSpark;
+import org.quorumsgd.engine.SparkEnsembleTest;
+import org.quorumsgd.engine.WatchedProblem;
 import org.quorumsgd.ensemble.CurvatureEstimate;
 import org.quorumsgd.ensemble.Ensemble;
 import org.quorumsgd.ensemble.GradientMeasures;

@@ -1,4 +1,4 @@
-package org.quorumsgd.engine;
+package org.quorumsgd.sharding;
 
 import java.util.concurrent.TimeUnit;
 import org.apache.spark.SparkEnv;

@@ -1,4 +1,4 @@
-package org.quorumsgd.engine;
+package org.quorumsgd.sharding;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,6 +18,12 @@ import java.util.stream.IntStream;
 import org.apache.spark.api.java.JavaRDD;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.api.java.function.Function;
+import org.quorumsgd.engine.AgentJob;
+import org.quorumsgd.engine.AgentWork;
+import org.quorumsgd.engine.Failures;
+import org.quorumsgd.engine.JobLabels;
+import org.quorumsgd.engine.PlacedAgents;
+import org.quorumsgd.engine.Placement;
 import org.quorumsgd.event.AgentsLate;
 
 /**
@@ -161,7 +167,7 @@ final class StandingTasks implements AutoCloseable {
             } catch (TimeoutException e) {
                 return false;
             } catch (ExecutionException e) {
-                throw PrefetchingObjective.unchecked(e.getCause());
+                throw Failures.unchecked(e.getCause());
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new CancellationException("The job was interrupted");
@@ -172,7 +178,7 @@ final class StandingTasks implements AutoCloseable {
         private void lookAfter(Placement.Team team, Share share) {
             boolean ended = share.by.job.isCompleted();
             if (share.answer.isCompletedExceptionally()) {
-                throw PrefetchingObjective.unchecked(
+                throw Failures.unchecked(
                         share.answer.handle((bytes, loss) -> loss).join());
             }
             if (ended && !share.answer.isDone()) {

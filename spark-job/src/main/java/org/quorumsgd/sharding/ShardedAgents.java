@@ -1,4 +1,4 @@
-package org.quorumsgd.engine;
+package org.quorumsgd.sharding;
 
 import java.io.Serializable;
 import java.util.ArrayList;
@@ -16,6 +16,8 @@ import org.quorumsgd.agent.Problem;
 import org.quorumsgd.agent.RoundPlan;
 import org.quorumsgd.agent.RoundResult;
 import org.quorumsgd.coupling.Coupled;
+import org.quorumsgd.engine.ExecutorObjectives;
+import org.quorumsgd.engine.PlacedResult;
 import org.quorumsgd.vector.Vector;
 
 /**
@@ -61,33 +63,33 @@ record ShardedAgents(String runId, Broadcast<Problem> problem, AgentRules rules)
         int agent = stored.agent();
         RoundInHand inHand = RoundInHand.of(runId, groups.get(0));
         ExecutorObjectives.forgetTheMoved(runId, agent, plan.round());
-        return inHand.once(
-                agent,
-                () -> ExecutorObjectives.use(runId, agent, problem.value(), objective -> {
-                    // Fetched first, for their way here is not compute. The others are read where the round needs them.
-                    float[] position = SpareArrays.FLOATS.take(stored.position().length());
-                    AgentState state = new AgentState(
-                            agent,
-                            stored.step(),
-                            ((ShardedVector) stored.position()).copyInto(position),
-                            stored.velocity(),
-                            stored.squares(),
-                            stored.statistics(),
-                            stored.estimate(),
-                            stored.optimiserState());
-                    boolean felt = plan.fromQuorum() || plan.strength() != 0;
-                    CommonSignal received =
-                            felt ? new CommonSignal(inHand.quorum(signal.position()), signal.velocity()) : signal;
-                    objective.beginRound();
-                    long begin = System.nanoTime();
-                    RoundResult result = AgentRound.run(state, plan, received, rules, objective);
-                    double seconds = objective.workSeconds(System.nanoTime() - begin);
-                    ShardedMessages.leave(messages, agent, position.length, result.message());
-                    Left left = leave(result, seconds, groups);
-                    SpareArrays.FLOATS.giveBack(position);
-                    removeReplaced(stored, left);
-                    return left;
-                }));
+        return inHand.once(agent, () -> {
+            // Fetched first, for their way here is not compute. The others are read where the round needs them.
+            float[] position = SpareArrays.FLOATS.take(stored.position().length());
+            AgentState state = new AgentState(
+                    agent,
+                    stored.step(),
+                    ((ShardedVector) stored.position()).copyInto(position),
+                    stored.velocity(),
+                    stored.squares(),
+                    stored.statistics(),
+                    stored.estimate(),
+                    stored.optimiserState());
+            boolean felt = plan.fromQuorum() || plan.strength() != 0;
+            CommonSignal received =
+                    felt ? new CommonSignal(inHand.quorum(signal.position()), signal.velocity()) : signal;
+            PlacedResult done = ExecutorObjectives.timed(
+                    runId,
+                    agent,
+                    problem.value(),
+                    objective -> AgentRound.run(state, plan, received, rules, objective));
+            RoundResult result = done.result();
+            ShardedMessages.leave(messages, agent, position.length, result.message());
+            Left left = leave(result, done.seconds(), groups);
+            SpareArrays.FLOATS.giveBack(position);
+            removeReplaced(stored, left);
+            return left;
+        });
     }
 
     /** Their room is the next agent's, unless compressed messages will be added to them or Spark is apt to repeat the task elsewhere. */
@@ -106,8 +108,7 @@ record ShardedAgents(String runId, Broadcast<Problem> problem, AgentRules rules)
     }
 
     <R> R answer(AgentState state, AgentQuestion<R> question) {
-        return ExecutorObjectives.use(
-                runId, state.agent(), problem.value(), objective -> question.answer(state, objective));
+        return ExecutorObjectives.answer(runId, problem.value(), state, question);
     }
 
     private Left leave(RoundResult result, double seconds, List<Integer> groups) {

@@ -1,4 +1,4 @@
-package org.quorumsgd.engine;
+package org.quorumsgd.sharding;
 
 import java.io.Serializable;
 import java.util.Collection;
@@ -9,6 +9,12 @@ import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.api.java.function.Function;
 import org.apache.spark.broadcast.Broadcast;
 import org.quorumsgd.agent.AgentReport;
+import org.quorumsgd.engine.AgentJob;
+import org.quorumsgd.engine.ComputeThreads;
+import org.quorumsgd.engine.DeadlineRule;
+import org.quorumsgd.engine.DeadlineWatch;
+import org.quorumsgd.engine.JobLabels;
+import org.quorumsgd.engine.Placement;
 import org.quorumsgd.vector.Slices;
 
 /**

@@ -1,4 +1,4 @@
-package org.quorumsgd.engine;
+package org.quorumsgd.sharding;
 
 /** An executor that held slices of a run is gone. Nobody has a copy: the run has to go back to a checkpoint. */
 public final class ShardsLostException extends RuntimeException {

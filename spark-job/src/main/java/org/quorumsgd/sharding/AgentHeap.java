@@ -1,4 +1,4 @@
-package org.quorumsgd.engine;
+package org.quorumsgd.sharding;
 
 /**
  * The heap that an agent of a sharded run is estimated to take beside its slices.

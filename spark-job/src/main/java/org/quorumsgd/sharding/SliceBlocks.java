@@ -1,4 +1,4 @@
-package org.quorumsgd.engine;
+package org.quorumsgd.sharding;
 
 import io.netty.buffer.ByteBuf;
 import java.io.DataInputStream;

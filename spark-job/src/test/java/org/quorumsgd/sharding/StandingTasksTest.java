@@ -1,4 +1,4 @@
-package org.quorumsgd.engine;
+package org.quorumsgd.sharding;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -15,6 +15,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.quorumsgd.engine.JobLabels;
+import org.quorumsgd.engine.LocalSpark;
+import org.quorumsgd.engine.Placement;
 import org.quorumsgd.event.AgentsLate;
 
 final class StandingTasksTest {

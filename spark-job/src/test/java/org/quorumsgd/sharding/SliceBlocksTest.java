@@ -1,4 +1,4 @@
-package org.quorumsgd.engine;
+package org.quorumsgd.sharding;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

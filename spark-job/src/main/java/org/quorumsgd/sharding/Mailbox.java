@@ -1,4 +1,4 @@
-package org.quorumsgd.engine;
+package org.quorumsgd.sharding;
 
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

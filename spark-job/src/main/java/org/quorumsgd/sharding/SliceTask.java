@@ -1,4 +1,4 @@
-package org.quorumsgd.engine;
+package org.quorumsgd.sharding;
 
 import java.io.Serializable;
 import java.util.ArrayList;

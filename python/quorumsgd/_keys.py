@@ -155,6 +155,7 @@ class Keywords(TypedDict, total=False):
     theory_lanczos_steps: int | None
     log_every_rounds: int | None
     checkpoint_every_rounds: int | None
+    checkpoint_every_seconds: float | None
     checkpoint_keep: int | None
     lineage_cut_every_rounds: int | None
     deadline_action: str | None
@@ -303,6 +304,7 @@ KEYS = (
     Key("theory.lanczos-steps", "theory_lanczos_steps", int, None, True, "Lanczos steps that estimate the curvature before training, for theory.json. Each costs two probe gradients; 0 turns the estimate off. Unit: steps. Allowed: a whole number >= 0 and < 2^31."),
     Key("log.every-rounds", "log_every_rounds", int, None, True, "Rounds between two rows of rounds.csv, agents.csv and layers.csv; evaluated and probed rounds are logged too. Unit: rounds. Allowed: a whole number >= 1 and < 2^31."),
     Key("checkpoint.every-rounds", "checkpoint_every_rounds", int, 500, False, "Rounds between two checkpoints in the run directory, from which a killed run can be resumed. Unit: rounds. Allowed: a whole number >= 1 and < 2^31."),
+    Key("checkpoint.every-seconds", "checkpoint_every_seconds", float, 30.0, False, "A round that ends this long after the last checkpoint or RDD checkpoint writes a new one. The interval grows if writing would take more than a tenth of the time. 0 counts only rounds. Unit: seconds. Allowed: a finite number >= 0."),
     Key("checkpoint.keep", "checkpoint_keep", int, 2, False, "Number of checkpoints to keep. If the newest is damaged, a run resumes from the one before. Unit: checkpoints. Allowed: a whole number >= 1 and < 2^31."),
     Key("lineage.cut-every-rounds", "lineage_cut_every_rounds", int, 20, False, "Rounds between two RDD checkpoints, which limit what Spark recomputes after losing an executor; local mode needs none. Unit: rounds. Allowed: a whole number >= 1 and < 2^31."),
     Key("deadline.action", "deadline_action", str, "wait", False, "What happens when a round passes its deadline: wait, give up the late agents' executors (speculate), or continue without those agents (quorum-fraction), which is not reproducible. Allowed: one of wait, speculate, quorum-fraction."),

@@ -717,6 +717,11 @@ public final class Keys {
             .unit("rounds")
             .text("Rounds between two checkpoints in the run directory, from which a killed run can be resumed.")
             .free();
+    public static final Key<Double> CHECKPOINT_EVERY_SECONDS = key("checkpoint.every-seconds", numberAtLeast(0), 30.0)
+            .unit("seconds")
+            .text(
+                    "A round that ends this long after the last checkpoint or RDD checkpoint writes a new one. The interval grows if writing would take more than a tenth of the time. 0 counts only rounds.")
+            .free();
     public static final Key<Integer> CHECKPOINT_KEEP = key("checkpoint.keep", integerAtLeast(1), 2)
             .unit("checkpoints")
             .text("Number of checkpoints to keep. If the newest is damaged, a run resumes from the one before.")

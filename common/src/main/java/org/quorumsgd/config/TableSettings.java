@@ -122,11 +122,6 @@ final class TableSettings {
                     : Math.round(steps / formerRounds());
             choose(Keys.COUPLING_PERIOD, (int) Math.max(1, Math.min(1 << 20, period)));
         }
-        if (isFromV3 && value(Keys.COUPLING_PERIOD) > 5 * LONG_ROUND) {
-            // The usual intervals would put most of a long run at stake.
-            choose(Keys.LINEAGE_CUT_EVERY_ROUNDS, 2);
-            choose(Keys.CHECKPOINT_EVERY_ROUNDS, 10);
-        }
     }
 
     /** More than two agents share the work of a quarter more passes than two, which gives each member of a full ensemble all of its own. */

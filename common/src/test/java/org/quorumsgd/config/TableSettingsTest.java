@@ -49,13 +49,6 @@ final class TableSettingsTest {
     }
 
     @Test
-    void aRunWithVeryLongRoundsStillWritesCheckpoints() {
-        Configuration chosen = chosen("agents = 4", 1_000_000_000);
-
-        assertThat(rounds(chosen, 1_000_000_000)).isGreaterThan(5.0 * chosen.value(Keys.CHECKPOINT_EVERY_ROUNDS));
-    }
-
-    @Test
     void aLengthInRoundsHasTheStepsThatItHadWithBehaviourTwo() {
         assertThat(chosen("agents = 2, rounds = 300", 700_000).value(Keys.COUPLING_PERIOD))
                 .isEqualTo(chosen("agents = 2, rounds = 300, behaviour = 2", 700_000)

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.spark.SparkContext;
+import org.apache.spark.SparkEnv;
 import org.apache.spark.api.plugin.DriverPlugin;
 import org.apache.spark.api.plugin.ExecutorPlugin;
 import org.apache.spark.api.plugin.PluginContext;
@@ -17,13 +18,15 @@ import org.slf4j.LoggerFactory;
 
 /**
  * What a task that is a whole run tells the driver while it goes on: events for its listeners, lines for its reader; and what it asks:
- * whether to stop. The driver hears it all in the order in which one executor has said it.
+ * whether to stop, and whether its executor is leaving. The driver hears it all in the order in which one executor has said it.
  */
 public final class DriverLink implements SparkPlugin {
     private static final Logger LOG = LoggerFactory.getLogger(DriverLink.class);
     private static final long ASK_EVERY_NANOS = 1_000_000_000;
 
     private record Line(String text) implements Serializable {}
+
+    private record IsLeaving(String executor) implements Serializable {}
 
     private enum Question {
         ARE_RUNS_TO_STOP
@@ -40,6 +43,7 @@ public final class DriverLink implements SparkPlugin {
 
     private static long lastAsked;
     private static boolean stops;
+    private static boolean leaves;
 
     /**
      * In the driver: who answers and hears the runs in tasks.
@@ -75,22 +79,33 @@ public final class DriverLink implements SparkPlugin {
 
     /** In a task: whether its run is to stop after its round; up to a second old. */
     public static synchronized boolean stops() {
+        refresh();
+        return stops;
+    }
+
+    /** In a task: whether its executor is being decommissioned; up to a second old. */
+    public static synchronized boolean leaves() {
+        refresh();
+        return leaves;
+    }
+
+    private static void refresh() {
         if (!stops && System.nanoTime() - lastAsked > ASK_EVERY_NANOS) {
-            stops = ask();
+            stops = ask(Question.ARE_RUNS_TO_STOP);
+            leaves = Decommissioning.isEnabled(SparkEnv.get().conf()) && ask(new IsLeaving(PlacedResult.executor()));
             lastAsked = System.nanoTime();
         }
-        return stops;
     }
 
     /** In a task: returns when the driver has heard all that was told before. */
     public static void awaitHeard() {
-        ask();
+        ask(Question.ARE_RUNS_TO_STOP);
     }
 
-    private static boolean ask() {
+    private static boolean ask(Serializable question) {
         PluginContext driver = executor;
         try {
-            return driver != null && Boolean.TRUE.equals(driver.ask(Question.ARE_RUNS_TO_STOP));
+            return driver != null && Boolean.TRUE.equals(driver.ask(question));
         } catch (Exception e) { // Spark's are checked but not declared; an executor without a driver ends by itself
             LOG.debug("The driver does not answer", e);
             return false;
@@ -114,6 +129,8 @@ public final class DriverLink implements SparkPlugin {
                     context.listenerBus().post(event);
                 } else if (message instanceof Line line) {
                     reader.accept(line.text);
+                } else if (message instanceof IsLeaving asked) {
+                    return context != null && Decommissioning.hasBegun(context, asked.executor);
                 }
                 return message == Question.ARE_RUNS_TO_STOP ? stopping.getAsBoolean() : null;
             }
@@ -133,6 +150,7 @@ public final class DriverLink implements SparkPlugin {
     private static synchronized void begin(PluginContext context) {
         executor = context;
         stops = false;
+        leaves = false;
         lastAsked = System.nanoTime() - ASK_EVERY_NANOS;
     }
 }

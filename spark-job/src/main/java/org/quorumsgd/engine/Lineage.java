@@ -16,7 +16,7 @@ import scala.reflect.ClassTag$;
 
 /**
  * The generations of the agents' RDD: round r + 1 is round r mapped. The newest, the one of the last cut and those that late agents
- * still work on stay cached; the signals of all rounds since that cut stay alive, so Spark can replay a lost agent from there. Every K rounds a checkpoint
+ * still work on stay cached; the signals of all rounds since that cut stay alive, so Spark can replay a lost agent from there. Every K rounds, or sooner if asked, a checkpoint
  * cuts the lineage and frees what lies behind it.
  *
  * <p>A cut that cannot be written is tried again K rounds later; the lineage grows meanwhile. After three such failures the agents are cut
@@ -45,6 +45,7 @@ final class Lineage {
     private JavaRDD<PlacedResult> current;
     private int roundsSinceCut;
     private int failedCuts;
+    private boolean cutEarly;
     private String checkpointFile = "";
 
     /** @param directory for reliable checkpoints; without one, the lineage is cut in memory */
@@ -79,13 +80,25 @@ final class Lineage {
                 JavaRDD.fromRDD(from.rdd().map(task, TAG), TAG).persist(StorageLevel.MEMORY_ONLY());
         roundsSinceCut++;
         if (cutIsDue()) {
-            if (isCutOnDisk()) {
-                DirectedCheckpoint.mark(next.rdd(), checkpointOf(next));
-            } else {
-                next.rdd().localCheckpoint();
-            }
+            mark(next);
         }
         return next;
+    }
+
+    /** Makes a cut due at the generation grown last, computed or not. A cut in memory is never made early. */
+    void cutEarly(JavaRDD<PlacedResult> newest) {
+        if (!cutIsDue() && isCutOnDisk()) {
+            cutEarly = true;
+            mark(newest);
+        }
+    }
+
+    private void mark(JavaRDD<PlacedResult> generation) {
+        if (isCutOnDisk()) {
+            DirectedCheckpoint.mark(generation.rdd(), checkpointOf(generation));
+        } else {
+            generation.rdd().localCheckpoint();
+        }
     }
 
     /**
@@ -111,6 +124,7 @@ final class Lineage {
         } else {
             sinceCut.add(computed);
         }
+        cutEarly = false;
     }
 
     private boolean isCutOnDisk() {
@@ -166,7 +180,7 @@ final class Lineage {
 
     /** Whether the generation grown last is to be cut, for which all its agents must be there. */
     boolean cutIsDue() {
-        return roundsSinceCut >= (long) cutEveryRounds * (1 + failedCuts);
+        return cutEarly || roundsSinceCut >= (long) cutEveryRounds * (1 + failedCuts);
     }
 
     private void delete(String checkpoint) {

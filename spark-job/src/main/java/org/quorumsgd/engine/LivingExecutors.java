@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.spark.ExecutorAllocationClient;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.status.api.v1.ExecutorSummary;
@@ -19,11 +20,17 @@ final class LivingExecutors implements Supplier<List<Placement.Executor>> {
     private static final long MOST_POLLS = 500;
 
     private final JavaSparkContext context;
+    private final boolean keepsLeaving;
     private List<Placement.Executor> known = List.of();
 
-    /** Waits for those that Spark counts as registered; it does before they are ready. */
-    LivingExecutors(JavaSparkContext context) {
+    /**
+     * Waits for those that Spark counts as registered; it does before they are ready.
+     *
+     * @param keepsLeaving whether an executor that was listed stays so while it is decommissioned
+     */
+    LivingExecutors(JavaSparkContext context, boolean keepsLeaving) {
         this.context = context;
+        this.keepsLeaving = keepsLeaving;
         try {
             for (int poll = 0; poll < MOST_POLLS && get().size() < active().size(); poll++) {
                 Thread.sleep(POLL_MILLIS);
@@ -40,11 +47,14 @@ final class LivingExecutors implements Supplier<List<Placement.Executor>> {
             Map<String, Integer> slots = slots();
             BlockManagerMaster master = context.env().blockManager().master();
             BlockManagerId driver = context.env().blockManager().blockManagerId();
-            known = JavaConverters.seqAsJavaList(master.getPeers(driver)).stream()
+            Stream<Placement.Executor> peers = JavaConverters.seqAsJavaList(master.getPeers(driver)).stream()
                     .filter(executor ->
                             active.contains(executor.executorId()) && slots.containsKey(executor.executorId()))
                     .map(executor -> new Placement.Executor(
-                            executor.host(), executor.executorId(), slots.getOrDefault(executor.executorId(), 1)))
+                            executor.host(), executor.executorId(), slots.getOrDefault(executor.executorId(), 1)));
+            // The block manager of a decommissioned executor is no longer a peer.
+            known = Stream.concat(peers, known.stream().filter(executor -> isKept(executor.id())))
+                    .distinct()
                     .toList();
         }
         return known;
@@ -56,8 +66,14 @@ final class LivingExecutors implements Supplier<List<Placement.Executor>> {
             return Set.of();
         }
         return JavaConverters.seqAsJavaList(executors.getExecutorIds()).stream()
-                .filter(executors::isExecutorActive)
+                .filter(id -> executors.isExecutorActive(id) || isKept(id))
                 .collect(Collectors.toSet());
+    }
+
+    private boolean isKept(String id) {
+        return keepsLeaving
+                && known.stream().anyMatch(executor -> executor.id().equals(id))
+                && Decommissioning.isUnderWay(context.sc(), id);
     }
 
     private Map<String, Integer> slots() {

@@ -67,7 +67,12 @@ public final class Placement {
 
     /** Of the agents of the next run of this application. */
     public static Placement of(JavaSparkContext context, int agents) {
-        return new Placement(agents, DEALT.getAndAdd(agents), new LivingExecutors(context));
+        return new Placement(agents, DEALT.getAndAdd(agents), new LivingExecutors(context, false));
+    }
+
+    /** The same for long-lived tasks. They stay on a decommissioned executor, which would otherwise exit before its agents are saved. */
+    public static Placement ofStandingTasks(JavaSparkContext context, int agents) {
+        return new Placement(agents, DEALT.getAndAdd(agents), new LivingExecutors(context, true));
     }
 
     /** Where an agent is to be, if that matters. */

@@ -36,6 +36,7 @@ public final class SparkEnsemble implements Ensemble {
     private final NextGradient nextGradient;
     private final Placement placement;
     private final Lineage lineage;
+    private final CheckpointTimer cutTimer;
     private final ReportScalars scalars;
     private final DeadlineRule deadline;
     private final DeadlineWatch watch;
@@ -67,6 +68,7 @@ public final class SparkEnsemble implements Ensemble {
                 rules,
                 coupled,
                 cutEveryRounds,
+                0,
                 Optional.ofNullable(context.getCheckpointDir().orNull()),
                 nextGradient,
                 deadline);
@@ -76,6 +78,7 @@ public final class SparkEnsemble implements Ensemble {
      * Prepares the agents; nothing runs yet.
      *
      * @param cutEveryRounds K: a checkpoint cuts the lineage every K rounds
+     * @param cutEverySeconds and after so much time, unless it is 0
      * @param cutDirectory where these checkpoints are written; without one, they stay in memory
      * @param deadline what to do with a round that does not end
      */
@@ -87,6 +90,7 @@ public final class SparkEnsemble implements Ensemble {
             AgentRules rules,
             Coupled coupled,
             int cutEveryRounds,
+            double cutEverySeconds,
             Optional<String> cutDirectory,
             NextGradient nextGradient,
             DeadlineRule deadline) {
@@ -97,6 +101,7 @@ public final class SparkEnsemble implements Ensemble {
         this.coupled = coupled;
         this.nextGradient = nextGradient;
         this.scalars = ReportScalars.register(context);
+        this.cutTimer = new CheckpointTimer(cutEverySeconds);
         this.deadline = deadline;
         this.watch = new DeadlineWatch(context, labels.runId(), deadline, agents);
         this.all = IntStream.range(0, agents).boxed().toList();
@@ -120,6 +125,7 @@ public final class SparkEnsemble implements Ensemble {
         describe("start");
         List<AgentReport> reports = watch.answers("start", submit(lineage.current(), all));
         placed = true;
+        cutTimer.restart();
         watch.seen(reports);
         placement.seen(reports);
         if (!rules.compression().isNone()) {
@@ -136,6 +142,7 @@ public final class SparkEnsemble implements Ensemble {
         RoundTask task = new RoundTask(
                 labels.runId(), problem, rules, plan, SentSignal.send(context, signal), nextGradientAfter(plan));
         JavaRDD<PlacedResult> next = lineage.grow(task);
+        cutIfTimeIsUp(next); // so that this round waits for all agents
         List<AgentReport> reports;
         if (estimates != null) {
             reports = byMessages(plan, signal, next, estimates);
@@ -164,8 +171,9 @@ public final class SparkEnsemble implements Ensemble {
     private <R> List<AgentReport> awaitAll(
             RoundPlan plan, JavaRDD<PlacedResult> next, AgentJob<R> job, Function<R, AgentReport> report) {
         watch.round(plan.round() + 1L, job, DeadlineWatch.ALL);
+        cutIfTimeIsUp(next);
         if (lineage.cutIsDue()) {
-            watch.await("checkpoint of the lineage", CheckpointWork.begin(context, next, all));
+            cutTimer.time(() -> watch.await("checkpoint of the lineage", CheckpointWork.begin(context, next, all)));
         }
         PartialRounds late = partial;
         if (late != null) {
@@ -176,6 +184,12 @@ public final class SparkEnsemble implements Ensemble {
         placement.seen(answers);
         lineage.advanceTo(next, List.of());
         return answers;
+    }
+
+    private void cutIfTimeIsUp(JavaRDD<PlacedResult> next) {
+        if (cutTimer.isDue()) {
+            lineage.cutEarly(next);
+        }
     }
 
     private List<AgentReport> withoutTheLate(RoundPlan plan, JavaRDD<PlacedResult> next, PartialRounds late) {

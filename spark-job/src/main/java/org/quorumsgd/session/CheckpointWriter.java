@@ -1,10 +1,17 @@
 package org.quorumsgd.session;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
+import org.quorumsgd.config.Configuration;
+import org.quorumsgd.config.Keys;
+import org.quorumsgd.engine.CheckpointTimer;
+import org.quorumsgd.ensemble.RoundRecord;
 import org.quorumsgd.ensemble.TrainingLoop;
 import org.quorumsgd.files.Checkpoints;
 import org.quorumsgd.selection.Selection;
+import org.quorumsgd.sharding.ShardsLostException;
+import org.quorumsgd.vector.VectorStore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -15,17 +22,43 @@ final class CheckpointWriter {
     private final Checkpoints checkpoints;
     private final Exchange exchange;
     private final TrainingLoop loop;
+    private final int everyRounds;
+    private final CheckpointTimer timer;
+    private final Departures departures;
     private int lastSaved;
 
-    CheckpointWriter(Checkpoints checkpoints, Exchange exchange) {
+    CheckpointWriter(Checkpoints checkpoints, Exchange exchange, Configuration configuration, Home home) {
         this.checkpoints = checkpoints;
         this.exchange = exchange;
         this.loop = exchange.loop();
+        this.everyRounds = configuration.value(Keys.CHECKPOINT_EVERY_ROUNDS);
+        this.timer = new CheckpointTimer(configuration.value(Keys.CHECKPOINT_EVERY_SECONDS));
+        this.departures = new Departures(home::isLeaving);
         this.lastSaved = loop.rounds();
     }
 
+    /**
+     * Writes one after this round if enough rounds or seconds have passed, or if an executor is leaving.
+     *
+     * @throws ShardsLostException if that executor holds slices: to restart now costs no work
+     */
+    void saveIfDue(RoundRecord round, RunTables tables, Selection selection) {
+        List<String> leaving = departures.after(
+                round.reports().stream().map(report -> report.place().executor()));
+        if (loop.rounds() % everyRounds == 0 || timer.isDue() || !leaving.isEmpty()) {
+            timer.time(() -> trySave(tables, selection));
+        }
+        if (!leaving.isEmpty() && lastSaved == loop.rounds()) {
+            String executors = String.join(", ", leaving);
+            LOG.warn("Wrote a checkpoint after round {}, because executors are leaving: {}", lastSaved, executors);
+            if (exchange.store() != VectorStore.HEAP) {
+                throw new ShardsLostException("Executors with slices are leaving: " + executors);
+            }
+        }
+    }
+
     /** Writes one; where that fails the run goes on with the one before, and the log names what could not be written. */
-    void trySave(RunTables tables, Selection selection) {
+    private void trySave(RunTables tables, Selection selection) {
         try {
             save(tables, selection);
         } catch (IOException e) {

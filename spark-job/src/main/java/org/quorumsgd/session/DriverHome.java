@@ -8,6 +8,7 @@ import java.util.UUID;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.scheduler.SparkListenerEvent;
+import org.quorumsgd.engine.Decommissioning;
 import org.quorumsgd.engine.JobLabels;
 import org.quorumsgd.experiment.Experiment;
 import org.quorumsgd.files.RunDirectory;
@@ -33,6 +34,11 @@ record DriverHome(JavaSparkContext context) implements Home {
         // A directory of its own for each attempt: the numbers of RDDs begin anew in each application.
         String own = new Path(lineage, UUID.randomUUID().toString()).toString();
         return Ensembles.of(context, labels, experiment, context.isLocal() ? Optional.empty() : Optional.of(own));
+    }
+
+    @Override
+    public boolean isLeaving(String executor) {
+        return Decommissioning.hasBegun(context.sc(), executor);
     }
 
     @Override

@@ -20,6 +20,9 @@ interface Home {
     /** @param lineage where Spark may keep what it needs to replay a lost agent */
     Ensembles ensembles(JobLabels labels, Experiment experiment, Path lineage);
 
+    /** Returns whether an executor on which agents have computed is being decommissioned, or has been. */
+    boolean isLeaving(String executor);
+
     /** Where the tab is, for a reader; nothing where the driver says so itself. */
     Optional<String> tab();
 

@@ -26,6 +26,7 @@ record SparkEnsembles(JavaSparkContext context, JobLabels labels, Experiment exp
                 rules,
                 coupled,
                 experiment.configuration().value(Keys.LINEAGE_CUT_EVERY_ROUNDS),
+                experiment.configuration().value(Keys.CHECKPOINT_EVERY_SECONDS),
                 cutDirectory,
                 experiment.nextGradient(),
                 experiment.deadline());

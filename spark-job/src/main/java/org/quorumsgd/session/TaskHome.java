@@ -26,6 +26,11 @@ record TaskHome(Map<String, Object> cluster) implements Home {
     }
 
     @Override
+    public boolean isLeaving(String executor) {
+        return DriverLink.leaves();
+    }
+
+    @Override
     public Optional<String> tab() {
         return Optional.empty();
     }

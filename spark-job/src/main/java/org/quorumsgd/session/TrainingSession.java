@@ -235,8 +235,7 @@ final class TrainingSession {
     /** Tables are complete, Parquet included, when this returns. */
     private TrainingRun.Outcome train(Exchange exchange, Interruption interruption) throws IOException {
         TrainingLoop loop = exchange.loop();
-        CheckpointWriter checkpoint = new CheckpointWriter(checkpoints, exchange);
-        int everyRounds = configuration.value(Keys.CHECKPOINT_EVERY_ROUNDS);
+        CheckpointWriter checkpoint = new CheckpointWriter(checkpoints, exchange, configuration, home);
         try (RunTables tables = new RunTables(experiment, directory, checkpoints, from.checkpoint());
                 Progress progress = console.progress(configuration.value(Keys.NAME), experiment.plannedRounds())) {
             TrainingRun training = new TrainingRun(
@@ -259,8 +258,8 @@ final class TrainingSession {
                     progress.show(round);
                 }
                 // None after the last round: a run that went on from there would have measured none.
-                if (loop.rounds() % everyRounds == 0 && !training.hasEnded()) {
-                    checkpoint.trySave(tables, training.selection());
+                if (!training.hasEnded()) {
+                    checkpoint.saveIfDue(round.record(), tables, training.selection());
                 }
             });
             if (outcome.status() == RunStatus.INTERRUPTED) {

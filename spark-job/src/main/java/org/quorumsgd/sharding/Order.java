@@ -25,7 +25,12 @@ import scala.reflect.ClassTag$;
 record Order(byte[] function, byte[] inputs) {
     /** May run again, and anywhere. */
     @FunctionalInterface
-    interface Work<T, R> extends Function<T, R>, Serializable {}
+    interface Work<T, R> extends Function<T, R>, Serializable {
+        /** Returns the results of all inputs of one task, in their order. */
+        default List<R> applyToAll(List<T> inputs) {
+            return inputs.stream().map(this).toList();
+        }
+    }
 
     /** A {@link Work}, or an {@link ArrayList} of its inputs. */
     static byte[] pack(Serializable part) {
@@ -36,9 +41,7 @@ record Order(byte[] function, byte[] inputs) {
     byte[] carryOut() {
         Work<Object, Object> work = read(SparkEnv.get().closureSerializer(), function);
         List<Object> each = read(SparkEnv.get().closureSerializer(), inputs);
-        return write(
-                SparkEnv.get().serializer(),
-                new ArrayList<>(each.stream().map(work).toList()));
+        return write(SparkEnv.get().serializer(), new ArrayList<>(work.applyToAll(each)));
     }
 
     /** In the order of the inputs. */

@@ -3,6 +3,7 @@ package org.quorumsgd.sharding;
 import java.io.Serializable;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.spark.api.java.JavaSparkContext;
@@ -37,7 +38,7 @@ final class ShardTasks {
         this.context = context;
         this.agents = agents;
         this.heap = heap;
-        this.placement = Placement.of(context, agents);
+        this.placement = Placement.ofStandingTasks(context, agents);
         this.tasks = new StandingTasks(context, labels, placement, agents);
         this.watch = new DeadlineWatch(context, labels.runId(), deadline, agents);
         this.marks = newGroup();
@@ -55,22 +56,24 @@ final class ShardTasks {
     }
 
     <T, R> List<Done<R>> run(String what, List<T> inputs, Order.Work<T, R> work) {
-        StandingTasks.Call<Done<R>> call = submit(inputs, work);
+        List<Placement.Team> teams = teams();
+        StandingTasks.Call<Done<R>> call = tasks.submit(teams, inputs, here(teams, work));
         watch.await(what, call);
         return call.answers();
     }
 
     /** The same by the deadline of a round. */
     <T, R> List<Done<R>> round(int round, List<T> inputs, Order.Work<T, R> work) {
-        StandingTasks.Call<Done<R>> call = submit(inputs, work);
+        List<Placement.Team> teams = teams();
+        Set<String> crowded = SharedSlots.crowded(teams, heap, context.sc().executorMemory() * (double) (1 << 20));
+        StandingTasks.Call<Done<R>> call = tasks.submit(teams, inputs, new SharedSlots<>(crowded, here(teams, work)));
         watch.round(round + 1L, call, DeadlineWatch.ALL);
         watch.nobodyIsLate();
         return call.answers();
     }
 
-    private <T, R> StandingTasks.Call<Done<R>> submit(List<T> inputs, Order.Work<T, R> work) {
-        List<Placement.Team> teams = teams();
-        return tasks.submit(teams, inputs, new Here<>(marks, SliceRoom.of(teams, heap), work));
+    private <T, R> Here<T, R> here(List<Placement.Team> teams, Order.Work<T, R> work) {
+        return new Here<>(marks, SliceRoom.of(teams, heap), work);
     }
 
     /** Dynamic allocation asks for executors by the number of tasks, so there each agent has its own. */

@@ -4,7 +4,7 @@ package org.quorumsgd.sharding;
 public final class ShardsLostException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    ShardsLostException(String message) {
+    public ShardsLostException(String message) {
         super(message);
     }
 }

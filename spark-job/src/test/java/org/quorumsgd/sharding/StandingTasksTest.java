@@ -108,6 +108,33 @@ final class StandingTasksTest {
         assertThat(answers(2, input -> input)).isEqualTo(INPUTS);
     }
 
+    @Test
+    void threeAgentsOnTwoSlotsWorkAtTheSameTime() throws InterruptedException {
+        StandingTasks.Call<Integer> call = tasks.submit(
+                placement.teams(2), List.of(0, 1, 2), new SharedSlots<>(Set.of("driver"), StandingTasksTest::held));
+        BEGUN.acquire(3);
+        GO_ON.release(3);
+
+        assertThat(call.await(LONG_ENOUGH)).isTrue();
+        assertThat(call.answers()).containsExactly(0, 1, 2);
+    }
+
+    @Test
+    void workOnASharedSlotIsTriedAgain() {
+        FAILURES.set(1);
+        assertThat(answers(2, new SharedSlots<>(Set.of("driver"), StandingTasksTest::failing)))
+                .isEqualTo(INPUTS);
+    }
+
+    @Test
+    void slotsAreSharedOnlyWhereSomeWouldIdleAndTheHeapHasRoom() {
+        AgentHeap agent = new AgentHeap(1, 0);
+        assertThat(SharedSlots.crowded(placement.teams(4), agent, 20)).hasSize(1);
+        assertThat(SharedSlots.crowded(placement.teams(4), agent, 19)).isEmpty();
+        assertThat(SharedSlots.crowded(placement.teams(5), agent, 20)).isEmpty();
+        assertThat(SharedSlots.crowded(placement.teams(1), agent, 20)).isEmpty();
+    }
+
     private static int failing(int input) {
         if (input == 3 && FAILURES.getAndDecrement() > 0) {
             throw new IllegalStateException("input 3 is bad");

@@ -1,0 +1,44 @@
+package org.quorumsgd.engine;
+
+import java.util.function.LongSupplier;
+
+/** Says when a checkpoint is due by elapsed time. Slow writes lengthen the interval, so that they take a tenth of the time at most. */
+public final class CheckpointTimer {
+    private static final int WORK_PER_WRITE = 9;
+
+    private final double everyNanos;
+    private final LongSupplier nanoTime;
+    private long since;
+    private long lastWriteNanos;
+    private long usualWriteNanos;
+
+    /** @param everySeconds 0 for a timer that is never due */
+    public CheckpointTimer(double everySeconds) {
+        this(everySeconds, System::nanoTime);
+    }
+
+    CheckpointTimer(double everySeconds, LongSupplier nanoTime) {
+        this.everyNanos = everySeconds * 1e9;
+        this.nanoTime = nanoTime;
+        this.since = nanoTime.getAsLong();
+    }
+
+    public boolean isDue() {
+        return everyNanos > 0
+                && nanoTime.getAsLong() - since >= Math.max(everyNanos, (double) WORK_PER_WRITE * usualWriteNanos);
+    }
+
+    /** Begins a new interval. */
+    void restart() {
+        since = nanoTime.getAsLong();
+    }
+
+    /** Writes a checkpoint and begins a new interval. A single slow write does not count, because it may have waited for a lost executor. */
+    public void time(Runnable write) {
+        long begin = nanoTime.getAsLong();
+        write.run();
+        restart();
+        usualWriteNanos = Math.min(lastWriteNanos, since - begin);
+        lastWriteNanos = since - begin;
+    }
+}

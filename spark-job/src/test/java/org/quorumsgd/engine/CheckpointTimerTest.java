@@ -1,0 +1,46 @@
+package org.quorumsgd.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+final class CheckpointTimerTest {
+    private long seconds;
+    private final CheckpointTimer timer = timer(30);
+
+    @Test
+    void theIntervalBeginsAfterEachWrite() {
+        assertThat(interval()).isEqualTo(30);
+        timer.time(() -> seconds += 2);
+        assertThat(interval()).isEqualTo(30);
+    }
+
+    @Test
+    void onlyRepeatedSlowWritesLengthenIt() {
+        timer.time(() -> seconds += 100);
+        assertThat(interval()).isEqualTo(30);
+        timer.time(() -> seconds += 10);
+        assertThat(interval()).isEqualTo(90);
+        timer.time(() -> seconds += 1);
+        assertThat(interval()).isEqualTo(30);
+    }
+
+    @Test
+    void zeroIsNeverDue() {
+        CheckpointTimer never = timer(0);
+        seconds += 1000;
+        assertThat(never.isDue()).isFalse();
+    }
+
+    private CheckpointTimer timer(double everySeconds) {
+        return new CheckpointTimer(everySeconds, () -> seconds * 1_000_000_000);
+    }
+
+    private long interval() {
+        long begin = seconds;
+        while (!timer.isDue()) {
+            seconds++;
+        }
+        return seconds - begin;
+    }
+}

@@ -9,11 +9,13 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.apache.spark.ml.linalg.Vector;
 import org.apache.spark.ml.param.ParamMap;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -104,7 +106,7 @@ final class ServedInJavaTest {
         TrainedModel trained = fitted.run().model();
         List<float[]> records = Background.fromJson(
                         "",
-                        fitted.run().files().get(Background.FILE),
+                        Objects.requireNonNull(fitted.run().files().get(Background.FILE)),
                         trained.explainable().preprocessing())
                 .records();
 
@@ -140,7 +142,7 @@ final class ServedInJavaTest {
         assertThat(why.byColumn()).containsEntry("sizes[0]", 0.0);
     }
 
-    private static Map<String, Object> with(Map<String, Object> row, String column, Object value) {
+    private static Map<String, Object> with(Map<String, Object> row, String column, @Nullable Object value) {
         Map<String, Object> changed = new HashMap<>(row);
         changed.put(column, value);
         return changed;

@@ -71,7 +71,7 @@ public final class Keys {
             .free();
     public static final Key<AgentPlacement> PLACEMENT = choice("placement", AgentPlacement.AUTO)
             .text(
-                    "Where agents compute; it does not change the result. packed: all in one JVM (the driver in local mode, otherwise one executor task). spread: one task per agent, which sends its parameters to the driver. sharded: the parameters stay on the executors, in slices. auto packs in local mode and for small runs of a batch that do not read a table, and shards on a cluster if the driver has too little memory.")
+                    "Where agents compute; it does not change the result. packed: all in one JVM (the driver in local mode, otherwise one executor task). spread: one task per agent, which sends its parameters to the driver. sharded: the parameters stay on the executors, in slices. auto packs in local mode and for small runs of a batch that do not read a table, and shards on a cluster if the driver has too little memory or would slow the rounds down.")
             .free();
 
     public static final Key<Shuffle> SHUFFLE = choice("shuffle", Shuffle.AUTO)

@@ -5,6 +5,7 @@ import java.util.regex.Pattern;
 import org.apache.spark.SparkConf;
 import org.apache.spark.SparkContext$;
 import org.quorumsgd.config.AgentPlacement;
+import org.quorumsgd.config.Behaviour;
 import org.quorumsgd.config.ClockName;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.DataFormat;
@@ -50,8 +51,27 @@ public record ChosenPlacement(Place place, String reason, boolean possible) impl
     /** Bytes of all positions from which on slices are faster than the way through the driver (docs/performance.md). */
     private static final long LARGE_ROUND = 32L << 20;
 
-    /** auto shards only what could not run otherwise, for a lost executor costs a sharded run more. */
+    /** auto shards what the driver cannot hold, and what it would slow down. */
     public static ChosenPlacement of(Experiment experiment, SparkConf conf) {
+        ChosenPlacement fitting = byMemory(experiment, conf);
+        if (fitting.place != Place.TASKS || !mayShardForSpeed(experiment.configuration(), conf)) {
+            return fitting;
+        }
+        RoundCost cost = RoundCost.of(experiment);
+        return cost.favoursShards() ? new ChosenPlacement(Place.SHARDS, cost.text(), true) : fitting;
+    }
+
+    /** The costs were measured on fixed executors without GPUs. */
+    private static boolean mayShardForSpeed(Configuration configuration, SparkConf conf) {
+        return configuration.value(Keys.PLACEMENT) == AgentPlacement.AUTO
+                && configuration.behaviour().isAtLeast(Behaviour.V3)
+                && obstacleToShards(configuration).isEmpty()
+                && !conf.get("spark.master", "local[*]").startsWith("local[")
+                && !conf.getBoolean("spark.dynamicAllocation.enabled", false)
+                && GrantedCompute.of(conf).gpus() == 0;
+    }
+
+    private static ChosenPlacement byMemory(Experiment experiment, SparkConf conf) {
         Configuration configuration = experiment.configuration();
         ChosenPlacement anySize = of(configuration, conf);
         if (anySize.place != Place.TASKS
@@ -110,17 +130,16 @@ public record ChosenPlacement(Place place, String reason, boolean possible) impl
      * @param shared whether executors and driver certainly see the same output directory
      */
     public static ChosenPlacement ofBatch(Experiment experiment, SparkConf conf, boolean shared) {
-        ChosenPlacement alone = of(experiment, conf);
         boolean auto = experiment.configuration().value(Keys.PLACEMENT) == AgentPlacement.AUTO;
         String master = conf.get("spark.master", "local[*]");
         return auto
-                        && alone.place == Place.TASKS
+                        && byMemory(experiment, conf).place == Place.TASKS
                         && (shared || master.startsWith("local"))
                         && obstacleToOneTask(experiment.configuration(), conf).isEmpty()
                         && experiment.multiplyAddsOfRound() <= SMALL_ROUND
                         && MemoryPreflight.fitsEveryCore(experiment, conf)
                 ? new ChosenPlacement(Place.ONE_TASK, "a round is shorter than the job that it would need", true)
-                : alone;
+                : of(experiment, conf);
     }
 
     private static String obstacleToShards(Configuration configuration) {

@@ -62,7 +62,8 @@ final class ChosenPlacementTest {
     /** 40 MB an agent. */
     @ParameterizedTest
     @CsvSource({
-        "yarn, 4, TASKS, sharded would be faster",
+        "yarn, 4, SHARDS, the driver would add about 622 ms",
+        "'local[2,4]', 4, TASKS, sharded would be faster",
         "yarn, 1000, SHARDS, too little memory",
         "local[2], 1000, DRIVER, one JVM"
     })
@@ -79,13 +80,37 @@ final class ChosenPlacementTest {
         assertThat(chosen.text()).contains(why);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+                    agents = 2                           |                                      | TASKS
+                    agents = 32                          |                                      | SHARDS
+                    agents = 32, coupling.period = 50000 |                                      | TASKS
+                    agents = 32, placement = spread      |                                      | TASKS
+                    agents = 32, behaviour = 2           |                                      | TASKS
+                    agents = 32, clock = virtual         |                                      | TASKS
+                    agents = 32                          | spark.dynamicAllocation.enabled=true | TASKS
+                    agents = 32                          | spark.executor.resource.gpu.amount=1 | TASKS
+                    """)
+    void soIsWhatTheDriverWouldSlowDown(String settings, String spark, ChosenPlacement.Place place) {
+        Configuration configuration = ConfigurationLoader.fromText(
+                "problem = quadratic, quadratic.dimension = 116804, batch-size = 8, " + settings, "test", List.of());
+        SparkConf conf = conf("yarn");
+        if (spark != null) {
+            String[] pair = spark.split("=", 2);
+            conf.set(pair[0], pair[1]);
+        }
+        Experiment experiment = Experiment.prepare(configuration, new org.apache.hadoop.conf.Configuration(false));
+
+        assertThat(ChosenPlacement.of(experiment, conf).place()).isEqualTo(place);
+    }
+
     /** 4 agents with minibatches of 1: a round multiplies 4 times for each coordinate. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
                     yarn                    | true  | 1000      | ONE_TASK
                     yarn                    | false | 1000      | TASKS
                     local-cluster[2,1,1024] | false | 1000      | ONE_TASK
-                    yarn                    | true  | 10000000  | TASKS
+                    yarn                    | true  | 10000000  | SHARDS
             yarn                    | true  | 100000000 | SHARDS
                     local[2]                | true  | 1000      | DRIVER
                     """)

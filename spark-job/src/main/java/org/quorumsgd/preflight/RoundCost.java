@@ -1,0 +1,39 @@
+package org.quorumsgd.preflight;
+
+import org.quorumsgd.experiment.Experiment;
+
+/**
+ * The estimated cost of a round, from the measurements in benchmarks/README.md.
+ *
+ * @param driverSeconds how much longer it takes through the driver than sharded
+ * @param computeSeconds what one agent computes; NaN if that is not known
+ */
+record RoundCost(double driverSeconds, double computeSeconds) {
+    private static final double JOB_SECONDS = 0.03;
+    private static final double TASK_SECONDS = 0.008;
+    private static final double BYTE_SECONDS = 3.5e-9;
+
+    /** Those of the forward pass that one core trains on in a second. */
+    private static final double MULTIPLY_ADDS_PER_SECOND = 6e9;
+
+    /** A smaller gain is not worth a restart of all agents whenever an executor is lost. */
+    private static final double LEAST_SECONDS = 0.1;
+
+    private static final double LEAST_SHARE = 0.1;
+
+    static RoundCost of(Experiment experiment) {
+        int agents = experiment.agents();
+        return new RoundCost(
+                JOB_SECONDS + agents * (TASK_SECONDS + BYTE_SECONDS * experiment.bytesOfAnAgent()),
+                experiment.multiplyAddsOfRound() / agents / MULTIPLY_ADDS_PER_SECOND);
+    }
+
+    boolean favoursShards() {
+        return driverSeconds >= LEAST_SECONDS && driverSeconds >= LEAST_SHARE * computeSeconds;
+    }
+
+    String text() {
+        return "the driver would add about " + Math.round(1000 * driverSeconds) + " ms to the "
+                + Math.round(1000 * computeSeconds) + " ms that a round computes";
+    }
+}

@@ -495,7 +495,7 @@ public final class Keys {
             .text(
                     "Columns in which the table preset's prediction never falls (1) or never rises (-1), such as [\"income=1\"]; table only.")
             .onlyWith(DATA_FORMAT, DataFormat.TABLE);
-    public static final Key<Integer> DATA_BACKGROUND_ROWS = key("data.background-rows", integerFromTo(0, 1000), 32)
+    public static final Key<Integer> DATA_BACKGROUND_ROWS = key("data.background-rows", integerFromTo(0, 1000), 24)
             .text(
                     "Training rows that a model of the table preset saves as the background of its contributions; 0 saves none; table only.")
             .free()

@@ -21,13 +21,10 @@ import org.quorumsgd.random.RandomStreams;
  * is exact for interactions of two columns. A step only updates the sums of the first layer.
  */
 final class Explainer {
-    /** With up to so many columns, each background row gets several walks through the whole ensemble. */
+    /** With up to so many columns, each background row gets several walks through the whole ensemble. With more it gets one, through one member. */
     private static final int FEW_COLUMNS = 10;
 
     private static final int WALKS_WITH_FEW_COLUMNS = 6;
-
-    /** With more columns it gets one, and the members take turns, so many at a time. */
-    private static final int MEMBERS_OF_A_WALK = 2;
 
     private final RowModel model;
     private final SourceColumns sources;
@@ -63,7 +60,7 @@ final class Explainer {
         background = rows.records().stream().map(this::row).toList();
         int count = sources.names().size();
         orders = new int[background.size() * (count <= FEW_COLUMNS ? WALKS_WITH_FEW_COLUMNS : 1)][];
-        membersOfAWalk = count <= FEW_COLUMNS ? networks.size() : Math.min(MEMBERS_OF_A_WALK, networks.size());
+        membersOfAWalk = count <= FEW_COLUMNS ? networks.size() : 1;
         UniformRandomProvider random = RandomStreams.ofKey(0);
         Arrays.setAll(orders, walk -> new PermutationSampler(random, count, count).sample());
     }

@@ -45,9 +45,11 @@ final class FrozenNetwork {
         float[] apply(float[] x, boolean rectifies, Room room, float[] y) {
             int mask = rectifies ? -1 : Integer.MAX_VALUE;
             int count = 0;
+            int[] indices = room.indices;
+            float[] factors = room.factors;
             for (int k = 0; k < x.length; k++) {
-                room.indices[count] = k;
-                room.factors[count] = x[k];
+                indices[count] = k;
+                factors[count] = x[k];
                 int bits = Float.floatToRawIntBits(x[k]) & mask;
                 count += (-bits & ~bits) >>> 31;
             }

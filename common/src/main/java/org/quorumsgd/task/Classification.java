@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.EvaluationSums;
@@ -100,9 +101,16 @@ public record Classification(
     /** Returns the log odds of the positive one of two classes, or else each log probability. */
     @Override
     public double[] explained(float[] outputs, double base) {
-        double[] logs = new double[outputs.length];
-        Arrays.setAll(logs, c -> StrictMath.log(Math.max(outputs[c], EvaluationSums.SMALLEST_PROBABILITY)));
-        return logs.length == 2 ? new double[] {logs[positive()] - logs[1 - positive()]} : logs;
+        if (outputs.length == 2) {
+            return new double[] {StrictMath.log(aboveZero(outputs[positive()]) / aboveZero(outputs[1 - positive()]))};
+        }
+        return IntStream.range(0, outputs.length)
+                .mapToDouble(c -> StrictMath.log(aboveZero(outputs[c])))
+                .toArray();
+    }
+
+    private static double aboveZero(float probability) {
+        return Math.max(probability, EvaluationSums.SMALLEST_PROBABILITY);
     }
 
     @Override

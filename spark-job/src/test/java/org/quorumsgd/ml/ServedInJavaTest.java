@@ -115,7 +115,7 @@ final class ServedInJavaTest {
         assertThat(trained.network().blocks()).anyMatch(block -> block.name().endsWith("_fc.weight"));
         try (NetworkComputation training = trained.open()) {
             assertThat(trained.explainable().outputs(records))
-                    .hasSize(2 * 32)
+                    .hasSize(2 * 24)
                     .isEqualTo(training.outputs(trained.input().batch(records), 0));
         }
     }

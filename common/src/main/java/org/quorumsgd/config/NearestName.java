@@ -38,22 +38,22 @@ public final class NearestName {
     static int editDistance(String left, String right) {
         String a = left.toLowerCase(Locale.ROOT);
         String b = right.toLowerCase(Locale.ROOT);
-        int[][] distance = new int[a.length() + 1][b.length() + 1];
+        int[][] distance = new int[3][b.length() + 1]; // only the last three rows are needed
         for (int i = 0; i <= a.length(); i++) {
             for (int j = 0; j <= b.length(); j++) {
                 if (i == 0 || j == 0) {
-                    distance[i][j] = i + j;
+                    distance[i % 3][j] = i + j;
                     continue;
                 }
                 int substitution = a.charAt(i - 1) == b.charAt(j - 1) ? 0 : 1;
-                int best = Math.min(distance[i - 1][j], distance[i][j - 1]) + 1;
-                best = Math.min(best, distance[i - 1][j - 1] + substitution);
+                int best = Math.min(distance[(i - 1) % 3][j], distance[i % 3][j - 1]) + 1;
+                best = Math.min(best, distance[(i - 1) % 3][j - 1] + substitution);
                 if (i > 1 && j > 1 && a.charAt(i - 1) == b.charAt(j - 2) && a.charAt(i - 2) == b.charAt(j - 1)) {
-                    best = Math.min(best, distance[i - 2][j - 2] + 1);
+                    best = Math.min(best, distance[(i - 2) % 3][j - 2] + 1);
                 }
-                distance[i][j] = best;
+                distance[i % 3][j] = best;
             }
         }
-        return distance[a.length()][b.length()];
+        return distance[a.length() % 3][b.length()];
     }
 }

@@ -86,8 +86,8 @@ final class ColumnStatements {
         Set<String> seen = new HashSet<>();
         for (String text : configuration.value(key)) {
             String written = ComposedText.of(text.substring(0, text.lastIndexOf('=')));
-            String target =
-                    features.containsKey(written) ? written : elements.getOrDefault(written.strip(), written.strip());
+            String name = features.containsKey(written) ? written : written.strip();
+            String target = features.containsKey(name) ? name : elements.getOrDefault(name, name);
             Matcher element = ELEMENT.matcher(target);
             boolean isElement = !features.containsKey(target) && element.matches();
             SelectedColumns.Feature feature = features.get(isElement ? element.group(1) : target);

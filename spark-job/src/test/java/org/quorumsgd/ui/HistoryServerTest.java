@@ -108,7 +108,7 @@ final class HistoryServerTest {
         assertThat(run.at("/latest/test_loss").doubleValue()).isEqualTo(0.75);
         assertThat(run.at("/evaluation/warning").textValue()).startsWith("The model is no better than a constant");
 
-        JsonNode later = run("app-summarized", "version-2");
+        JsonNode later = run("app-summarized", "version-3");
         assertThat(later.has("summary")).isTrue();
         assertThat(later.has("evaluation")).isFalse();
     }
@@ -143,7 +143,7 @@ final class HistoryServerTest {
                 {"version": %d, "split": "test", "examples": 9, "classes": ["a", "b"], "confusion": [], "roc": [], "calibration": [],
                  "residuals": [], "metrics": [{"name": "log loss", "model": 0.75, "baseline": 0.5, "higher_is_better": false}]}""";
         List<String> lines = lines("app-summarized");
-        for (int version = 1; version <= 2; version++) {
+        for (int version = 1; version <= 3; version++) {
             String id = "version-" + version;
             lines.add(json(Rounds.started(id, 4, 200)));
             lines.add(json(Rounds.round(id, 1, 4)));

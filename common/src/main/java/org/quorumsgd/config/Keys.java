@@ -720,7 +720,7 @@ public final class Keys {
     public static final Key<Double> CHECKPOINT_EVERY_SECONDS = key("checkpoint.every-seconds", numberAtLeast(0), 30.0)
             .unit("seconds")
             .text(
-                    "A round that ends this long after the last checkpoint or RDD checkpoint writes a new one. The interval grows if writing would take more than a tenth of the time. 0 counts only rounds.")
+                    "A round that ends this long after the last checkpoint or RDD checkpoint writes a new one. The interval grows if writing either kind would take more than a tenth of the time. 0 counts only rounds.")
             .free();
     public static final Key<Integer> CHECKPOINT_KEEP = key("checkpoint.keep", integerAtLeast(1), 2)
             .unit("checkpoints")

@@ -21,7 +21,7 @@ import org.quorumsgd.random.RandomStreams;
  * is exact for interactions of two columns. A step only updates the sums of the first layer.
  */
 final class Explainer {
-    /** With up to so many columns, each background row gets several walks through the whole ensemble. With more it gets one, through one member. */
+    /** With up to so many columns, each background row gets several walks through the whole ensemble. With more it gets one, through as few members as give each a turn. */
     private static final int FEW_COLUMNS = 10;
 
     private static final int WALKS_WITH_FEW_COLUMNS = 6;
@@ -60,7 +60,7 @@ final class Explainer {
         background = rows.records().stream().map(this::row).toList();
         int count = sources.names().size();
         orders = new int[background.size() * (count <= FEW_COLUMNS ? WALKS_WITH_FEW_COLUMNS : 1)][];
-        membersOfAWalk = count <= FEW_COLUMNS ? networks.size() : 1;
+        membersOfAWalk = count <= FEW_COLUMNS ? networks.size() : (networks.size() + orders.length - 1) / orders.length;
         UniformRandomProvider random = RandomStreams.ofKey(0);
         Arrays.setAll(orders, walk -> new PermutationSampler(random, count, count).sample());
     }

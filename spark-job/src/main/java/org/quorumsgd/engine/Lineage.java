@@ -155,7 +155,7 @@ final class Lineage {
 
     private void keepUncut(JavaRDD<PlacedResult> computed) {
         sinceCut.add(computed);
-        failedCuts++;
+        failedCuts += cutEarly ? 0 : 1; // a short outage must not end the timed cuts
 
         LOG.warn(
                 "No checkpoint of the agents in {} after {} rounds, failure {} in a row; {}",

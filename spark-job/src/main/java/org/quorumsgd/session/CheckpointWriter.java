@@ -1,6 +1,7 @@
 package org.quorumsgd.session;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.quorumsgd.config.Configuration;
@@ -25,6 +26,9 @@ final class CheckpointWriter {
     private final int everyRounds;
     private final CheckpointTimer timer;
     private final Departures departures;
+    /** The executors that have announced their end since the last checkpoint. */
+    private final List<String> leaving = new ArrayList<>();
+
     private int lastSaved;
 
     CheckpointWriter(Checkpoints checkpoints, Exchange exchange, Configuration configuration, Home home) {
@@ -43,13 +47,15 @@ final class CheckpointWriter {
      * @throws ShardsLostException if that executor holds slices: to restart now costs no work
      */
     void saveIfDue(RoundRecord round, RunTables tables, Selection selection) {
-        List<String> leaving = departures.after(
+        List<String> announced = departures.after(
                 round.reports().stream().map(report -> report.place().executor()));
-        if (loop.rounds() % everyRounds == 0 || timer.isDue() || !leaving.isEmpty()) {
+        leaving.addAll(announced);
+        if (loop.rounds() % everyRounds == 0 || timer.isDue() || !announced.isEmpty()) {
             timer.time(() -> trySave(tables, selection));
         }
         if (!leaving.isEmpty() && lastSaved == loop.rounds()) {
             String executors = String.join(", ", leaving);
+            leaving.clear();
             LOG.warn("Wrote a checkpoint after round {}, because executors are leaving: {}", lastSaved, executors);
             if (exchange.store() != VectorStore.HEAP) {
                 throw new ShardsLostException("Executors with slices are leaving: " + executors);

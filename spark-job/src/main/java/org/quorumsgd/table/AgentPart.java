@@ -58,6 +58,9 @@ record AgentPart(
         TreeMap<Long, float[]> sample = new TreeMap<>();
         long training = 0;
         long bytes = 0;
+        long previous = 0;
+        long copies = 0;
+        long mostCopies = 0;
         long checksum = 0;
         MessageDigest digest = newDigest();
         try (OutputStream forTraining = open(files, directory, names[0]);
@@ -83,6 +86,9 @@ record AgentPart(
                 if (part == Part.TRAINING) {
                     training++;
                     bytes += record.length;
+                    copies = row.getLong(TableDealer.HASH) == previous ? copies + 1 : 1;
+                    previous = row.getLong(TableDealer.HASH);
+                    mostCopies = Math.max(mostCopies, copies);
                     float[] values = RecordCoder.floats(record);
                     labels.add(values);
                     sample.put(RandomStreams.absorb(row.getLong(TableDealer.HASH), -1000 - training), values);
@@ -96,7 +102,7 @@ record AgentPart(
             }
         }
         return new AgentPart(
-                new DealtTable.Piece(names[0], names[1], names[2], training, bytes),
+                new DealtTable.Piece(names[0], names[1], names[2], training, bytes, mostCopies),
                 moments,
                 labels,
                 sample,

@@ -48,7 +48,8 @@ public record DealtTable(
         RandomStreams streams)
         implements DealtExamples {
     /** The names of the files that one task has written. */
-    public record Piece(String training, String validation, String test, long trainingRows, long trainingBytes)
+    public record Piece(
+            String training, String validation, String test, long trainingRows, long trainingBytes, long mostCopies)
             implements java.io.Serializable {}
 
     /** An agent's rows. */
@@ -102,14 +103,16 @@ public record DealtTable(
                 new RandomStreams(run.value(Keys.SEED)));
     }
 
-    /** The order decides the result, so it follows from the size of the rows and not from a machine's memory. */
+    /** The order decides the result, so it follows from the size of the rows and not from a machine's memory. Copies of a row lie together, and must not fill a block. */
     private static Shuffle shuffle(List<Part> parts, Configuration run) {
         long bytes = parts.stream()
                 .flatMap(part -> part.pieces().stream())
                 .mapToLong(Piece::trainingBytes)
                 .sum();
         boolean isLarge = run.behaviour().isAtLeast(Behaviour.V3) && bytes > 1L << 30;
-        return isLarge && run.value(Keys.SHUFFLE) == Shuffle.AUTO ? Shuffle.BLOCKS : run.value(Keys.SHUFFLE);
+        boolean isMixed =
+                parts.stream().flatMap(part -> part.pieces().stream()).allMatch(piece -> piece.mostCopies() <= 1024);
+        return isLarge && isMixed && run.value(Keys.SHUFFLE) == Shuffle.AUTO ? Shuffle.BLOCKS : run.value(Keys.SHUFFLE);
     }
 
     private static long trainingRows(List<Part> parts) {

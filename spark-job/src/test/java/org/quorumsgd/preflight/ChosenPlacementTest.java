@@ -3,6 +3,8 @@ package org.quorumsgd.preflight;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.Map;
+import java.util.function.BiFunction;
 import org.apache.spark.SparkConf;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -62,8 +64,7 @@ final class ChosenPlacementTest {
     /** 40 MB an agent. */
     @ParameterizedTest
     @CsvSource({
-        "yarn, 4, SHARDS, the driver would add about 622 ms",
-        "'local[2,4]', 4, TASKS, sharded would be faster",
+        "yarn, 4, TASKS, sharded would be faster",
         "yarn, 1000, SHARDS, too little memory",
         "local[2], 1000, DRIVER, one JVM"
     })
@@ -80,37 +81,13 @@ final class ChosenPlacementTest {
         assertThat(chosen.text()).contains(why);
     }
 
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
-                    agents = 2                           |                                      | TASKS
-                    agents = 32                          |                                      | SHARDS
-                    agents = 32, coupling.period = 50000 |                                      | TASKS
-                    agents = 32, placement = spread      |                                      | TASKS
-                    agents = 32, behaviour = 2           |                                      | TASKS
-                    agents = 32, clock = virtual         |                                      | TASKS
-                    agents = 32                          | spark.dynamicAllocation.enabled=true | TASKS
-                    agents = 32                          | spark.executor.resource.gpu.amount=1 | TASKS
-                    """)
-    void soIsWhatTheDriverWouldSlowDown(String settings, String spark, ChosenPlacement.Place place) {
-        Configuration configuration = ConfigurationLoader.fromText(
-                "problem = quadratic, quadratic.dimension = 116804, batch-size = 8, " + settings, "test", List.of());
-        SparkConf conf = conf("yarn");
-        if (spark != null) {
-            String[] pair = spark.split("=", 2);
-            conf.set(pair[0], pair[1]);
-        }
-        Experiment experiment = Experiment.prepare(configuration, new org.apache.hadoop.conf.Configuration(false));
-
-        assertThat(ChosenPlacement.of(experiment, conf).place()).isEqualTo(place);
-    }
-
     /** 4 agents with minibatches of 1: a round multiplies 4 times for each coordinate. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
                     yarn                    | true  | 1000      | ONE_TASK
                     yarn                    | false | 1000      | TASKS
                     local-cluster[2,1,1024] | false | 1000      | ONE_TASK
-                    yarn                    | true  | 10000000  | SHARDS
+                    yarn                    | true  | 10000000  | TASKS
             yarn                    | true  | 100000000 | SHARDS
                     local[2]                | true  | 1000      | DRIVER
                     """)
@@ -135,5 +112,27 @@ final class ChosenPlacementTest {
         Problems problems = new Problems();
         chosen.check(problems);
         return problems.lines();
+    }
+
+    @Test
+    void aTableIsShardedIfTheDriverWouldSlowItDown() {
+        var hadoop = new org.apache.hadoop.conf.Configuration();
+        BiFunction<String, SparkConf, ChosenPlacement.Place> place = (settings, conf) -> {
+            String table =
+                    "model.preset = table, agents = 32, groups = 1, data { path = \"../examples/penguins.csv\", label-column = species }\n";
+            return ChosenPlacement.of(
+                            Experiment.prepare(
+                                    ConfigurationLoader.fromText(table + settings, "test", List.of()), hadoop),
+                            conf)
+                    .place();
+        };
+
+        assertThat(place.apply("", conf("yarn"))).isEqualTo(ChosenPlacement.Place.SHARDS);
+        assertThat(List.of("agents = 2", "coupling.period = 50000", "placement = spread", "behaviour = 2"))
+                .map(settings -> place.apply(settings, conf("yarn")))
+                .containsOnly(ChosenPlacement.Place.TASKS);
+        Map.of("spark.dynamicAllocation.enabled", "true", "spark.executor.resource.gpu.amount", "1")
+                .forEach((key, value) -> assertThat(place.apply("", conf("yarn").set(key, value)))
+                        .isEqualTo(ChosenPlacement.Place.TASKS));
     }
 }

@@ -80,15 +80,9 @@ public class EmbeddingRounds implements Objective {
 
     @Benchmark
     public RoundResult round() {
-        return AgentRound.run(
-                state, new RoundPlan(0, steps, 0, 0, List.of(), true), CommonSignal.of(state.position()), RULES, this);
-    }
-
-    /** As packed agents run it. */
-    @Benchmark
-    public RoundResult roundInPlace() {
-        return AgentRound.consume(
-                state, new RoundPlan(0, steps, 0, 0, List.of(), true), CommonSignal.of(state.position()), RULES, this);
+        RoundResult result = AgentRound.run(state, new RoundPlan(0, steps, 0, 0, List.of(), true), CommonSignal.of(state.position()), RULES, this);
+state = result.state();
+return result;
     }
 
     private ExampleBatch batch(long step) {

@@ -1,11 +1,9 @@
 package org.quorumsgd.agent;
 
 import java.util.List;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.coupling.ElasticPull;
 import org.quorumsgd.optimise.Memory;
-import org.quorumsgd.optimise.Optimiser;
 import org.quorumsgd.vector.HeapVector;
 import org.quorumsgd.vector.Ranges;
 import org.quorumsgd.vector.Vector;
@@ -38,44 +36,62 @@ public final class AgentRound {
      */
     public static RoundResult run(
             AgentState state, RoundPlan plan, CommonSignal sent, AgentRules rules, Objective objective) {
-        return run(state, plan, sent, rules, objective, Vector::copy);
-    }
-
-    /**
-     * Runs the round of a state that nobody will read again, even if the round fails or diverges. With large embeddings on the heap, velocity and squares are
-     * then updated in place, which costs only the touched rows. The position is left as it is, and the result is that of {@link #run}.
-     */
-    public static RoundResult consume(
-            AgentState state, RoundPlan plan, CommonSignal sent, AgentRules rules, Objective objective) {
-        boolean inPlace = !GradientSupport.isDense(state.position(), objective.blocks())
-                && objective.residence() == Residence.HOST;
-        return run(state, plan, sent, rules, objective, inPlace ? UnaryOperator.identity() : Vector::copy);
-    }
-
-    private static RoundResult run(
-            AgentState state,
-            RoundPlan plan,
-            CommonSignal sent,
-            AgentRules rules,
-            Objective objective,
-            UnaryOperator<Vector> writable) {
         CommonSignal signal = sent.ofAgent(state.agent(), state.position().length());
         Residence here = objective.residence();
         AgentState at = here.arrive(state);
-        boolean velocityMoves = rules.optimiser().keepsVelocity() || plan.velocityStrength() != 0;
-        Vector position = plan.fromQuorum()
+        PartialRound done =
+                steps(state, PartialRound.before(at), plan.localSteps(), plan, signal, rules, objective, here);
+        return conclude(state, at.position(), done, plan, signal, rules, objective, here);
+    }
+
+    /** Takes the first steps of a round, which another JVM may {@link #finish}. The objective must compute in host memory. */
+    public static PartialRound begin(
+            AgentState state, int steps, RoundPlan plan, CommonSignal sent, AgentRules rules, Objective objective) {
+        CommonSignal signal = sent.ofAgent(state.agent(), state.position().length());
+        return steps(state, PartialRound.before(state), steps, plan, signal, rules, objective, Residence.HOST);
+    }
+
+    /** Takes the remaining steps. The result is that of {@link #run}, bit for bit. */
+    public static RoundResult finish(
+            AgentState state,
+            PartialRound begun,
+            RoundPlan plan,
+            CommonSignal sent,
+            AgentRules rules,
+            Objective objective) {
+        CommonSignal signal = sent.ofAgent(state.agent(), state.position().length());
+        PartialRound done = begun.divergence() == null
+                ? steps(state, begun, plan.localSteps(), plan, signal, rules, objective, Residence.HOST)
+                : begun;
+        return conclude(state, state.position(), done, plan, signal, rules, objective, Residence.HOST);
+    }
+
+    /** @param until the number of the round's steps that are done afterwards */
+    private static PartialRound steps(
+            AgentState state,
+            PartialRound from,
+            int until,
+            RoundPlan plan,
+            CommonSignal signal,
+            AgentRules rules,
+            Objective objective,
+            Residence here) {
+        AgentState at = from.state();
+        int first = (int) (at.step() - state.step());
+        boolean fromQuorum = plan.fromQuorum() && first == 0;
+        Vector position = fromQuorum
                 ? copyLike(at.position(), signal.position())
                 : at.position().copy();
-        if (plan.fromQuorum()) {
+        if (fromQuorum) {
             ErrorFeedback.carry(state, position);
         }
-        Vector velocity = velocityMoves ? writable.apply(at.velocity()) : at.velocity();
-        Vector squares = squares(at, rules.optimiser(), writable);
+        Moments moments = Moments.of(at, plan, rules.optimiser(), objective);
+        Vector velocity = moments.velocity();
         Vector statistics = at.statistics().copy();
         Vector gradient = SpareGradient.take(position, objective.blocks());
-        double lossSum = 0;
-        double gradientNormSum = 0;
-        for (int local = 0; local < plan.localSteps(); local++) {
+        double lossSum = from.lossSum();
+        double gradientNormSum = from.gradientNormSum();
+        for (int local = first; local < until; local++) {
             long step = state.step() + local;
             Vector point = rules.optimiser().gradientPoint(position, velocity);
             SparseGradient found = objective.sparseGradient(step, point, statistics, gradient);
@@ -88,7 +104,7 @@ public final class AgentRound {
             Divergence early = firstNonFinite(step, "training loss", loss, "gradient norm", gradientNorm);
             if (early != null) {
                 Divergence where = early.in(NonFiniteBlocks.of(gradient, objective.blocks()));
-                return new RoundResult(state, loss, gradientNorm, Double.NaN, where, here.crossedBytes());
+                return new PartialRound(state, loss, gradientNorm, where);
             }
             rules.clip().apply(gradient, gradientNorm, support);
             double learningRate = rules.learningRate().at(step) * plan.learningRateFactor(state.agent());
@@ -98,10 +114,10 @@ public final class AgentRound {
                         List.of(position),
                         () -> rules.decay().apply(position, objective.blocks(), support, learningRate));
             }
-            Memory memory = new Memory(velocity, squares, step);
+            Memory memory = moments.forStep(step, support);
             Runnable descend = () -> here.update(
                     gradient,
-                    List.of(position, velocity, squares),
+                    List.of(position, velocity, moments.squares()),
                     () -> rules.optimiser().step(position, memory, gradient, learningRate, support));
             if (local == 0) {
                 exchangeAndStep(position, velocity, plan, signal, descend);
@@ -113,7 +129,31 @@ public final class AgentRound {
             gradientNormSum += gradientNorm;
         }
         SpareGradient.giveBack(gradient, objective.blocks());
-        double updateNorm = Math.sqrt(position.squaredDistance(at.position()));
+        return new PartialRound(
+                moments.finish(state.agent(), state.step() + until, position, statistics),
+                lossSum,
+                gradientNormSum,
+                null);
+    }
+
+    /** @param start the position before the round, in the objective's memory */
+    private static RoundResult conclude(
+            AgentState state,
+            Vector start,
+            PartialRound done,
+            RoundPlan plan,
+            CommonSignal signal,
+            AgentRules rules,
+            Objective objective,
+            Residence here) {
+        if (done.divergence() != null) {
+            return new RoundResult(
+                    state, done.lossSum(), done.gradientNormSum(), Double.NaN, done.divergence(), here.crossedBytes());
+        }
+        Vector position = done.state().position();
+        double loss = done.lossSum() / plan.localSteps();
+        double gradientNorm = done.gradientNormSum() / plan.localSteps();
+        double updateNorm = Math.sqrt(position.squaredDistance(start));
         // Sums on the heap cannot overflow, so a finite distance saves the pass for the norm.
         boolean surelyFinite = position instanceof HeapVector && Double.isFinite(updateNorm);
         Divergence divergence = firstNonFinite(
@@ -121,27 +161,14 @@ public final class AgentRound {
                 "parameter norm",
                 surelyFinite ? 0 : position.norm(),
                 "norm of the running statistics",
-                statistics.norm());
+                done.state().statistics().norm());
         if (divergence != null) {
             Divergence where = divergence.in(NonFiniteBlocks.of(position, objective.blocks()));
-            return new RoundResult(
-                    state,
-                    lossSum / plan.localSteps(),
-                    gradientNormSum / plan.localSteps(),
-                    Double.NaN,
-                    where,
-                    here.crossedBytes());
+            return new RoundResult(state, loss, gradientNorm, Double.NaN, where, here.crossedBytes());
         }
 
-        AgentState next = here.leave(new AgentState(
-                state.agent(), state.step() + plan.localSteps(), position, velocity, squares, statistics));
-        RoundResult result = new RoundResult(
-                next,
-                lossSum / plan.localSteps(),
-                gradientNormSum / plan.localSteps(),
-                updateNorm,
-                null,
-                here.crossedBytes());
+        AgentState next = here.leave(done.state());
+        RoundResult result = new RoundResult(next, loss, gradientNorm, updateNorm, null, here.crossedBytes());
         return ErrorFeedback.tell(state, result, plan, signal, rules.compression());
     }
 
@@ -153,14 +180,6 @@ public final class AgentRound {
         Vector copy = kind.copy();
         copy.assign(values);
         return copy;
-    }
-
-    /** To be written to where the optimiser keeps them. */
-    private static Vector squares(AgentState at, Optimiser optimiser, UnaryOperator<Vector> writable) {
-        if (!optimiser.keepsSquares()) {
-            return at.squares();
-        }
-        return at.squares().length() == 0 ? at.position().zeros() : writable.apply(at.squares());
     }
 
     private static void exchangeAndStep(

@@ -28,6 +28,11 @@ public record Adam(double beta1, double beta2, double epsilon) implements Optimi
     }
 
     @Override
+    public boolean isSparse() {
+        return true;
+    }
+
+    @Override
     public boolean keepsSquares() {
         return true;
     }

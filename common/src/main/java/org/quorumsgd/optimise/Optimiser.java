@@ -24,6 +24,11 @@ public interface Optimiser extends Serializable {
         return false;
     }
 
+    /** Returns whether a step writes only within the support of its gradient. */
+    default boolean isSparse() {
+        return false;
+    }
+
     /** Moves position and memory in place, against the gradient. */
     void step(Vector position, Memory memory, Vector gradient, double learningRate);
 

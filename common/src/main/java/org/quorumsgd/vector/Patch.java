@@ -41,11 +41,16 @@ public record Patch(byte[] bytes) implements Serializable {
 
     /** Turns the base's values into those of the changed vector. */
     public void applyTo(float[] base) {
+        applyTo(base, 0);
+    }
+
+    /** Does the same for a base that begins within an array. */
+    public void applyTo(float[] base, int offset) {
         ByteBuffer runs = buffer(bytes);
         int count = runs.getInt();
         FloatBuffer values = runs.asFloatBuffer().position(HEADER * count);
         for (int run = 0; run < count; run++) {
-            int begin = runs.getInt();
+            int begin = offset + runs.getInt();
             values.get(base, begin, runs.getInt());
         }
     }

@@ -1,5 +1,6 @@
 package org.quorumsgd.engine;
 
+import java.io.Serializable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.function.Function;
@@ -8,7 +9,6 @@ import org.quorumsgd.agent.AgentState;
 import org.quorumsgd.agent.LostObjectiveException;
 import org.quorumsgd.agent.Objective;
 import org.quorumsgd.agent.Problem;
-import org.quorumsgd.agent.RoundResult;
 
 /**
  * The loaded objectives (data and model) of the agents that live in this JVM, so that an agent loads once and not in every
@@ -28,6 +28,9 @@ public final class ExecutorObjectives {
         ROUND
     }
 
+    /** A result, and the seconds of work that it took. */
+    public record Timed<R>(R value, double seconds) implements Serializable {}
+
     private ExecutorObjectives() {}
 
     /** Lets an agent's objective work. One that failed is not used again: nobody knows what it left half done. */
@@ -41,14 +44,14 @@ public final class ExecutorObjectives {
     }
 
     /** Computes an agent's round with its objective, and measures the work. */
-    public static PlacedResult timed(
-            String runId, int agent, Problem problem, Turn turn, Function<Objective, RoundResult> round) {
+    public static <R> Timed<R> timed(
+            String runId, int agent, Problem problem, Turn turn, Function<Objective, R> round) {
         return use(runId, agent, problem, objective -> {
             objective.beginRound();
             long begin = System.nanoTime();
-            RoundResult result =
+            R result =
                     turn == Turn.ROUND ? objective.onOneThread(() -> round.apply(objective)) : round.apply(objective);
-            return PlacedResult.here(result, objective.workSeconds(System.nanoTime() - begin), problem);
+            return new Timed<>(result, objective.workSeconds(System.nanoTime() - begin));
         });
     }
 

@@ -32,9 +32,6 @@ public final class PackedEnsemble implements Ensemble {
     private final List<PackedAgent> agents;
     private final AtomicReferenceArray<AgentState> states;
 
-    /** Whether velocities and squares were made by the last round and have been shown to nobody, so that the next may overwrite them. */
-    private volatile boolean unshared;
-
     /**
      * Prepares the agents; nothing runs yet.
      *
@@ -63,7 +60,6 @@ public final class PackedEnsemble implements Ensemble {
 
     @Override
     public List<AgentReport> start() {
-        unshared = false;
         List<AgentReport> reports = watch.answers("start", new PackedAnswers<>(agents, (agent, objective) -> {
             AgentState start = problem.start(agent.index());
             states.set(agent.index(), start);
@@ -82,17 +78,13 @@ public final class PackedEnsemble implements Ensemble {
         }
         watch.round(plan.round() + 1L, answers, DeadlineWatch.ALL);
         watch.nobodyIsLate();
-        unshared = coupled == Coupled.POSITION
-                && answers.answers().stream().allMatch(report -> report.divergence() == null);
         return answers.answers();
     }
 
     private AgentReport advance(int agent, PrefetchingObjective objective, RoundPlan plan, CommonSignal signal) {
         objective.beginRound();
         long begin = System.nanoTime();
-        RoundResult result = unshared
-                ? AgentRound.consume(states.get(agent), plan, signal, rules, objective)
-                : AgentRound.run(states.get(agent), plan, signal, rules, objective);
+        RoundResult result = AgentRound.run(states.get(agent), plan, signal, rules, objective);
         double seconds = objective.workSeconds(System.nanoTime() - begin);
         states.set(agent, result.state());
         return AgentReport.of(result, coupled, seconds, place);
@@ -100,7 +92,6 @@ public final class PackedEnsemble implements Ensemble {
 
     @Override
     public <R> List<R> ask(String what, AgentQuestion<R> question) {
-        unshared = false;
         return watch.answers(
                 what, new PackedAnswers<>(agents, (agent, objective) -> answer(agent, objective, question)));
     }

@@ -44,9 +44,7 @@ final class GatheredSlice implements StoredVector, Window.Source, SliceBlocks.Re
     }
 
     private synchronized void readPatch(ManagedBuffer data) throws IOException {
-        byte[] bytes = new byte[(int) data.size()];
-        SliceBlocks.bytes(bytes).read(data);
-        patch = new Patch(bytes);
+        patch = new Patch(SliceBlocks.bytesOf(data));
     }
 
     @Override

@@ -3,6 +3,7 @@ package org.quorumsgd.sharding;
 import java.io.Serializable;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -67,7 +68,7 @@ final class ShardTasks {
     /** The same by the deadline of a round. */
     <T, R> List<Done<R>> round(int round, List<T> inputs, SharedSlots.Round<T, R> work) {
         List<Placement.Team> teams = teams();
-        Set<String> crowded = SharedSlots.crowded(teams, heap, context.sc().executorMemory() * (double) (1 << 20));
+        Set<String> crowded = crowded(teams);
         Here here = here(teams);
         StandingTasks.Call<Done<R>> call = tasks.submit(
                 teams,
@@ -76,6 +77,16 @@ final class ShardTasks {
         watch.round(round + 1L, call, DeadlineWatch.ALL);
         watch.nobodyIsLate();
         return call.answers();
+    }
+
+    /** Returns the {@link HeadStart#helpers} for the next round. */
+    Map<Integer, Placement.Team> helpers() {
+        List<Placement.Team> teams = teams();
+        return HeadStart.helpers(teams, crowded(teams));
+    }
+
+    private Set<String> crowded(List<Placement.Team> teams) {
+        return SharedSlots.crowded(teams, heap, context.sc().executorMemory() * (double) (1 << 20));
     }
 
     private Here here(List<Placement.Team> teams) {

@@ -6,17 +6,21 @@ import java.util.List;
 import org.apache.spark.SparkConf;
 import org.apache.spark.SparkEnv;
 import org.apache.spark.broadcast.Broadcast;
+import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.AgentQuestion;
 import org.quorumsgd.agent.AgentReport;
 import org.quorumsgd.agent.AgentRound;
 import org.quorumsgd.agent.AgentRules;
 import org.quorumsgd.agent.AgentState;
 import org.quorumsgd.agent.CommonSignal;
+import org.quorumsgd.agent.PartialRound;
 import org.quorumsgd.agent.Problem;
+import org.quorumsgd.agent.Residence;
 import org.quorumsgd.agent.RoundPlan;
 import org.quorumsgd.agent.RoundResult;
 import org.quorumsgd.coupling.Coupled;
 import org.quorumsgd.engine.ExecutorObjectives;
+import org.quorumsgd.engine.ExecutorObjectives.Timed;
 import org.quorumsgd.engine.ExecutorObjectives.Turn;
 import org.quorumsgd.engine.PlacedResult;
 import org.quorumsgd.vector.Vector;
@@ -25,7 +29,8 @@ import org.quorumsgd.vector.Vector;
  * What tasks do for the agents of a sharded run, whose states have sharded vectors. It may be done again, and anywhere: the same
  * comes of it, or a {@link ShardsLostException}.
  */
-record ShardedAgents(String runId, Broadcast<Problem> problem, AgentRules rules) implements Serializable {
+record ShardedAgents(String runId, Broadcast<Problem> problem, AgentRules rules, Coupled coupled)
+        implements Serializable {
     /** Position, velocity, squares, estimate. */
     private static final int OF_EQUAL_LENGTH = 4;
 
@@ -36,10 +41,19 @@ record ShardedAgents(String runId, Broadcast<Problem> problem, AgentRules rules)
      * An agent's report, without long vectors.
      *
      * @param renewed for each of these, its length if it lies in the task's group now; 0 if it is as it was
+     * @param resident which of the renewed ones are a {@link ResidentVector}
      * @param patched see {@link SlicePatches}; may be empty if there are none
+     * @param divisible whether its rounds are known to allow a {@link HeadStart}
      */
     @SuppressWarnings("ArrayRecordComponent") // no one compares them
-    record Left(AgentReport report, long step, List<Integer> renewed, boolean[] patched) implements Serializable {}
+    record Left(
+            AgentReport report,
+            long step,
+            List<Integer> renewed,
+            List<Integer> resident,
+            boolean[] patched,
+            boolean divisible)
+            implements Serializable {}
 
     static List<Vector> vectors(AgentState state) {
         return List.of(state.position(), state.velocity(), state.squares(), state.estimate(), state.optimiserState());
@@ -58,49 +72,108 @@ record ShardedAgents(String runId, Broadcast<Problem> problem, AgentRules rules)
     Left start(int agent, List<Integer> groups) {
         RoundInHand.forget(runId); // of an earlier application, whose groups had the same numbers
 
-        return leave(RoundResult.ofStart(problem.value().start(agent)), Double.NaN, groups, new boolean[0]);
+        return leave(
+                new Computed(RoundResult.ofStart(problem.value().start(agent)), false),
+                Double.NaN,
+                groups,
+                new boolean[0]);
     }
 
     /**
+     * What is the same for all agents in a round.
+     *
+     * @param groups those of the new states
      * @param messages the group of compressed messages or patches
-     * @param turn how long the agent keeps a compute thread
+     * @param headStarts the group of those
      */
-    Left round(AgentState stored, RoundPlan plan, CommonSignal signal, List<Integer> groups, int messages, Turn turn) {
-        int agent = stored.agent();
-        RoundInHand inHand = RoundInHand.of(runId, groups.get(0));
-        ExecutorObjectives.forgetTheMoved(runId, agent, plan.round());
-        return inHand.once(agent, () -> {
-            // Fetched first, for their way here is not compute. The others are read where the round needs them.
-            float[] position = SpareArrays.FLOATS.take(stored.position().length());
-            AgentState state = new AgentState(
-                    agent,
-                    stored.step(),
-                    ((ShardedVector) stored.position()).copyInto(position),
-                    stored.velocity(),
-                    stored.squares(),
-                    stored.statistics(),
-                    stored.estimate(),
-                    stored.optimiserState());
-            boolean felt = plan.fromQuorum() || plan.strength() != 0;
-            CommonSignal received =
-                    felt ? new CommonSignal(inHand.quorum(signal.position()), signal.velocity()) : signal;
-            PlacedResult done = ExecutorObjectives.timed(
-                    runId,
-                    agent,
-                    problem.value(),
-                    plan.localSteps() > 1 ? turn : Turn.GRADIENT,
-                    objective -> AgentRound.run(state, plan, received, rules, objective));
-            RoundResult result = done.result();
-            ShardedMessages.leave(messages, agent, position.length, result.message());
-            boolean[] patched = plan.fromQuorum() && rules.compression().isNone()
-                    ? SlicePatches.leave(
-                            messages, agent, received.position(), result.state().position())
-                    : new boolean[0];
-            Left left = leave(result, done.seconds(), groups, patched);
-            SpareArrays.FLOATS.giveBack(position);
-            removeReplaced(stored, left);
-            return left;
+    record Round(
+            RoundPlan plan,
+            CommonSignal signal,
+            @Nullable QuorumChanges changes,
+            List<Integer> groups,
+            int messages,
+            int headStarts)
+            implements Serializable {}
+
+    /** @param headStart one that the agent gives or takes */
+    record Assignment(AgentState stored, @Nullable HeadStart headStart) implements Serializable {}
+
+    private record Computed(RoundResult result, boolean inHostMemory) {}
+
+    /** @param turn how long the agent keeps a compute thread */
+    Left round(Assignment assignment, Round round, Turn turn) {
+        AgentState stored = assignment.stored;
+        HeadStart headStart = assignment.headStart;
+        RoundInHand inHand = RoundInHand.of(runId, round.groups.get(0));
+        return inHand.once(stored.agent(), () -> {
+            boolean felt = round.plan.fromQuorum() || round.plan.strength() != 0;
+            CommonSignal received = felt
+                    ? new CommonSignal(inHand.quorum(round.signal.position(), round.changes), round.signal.velocity())
+                    : round.signal;
+            Timed<PartialRound> begun = null;
+            if (headStart != null && headStart.helper() == stored.agent()) {
+                headStart.give(round.headStarts, () -> firstHalf(headStart.waiting(), round.plan, received));
+            } else if (headStart != null) {
+                begun = headStart.take(round.headStarts);
+            }
+            return advance(stored, begun, round, received, turn);
         });
+    }
+
+    private Timed<PartialRound> firstHalf(AgentState stored, RoundPlan plan, CommonSignal received) {
+        ExecutorObjectives.forgetTheMoved(runId, stored.agent(), plan.round());
+        AgentState state = fetch(stored, new float[stored.position().length()]);
+        return ExecutorObjectives.timed(
+                runId,
+                stored.agent(),
+                problem.value(),
+                Turn.ROUND,
+                objective -> AgentRound.begin(state, plan.localSteps() / 2, plan, received, rules, objective));
+    }
+
+    private Left advance(
+            AgentState stored, @Nullable Timed<PartialRound> begun, Round round, CommonSignal received, Turn turn) {
+        int agent = stored.agent();
+        RoundPlan plan = round.plan;
+        ExecutorObjectives.forgetTheMoved(runId, agent, plan.round());
+        float[] position = SpareArrays.FLOATS.take(stored.position().length());
+        AgentState state = fetch(stored, position);
+        Timed<Computed> done = ExecutorObjectives.timed(
+                runId,
+                agent,
+                problem.value(),
+                plan.localSteps() > 1 ? turn : Turn.GRADIENT,
+                objective -> new Computed(
+                        begun == null
+                                ? AgentRound.run(state, plan, received, rules, objective)
+                                : AgentRound.finish(state, begun.value(), plan, received, rules, objective),
+                        objective.residence() == Residence.HOST));
+        RoundResult result = done.value().result;
+        ShardedMessages.leave(round.messages, agent, position.length, result.message());
+        boolean[] patched = plan.fromQuorum() && rules.compression().isNone()
+                ? SlicePatches.leave(
+                        round.messages,
+                        agent,
+                        received.position(),
+                        result.state().position())
+                : new boolean[0];
+        Left left = leave(done.value(), done.seconds() + (begun == null ? 0 : begun.seconds()), round.groups, patched);
+        SpareArrays.FLOATS.giveBack(position);
+        removeReplaced(stored, left);
+        return left;
+    }
+
+    /** Fetches the position before the round, because its way here is not compute. Other slices are read where the round needs them. */
+    private static AgentState fetch(AgentState stored, float[] position) {
+        return new AgentState(
+                stored.agent(),
+                stored.step(),
+                ((ShardedVector) stored.position()).copyInto(position),
+                ResidentVector.resolve(stored.velocity()),
+                ResidentVector.resolve(stored.squares()),
+                stored.statistics(),
+                stored.estimate(),
+                stored.optimiserState());
     }
 
     /** Their room is the next agent's, unless compressed messages will be added to them or Spark is apt to repeat the task elsewhere. */
@@ -112,7 +185,7 @@ record ShardedAgents(String runId, Broadcast<Problem> problem, AgentRules rules)
             return;
         }
         for (int i = 0; i < VECTORS; i++) {
-            if (left.renewed.get(i) > 0 && vectors(before).get(i) instanceof ShardedVector replaced) {
+            if (left.renewed.get(i) > 0 && vectors(before).get(i) instanceof HeldVector replaced) {
                 replaced.removeIfHere();
             }
         }
@@ -122,17 +195,23 @@ record ShardedAgents(String runId, Broadcast<Problem> problem, AgentRules rules)
         return ExecutorObjectives.answer(runId, problem.value(), state, question);
     }
 
-    private Left leave(RoundResult result, double seconds, List<Integer> groups, boolean[] patched) {
+    private Left leave(Computed computed, double seconds, List<Integer> groups, boolean[] patched) {
+        RoundResult result = computed.result;
         AgentState state = result.state();
         List<Integer> renewed = new ArrayList<>();
+        List<Integer> resident = new ArrayList<>();
         for (Vector vector : vectors(state)) {
             boolean isNew = vector.length() > 0 && !(vector instanceof ShardedVector);
-            if (isNew) {
-                ShardedVector.leave(group(groups, renewed.size(), state.agent()), state.agent(), vector);
+            int group = group(groups, renewed.size(), state.agent());
+            // Coupled velocities are read slice by slice.
+            if (coupled == Coupled.POSITION && ResidentVector.leave(group, state.agent(), vector)) {
+                resident.add(renewed.size());
+            } else if (isNew) {
+                ShardedVector.leave(group, state.agent(), vector);
             }
             renewed.add(isNew ? vector.length() : 0);
         }
         AgentReport report = PlacedResult.here(result, seconds, problem.value()).report(Coupled.POSITION);
-        return new Left(report.withoutPosition(), state.step(), renewed, patched);
+        return new Left(report.withoutPosition(), state.step(), renewed, resident, patched, computed.inHostMemory);
     }
 }

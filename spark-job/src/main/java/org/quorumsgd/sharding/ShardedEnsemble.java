@@ -2,8 +2,11 @@ package org.quorumsgd.sharding;
 
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.apache.spark.api.java.JavaSparkContext;
+import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.AgentQuestion;
 import org.quorumsgd.agent.AgentReport;
 import org.quorumsgd.agent.AgentRules;
@@ -48,6 +51,11 @@ public final class ShardedEnsemble implements Ensemble {
     /** The agents' positions as the others know them. */
     private List<Vector> known = List.of();
 
+    private List<ShardTasks.Done<ShardedAgents.Left>> last = List.of();
+
+    /** Outer momentum keeps moving every row that was ever used, so changes that have become dense stay so. */
+    private boolean quorumChangesDensely;
+
     /** Prepares the agents; nothing runs yet. */
     public ShardedEnsemble(
             JavaSparkContext context,
@@ -63,7 +71,7 @@ public final class ShardedEnsemble implements Ensemble {
         this.coupled = coupled;
         this.workers = new ShardTasks(context, labels, agents, deadline, heap);
         this.store = new ShardedStore(workers);
-        this.agents = new ShardedAgents(labels.runId(), context.broadcast(problem), rules);
+        this.agents = new ShardedAgents(labels.runId(), context.broadcast(problem), rules, coupled);
     }
 
     /** Returns whether slots are missing now, and sharded agents would share the others instead of computing in two waves. */
@@ -81,12 +89,25 @@ public final class ShardedEnsemble implements Ensemble {
 
     @Override
     public List<AgentReport> round(RoundPlan plan, CommonSignal signal) {
+        QuorumChanges changes = changesOf(signal.position());
         freePatches();
         ShardedAgents sent = agents;
         List<Integer> groups = store.newGroups(ShardedAgents.groups(count));
         int messages = store.newGroups(1).get(0);
+        Map<Integer, HeadStart> headStarts = headStarts(plan);
+        ShardedAgents.Round round = new ShardedAgents.Round(
+                plan,
+                signal,
+                changes,
+                groups,
+                messages,
+                headStarts.isEmpty() ? 0 : store.newGroups(1).get(0));
         List<ShardTasks.Done<ShardedAgents.Left>> done = workers.round(
-                plan.round(), states, (state, turn) -> sent.round(state, plan, signal, groups, messages, turn));
+                plan.round(),
+                states.stream()
+                        .map(state -> new ShardedAgents.Assignment(state, headStarts.get(state.agent())))
+                        .toList(),
+                (assignment, turn) -> sent.round(assignment, round, turn));
         Compression compression = agents.rules().compression();
         if (compression.isNone()) {
             List<Vector> patched = signal.position() instanceof ShardedVector quorum
@@ -110,6 +131,40 @@ public final class ShardedEnsemble implements Ensemble {
                 store.newGroups(1).get(0),
                 workers.tasksFor(dimension));
         return moved(groups, done, told.receive(workers));
+    }
+
+    /** Returns the head start that each agent gives or takes. */
+    private Map<Integer, HeadStart> headStarts(RoundPlan plan) {
+        Map<Integer, HeadStart> headStarts = new HashMap<>();
+        ShardedAgents.Left first = last.get(0).answer();
+        if (plan.localSteps() > 1
+                && first.divisible()
+                && HeadStart.pays(first.report().seconds(), dimension)) {
+            workers.helpers().forEach((waiting, team) -> {
+                int helper = team.agents().get(0);
+                HeadStart headStart = new HeadStart(
+                        states.get(waiting), helper, last.get(helper).holder());
+                boolean stays = team.executor().isEmpty()
+                        || team.executor().equals(headStart.holder().executor());
+                if (stays) {
+                    headStarts.put(waiting, headStart);
+                    headStarts.put(helper, headStart);
+                }
+            });
+        }
+        return headStarts;
+    }
+
+    /** The quorum variable can have changed little only if the agents have. Their patches keep its earlier value in the store. */
+    private @Nullable QuorumChanges changesOf(Vector quorum) {
+        ShardedVector before = known.get(0) instanceof ShardedVector position ? position.baseOfPatches() : null;
+        if (quorumChangesDensely || before == null || !(quorum instanceof ShardedVector now)) {
+            return null;
+        }
+        QuorumChanges changes =
+                QuorumChanges.between(before, now, store.newGroups(1).get(0), workers);
+        quorumChangesDensely = changes.holders().isEmpty();
+        return changes;
     }
 
     /** Frees the last round's patches and their base, which the next round does not read. */
@@ -136,6 +191,7 @@ public final class ShardedEnsemble implements Ensemble {
     /** @param received the positions that their messages or patches give; none where positions are read from the agents themselves */
     private List<AgentReport> moved(
             List<Integer> groups, List<ShardTasks.Done<ShardedAgents.Left>> done, List<Vector> received) {
+        last = done;
         states = done.stream()
                 .map(each -> state(each.answer(), each.holder(), groups))
                 .toList();
@@ -160,8 +216,12 @@ public final class ShardedEnsemble implements Ensemble {
         for (int i = 0; i < vectors.size(); i++) {
             int length = left.renewed().get(i);
             if (length > 0) {
+                int group = ShardedAgents.group(groups, i, agent);
                 vectors.set(
-                        i, new ShardedVector(ShardedAgents.group(groups, i, agent), agent, length, List.of(holder)));
+                        i,
+                        left.resident().contains(i)
+                                ? new ResidentVector(group, agent, length, holder)
+                                : new ShardedVector(group, agent, length, List.of(holder)));
             }
         }
         return new AgentState(

@@ -112,8 +112,8 @@ final class ShardedStore implements VectorStore {
 
     private static Set<Integer> groupsOf(Collection<Vector> vectors) {
         return vectors.stream()
-                .filter(ShardedVector.class::isInstance)
-                .flatMap(vector -> ((ShardedVector) vector).groups())
+                .filter(HeldVector.class::isInstance)
+                .flatMap(vector -> ((HeldVector) vector).groups())
                 .collect(Collectors.toSet());
     }
 }

@@ -1,6 +1,5 @@
 package org.quorumsgd.sharding;
 
-import java.io.Serializable;
 import java.lang.ref.WeakReference;
 import java.nio.FloatBuffer;
 import java.util.List;
@@ -14,8 +13,8 @@ import org.quorumsgd.vector.Slices;
 import org.quorumsgd.vector.StoredVector;
 import org.quorumsgd.vector.Vector;
 
-/** Says where the slices of a vector lie; it travels in their place, and any JVM of the application can read them. */
-final class ShardedVector implements StoredVector, Serializable {
+/** A vector in slices, which may lie on several executors. */
+final class ShardedVector implements HeldVector {
     private static final long serialVersionUID = 1L;
 
     private final int group;
@@ -61,8 +60,8 @@ final class ShardedVector implements StoredVector, Serializable {
         SliceBlocks.write(new RDDBlockId(group, slice), FloatBuffer.wrap(values));
     }
 
-    /** Before its group is freed, if all of it lies in this JVM. */
-    void removeIfHere() {
+    @Override
+    public void removeIfHere() {
         if (holders.equals(List.of(SliceBlocks.Holder.here()))) {
             IntStream.range(0, Slices.count(length)).forEach(slice -> SliceBlocks.remove(block(slice)));
         }
@@ -73,8 +72,8 @@ final class ShardedVector implements StoredVector, Serializable {
         return left.isEmpty() ? this : new ShardedVector(group, member, length, holders, left);
     }
 
-    /** Returns the groups that must be kept for it. */
-    Stream<Integer> groups() {
+    @Override
+    public Stream<Integer> groups() {
         return patches == null
                 ? Stream.of(group)
                 : Stream.concat(
@@ -101,9 +100,24 @@ final class ShardedVector implements StoredVector, Serializable {
     /** From all holders at once. */
     Vector copyInto(float[] values) {
         SliceBlocks.read(IntStream.range(0, Slices.count(length))
-                .mapToObj(slice -> wanted(slice, SliceBlocks.floats(part(values, slice))))
+                .mapToObj(slice -> wantedIn(values, slice))
                 .toList());
         return HeapVector.owning(values);
+    }
+
+    /** Asks for one slice, into its place among all values. */
+    SliceBlocks.Wanted wantedIn(float[] values, int slice) {
+        return wanted(slice, SliceBlocks.floats(part(values, slice)));
+    }
+
+    @Nullable
+    ShardedVector baseOfPatches() {
+        return patches == null ? null : patches.base();
+    }
+
+    /** Returns a name that no other vector of the application has. */
+    String id() {
+        return block(0).name();
     }
 
     @Override

@@ -48,11 +48,12 @@ record SharedSlots<T, R>(Set<String> executors, Round<T, R> round) implements Or
         return crowded;
     }
 
-    /** Returns whether some agents lack a slot of their own, and all of these can share one. */
+    /** Returns whether some agents lack a slot of their own, and all of these can share one or get a {@link HeadStart}. */
     static boolean shortenRound(List<Placement.Team> teams, AgentHeap agent, double heapBytes) {
         Set<String> crowded = crowded(teams, agent, heapBytes);
-        return !crowded.isEmpty()
-                && teams.stream().allMatch(team -> team.agents().size() == 1 || crowded.contains(team.executor()));
+        return teams.stream().allMatch(team -> team.agents().size() == 1 || crowded.contains(team.executor()))
+                ? !crowded.isEmpty()
+                : !HeadStart.helpers(teams, crowded).isEmpty();
     }
 
     @Override

@@ -104,13 +104,17 @@ final class SliceBlocks {
         put(block, new ChunkedByteBuffer(ByteBuffer.wrap(bytes)), level);
     }
 
-    /** Nobody would free what a cancelled task leaves after its run. */
     private static void put(RDDBlockId block, ChunkedByteBuffer bytes, StorageLevel level) {
+        endIfCancelled();
+        SparkLine.putUnknown(blocks(), block, bytes, level);
+    }
+
+    /** Nobody would free what a cancelled task leaves after its run. */
+    static void endIfCancelled() {
         TaskContext task = TaskContext.get();
         if (task != null) {
             task.killTaskIfInterrupted();
         }
-        SparkLine.putUnknown(blocks(), block, bytes, level);
     }
 
     /** Of this JVM. */
@@ -207,6 +211,12 @@ final class SliceBlocks {
                 in.readFully(into);
             }
         };
+    }
+
+    static byte[] bytesOf(ManagedBuffer data) throws IOException {
+        byte[] bytes = new byte[(int) data.size()];
+        bytes(bytes).read(data);
+        return bytes;
     }
 
     private static FloatBuffer floats(ByteBuffer bytes) {

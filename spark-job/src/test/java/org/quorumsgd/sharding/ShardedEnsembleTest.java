@@ -4,12 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.storage.BlockId;
@@ -59,6 +63,7 @@ import org.quorumsgd.vector.HeapVector;
 import org.quorumsgd.vector.SliceFunction;
 import org.quorumsgd.vector.Slices;
 import org.quorumsgd.vector.Vector;
+import org.quorumsgd.vector.VersionedVector;
 import scala.collection.JavaConverters;
 
 final class ShardedEnsembleTest {
@@ -73,6 +78,8 @@ final class ShardedEnsembleTest {
     private static final AgentHeap LEAVES_ROOM = new AgentHeap(0, 0);
 
     private static final AtomicBoolean HAS_FAILED = new AtomicBoolean();
+
+    private static final Map<String, Integer> STEPS = new ConcurrentHashMap<>();
 
     private static final AtomicInteger RUNS = new AtomicInteger();
     private static final Semaphore CLOSED = new Semaphore(0);
@@ -159,6 +166,8 @@ final class ShardedEnsembleTest {
                         .isEqualTo(oracle.advance().synchronization());
                 assertThat(loop.quorum().sameBits(oracle.quorum())).isTrue();
             }
+            assertThat(sharded.ask("kind", (state, objective) -> state.squares() instanceof ResidentVector))
+                    .containsOnly(onHeap);
             ShardedVector position =
                     (ShardedVector) sharded.position(loop.reports().get(1));
             GatheredSlice into = new GatheredSlice(Slices.LENGTH);
@@ -196,6 +205,91 @@ final class ShardedEnsembleTest {
             sharded.round(new RoundPlan(2, 2, 0, 0, List.of(), true), CommonSignal.of(loop.quorum()));
 
             assertThat(patchesAndBase).map(store.groups()::contains).containsExactly(false, retained);
+        }
+    }
+
+    /** Agents 0 and 2 share a slot. Either the first waits until the help is there, or the helper waits until it is too late. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aWaitingAgentGetsAHeadStartOrDoesWithoutIt(boolean inTime) throws InterruptedException {
+        Problem plain = UsedRows.problem(1000);
+        QuorumRules rules = UsedRows.DILOCO;
+        STEPS.clear();
+        QuorumLoop oracle =
+                new QuorumLoop(new LocalEnsemble(plain, 3, UsedRows.ADAM, rules.coupled()), UsedRows.ADAM, rules, 4);
+        try (Ensemble sharded = sharded(inLockstep(plain, inTime), 3, UsedRows.ADAM, rules, AgentHeap.ALL)) {
+            QuorumLoop loop = new QuorumLoop(sharded, UsedRows.ADAM, rules, 4);
+            for (int round = 0; round < 3; round++) {
+                assertThat(loop.advance())
+                        .usingRecursiveComparison()
+                        .comparingOnlyFields("trainLoss", "gradientNorm", "updateCosine")
+                        .isEqualTo(oracle.advance());
+                assertThat(loop.quorum().sameBits(oracle.quorum())).isTrue();
+            }
+        }
+        assertThat(STEPS).containsEntry("2:5", inTime ? 1 : 2).containsEntry("2:6", 1);
+        awaitSlices(0);
+    }
+
+    private static Problem inLockstep(Problem plain, boolean inTime) {
+        return new WatchedProblem(plain, (objective, agent) -> new ForwardingObjective(objective) {
+            @Override
+            public double gradient(long step, Vector parameters, Vector statistics, Vector gradient) {
+                String name = agent + ":" + step;
+                boolean isFirst = STEPS.merge(name, 1, Integer::sum) == 1;
+                if (name.equals("0:0")) {
+                    pause(() -> false, 100);
+                } else if (name.equals("0:4")) {
+                    assertThat(pause(() -> STEPS.containsKey(inTime ? "1:4" : "2:4"), 30_000))
+                            .isTrue();
+                } else if (name.equals("2:4") && isFirst && !inTime) {
+                    assertThat(pause(() -> STEPS.containsKey("2:7"), 30_000)).isTrue();
+                }
+                if (name.equals("0:7")) {
+                    assertThat(STEPS).containsKey("2:4").doesNotContainKey("2:6");
+                }
+                return super.gradient(step, parameters, statistics, gradient);
+            }
+        });
+    }
+
+    private static boolean pause(BooleanSupplier until, long millis) {
+        long end = System.nanoTime() + millis * 1_000_000;
+        while (!until.getAsBoolean() && System.nanoTime() < end) {
+            LockSupport.parkNanos(1_000_000);
+        }
+        return until.getAsBoolean();
+    }
+
+    @Test
+    void anotherExecutorFetchesResidentMomentsAndTheChangesOfTheQuorum() {
+        SliceBlocks.Holder here = SliceBlocks.Holder.here();
+        SliceBlocks.Holder remote = new SliceBlocks.Holder("other", here.host(), here.port());
+        ShardTasks workers =
+                new ShardTasks(context, new JobLabels("changes", "test", 1), 2, DeadlineRule.WAIT, LEAVES_ROOM);
+        List<Integer> groups = List.of(workers.newGroup(), workers.newGroup());
+        Vector before = PROBLEM.start(0).position();
+        Vector after = before.copy();
+        after.scale(2, Slices.LENGTH + 5, Slices.LENGTH + 9);
+        after.scale(3, 2 * Slices.LENGTH, after.length());
+        try {
+            assertThat(new SliceRoom(0)
+                            .during(() -> ResidentVector.leave(
+                                    groups.get(0),
+                                    0,
+                                    VersionedVector.edit(after).finish())))
+                    .isTrue();
+            assertThat(new ResidentVector(groups.get(0), 0, after.length(), remote).sameBits(after))
+                    .isTrue();
+
+            ShardedVector now = ShardedVector.leave(groups.get(0), 0, after);
+            QuorumChanges changes =
+                    QuorumChanges.between(ShardedVector.leave(groups.get(0), 1, before), now, groups.get(1), workers);
+            SliceBlocks.remove(ShardedVector.block(groups.get(0), 0, after.length(), 1));
+            assertThat(changes.holders()).containsOnlyKeys(0, 1);
+            assertThat(changes.fetch(now, before).sameBits(after)).isTrue();
+        } finally {
+            workers.close(groups, context.broadcast(0), agent -> 0);
         }
     }
 

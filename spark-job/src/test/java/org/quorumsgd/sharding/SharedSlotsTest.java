@@ -15,10 +15,13 @@ final class SharedSlotsTest {
     @CsvSource({
         "21 11, 12, true",
         "2221 21, 28, true",
-        "21 11, 11, false",
+        "21 11, 11, true",
+        "221, 11, false",
         "11 11, 99, false",
         "21 22, 99, false",
-        "2 1, 99, false"
+        "2 1, 99, true",
+        "2 2 1, 99, false",
+        "3 1 1, 99, false"
     })
     void sharingHelpsOnlyIfNoExecutorNeedsTwoWaves(String executors, double heap, boolean helps) {
         List<Placement.Team> teams = new ArrayList<>();

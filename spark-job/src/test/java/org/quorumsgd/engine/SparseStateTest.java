@@ -15,23 +15,28 @@ import org.quorumsgd.agent.RoundPlan;
 import org.quorumsgd.agent.RoundResult;
 import org.quorumsgd.ensemble.Ensemble;
 import org.quorumsgd.ensemble.LocalEnsemble;
+import org.quorumsgd.vector.Vector;
+import org.quorumsgd.vector.VersionedVector;
 
 /** Velocity and squares are updated in place only where nobody can notice. */
-final class ConsumedStateTest {
-    private static final Problem PROBLEM = UsedRows.problem(200);
+final class SparseStateTest {
+    private static final Problem PROBLEM = UsedRows.problem(2000);
     private static final RoundPlan PLAN = new RoundPlan(0, 5, 0, 0, List.of(), true);
     private static final CommonSignal SIGNAL = CommonSignal.of(PROBLEM.start(1).position());
 
     @Test
-    void aRoundCanBeRepeatedUntilItsStateIsConsumed() {
+    void aRoundCanBeRepeatedAlthoughItWritesInPlace() {
         try (Objective objective = PROBLEM.open(0)) {
             AgentState state = AgentRound.run(PROBLEM.start(0), PLAN, SIGNAL, UsedRows.ADAM, objective)
                     .state();
-            RoundResult copied = AgentRound.run(state, PLAN, SIGNAL, UsedRows.ADAM, objective);
-            RoundResult consumed = AgentRound.consume(state, PLAN, SIGNAL, UsedRows.ADAM, objective);
-            assertThat(consumed).isEqualTo(copied);
-            assertThat(consumed.state().velocity()).isSameAs(state.velocity());
-            assertThat(consumed.state().squares()).isSameAs(state.squares());
+            state = AgentRound.run(state, PLAN, SIGNAL, UsedRows.ADAM, objective)
+                    .state();
+            assertThat(state.squares()).isInstanceOf(VersionedVector.class);
+
+            RoundResult inPlace = AgentRound.run(state, PLAN, SIGNAL, UsedRows.ADAM, objective);
+
+            assertThat(AgentRound.run(state, PLAN, SIGNAL, UsedRows.ADAM, objective))
+                    .isEqualTo(inPlace);
         }
     }
 
@@ -41,7 +46,7 @@ final class ConsumedStateTest {
                 Ensemble oracle = new LocalEnsemble(PROBLEM, 2, UsedRows.ADAM, UsedRows.DILOCO.coupled());
                 Ensemble packed = new PackedEnsemble(
                         context.sc().listenerBus()::post,
-                        new JobLabels("consumed", "test", 9),
+                        new JobLabels("sparse", "test", 9),
                         PROBLEM,
                         2,
                         UsedRows.ADAM,
@@ -54,13 +59,17 @@ final class ConsumedStateTest {
 
     private static List<AgentState> everyThirdState(Ensemble ensemble) {
         List<AgentState> seen = new ArrayList<>();
+        List<Vector> whenSeen = new ArrayList<>();
         ensemble.start();
         for (int round = 1; round <= 9; round++) {
             ensemble.round(PLAN, SIGNAL);
             if (round % 3 == 0) {
                 seen.addAll(ensemble.ask("state", (state, objective) -> state));
+                whenSeen.addAll(ensemble.ask(
+                        "squares", (state, objective) -> state.squares().copy()));
             }
         }
+        assertThat(seen).map(state -> state.squares().copy()).isEqualTo(whenSeen);
         return seen;
     }
 }

@@ -1,0 +1,53 @@
+package org.quorumsgd.sharding;
+
+import java.io.ByteArrayInputStream;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.spark.SparkEnv;
+import org.apache.spark.storage.BlockResult;
+import org.apache.spark.storage.RDDBlockId;
+import org.apache.spark.storage.StorageLevel;
+import scala.Option;
+import scala.reflect.ClassTag$;
+
+/** Objects as blocks of Spark's block manager. While one stays on its holder's heap, Spark serializes it only for other JVMs. */
+final class ObjectBlocks {
+    /** A block must fit into one message of Spark's transport. */
+    static final int MOST_BYTES = 1 << 30;
+
+    private ObjectBlocks() {}
+
+    /** Slices of the same group are numbered from 0. */
+    static RDDBlockId id(int group, int agent) {
+        return new RDDBlockId(group, Integer.MAX_VALUE - agent);
+    }
+
+    static boolean fitsHeap(long bytes) {
+        return bytes <= MOST_BYTES && SliceRoom.holds((int) bytes);
+    }
+
+    static void write(RDDBlockId block, Object value, long bytes) {
+        SliceBlocks.endIfCancelled();
+        StorageLevel level = fitsHeap(bytes) ? StorageLevel.MEMORY_AND_DISK() : StorageLevel.DISK_ONLY();
+        SparkEnv.get().blockManager().putSingle(block, value, level, false, ClassTag$.MODULE$.AnyRef());
+    }
+
+    /** @throws ShardsLostException if the holder does not have it */
+    static Object read(SliceBlocks.Holder holder, RDDBlockId block) {
+        SparkEnv spark = SparkEnv.get();
+        Option<BlockResult> local =
+                holder.equals(SliceBlocks.Holder.here()) ? spark.blockManager().getLocalValues(block) : Option.empty();
+        if (local.isDefined()) {
+            // Reading to the end releases the block's lock.
+            return local.get().data().toList().head();
+        }
+        // The transport's threads do not know our classes, so this one deserializes.
+        List<byte[]> fetched = new ArrayList<>();
+        SliceBlocks.read(
+                List.of(new SliceBlocks.Wanted(holder, block, data -> fetched.add(SliceBlocks.bytesOf(data)))));
+        return spark.serializerManager()
+                .dataDeserializeStream(block, new ByteArrayInputStream(fetched.get(0)), ClassTag$.MODULE$.AnyRef())
+                .toList()
+                .head();
+    }
+}

@@ -1,0 +1,64 @@
+package org.quorumsgd.sharding;
+
+import java.io.Serializable;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.apache.spark.storage.RDDBlockId;
+import org.quorumsgd.vector.HeapVector;
+import org.quorumsgd.vector.Patch;
+import org.quorumsgd.vector.Slices;
+import org.quorumsgd.vector.Vector;
+import org.quorumsgd.vector.Window;
+
+/**
+ * The slices of the quorum variable that have changed little since the last round, as patches. An executor that still has the earlier value fetches those.
+ *
+ * @param base the {@link ShardedVector#id} of the earlier value
+ * @param group that of the patches' blocks
+ * @param holders the holder of each slice's patch, if it has one
+ */
+record QuorumChanges(String base, int group, Map<Integer, SliceBlocks.Holder> holders) implements Serializable {
+
+    /** Lets the executors compare their slices, and leaves the patches with them. */
+    static QuorumChanges between(ShardedVector before, ShardedVector now, int group, ShardTasks workers) {
+        int tasks = workers.tasksFor(now.length());
+        List<ShardTasks.Done<int[]>> done = workers.run(
+                "changes of the quorum",
+                tasks,
+                task -> IntStream.range(0, Slices.count(now.length()))
+                        .filter(slice -> slice % tasks == task && leavePatch(before, now, group, slice))
+                        .toArray());
+        Map<Integer, SliceBlocks.Holder> holders = new HashMap<>();
+        done.forEach(each -> IntStream.of(each.answer()).forEach(slice -> holders.put(slice, each.holder())));
+        return new QuorumChanges(before.id(), group, holders);
+    }
+
+    private static boolean leavePatch(ShardedVector before, ShardedVector now, int group, int slice) {
+        float[] values = now.slice(slice);
+        Optional<Patch> patch = Patch.between(Window.of(before.slice(slice)), Window.of(values), values.length);
+        patch.ifPresent(found -> SliceBlocks.write(new RDDBlockId(group, slice), found.bytes()));
+        return patch.isPresent();
+    }
+
+    /** Returns the new value on the heap, and leaves the earlier one as it is. */
+    Vector fetch(ShardedVector now, Vector before) {
+        float[] values = before.hostValues().clone();
+        SliceBlocks.read(IntStream.range(0, Slices.count(values.length))
+                .mapToObj(slice -> wanted(now, values, slice))
+                .toList());
+        return HeapVector.owning(values);
+    }
+
+    private SliceBlocks.Wanted wanted(ShardedVector now, float[] values, int slice) {
+        SliceBlocks.Holder holder = holders.get(slice);
+        return holder == null
+                ? now.wantedIn(values, slice)
+                : new SliceBlocks.Wanted(
+                        holder,
+                        new RDDBlockId(group, slice),
+                        data -> new Patch(SliceBlocks.bytesOf(data)).applyTo(values, slice * Slices.LENGTH));
+    }
+}

@@ -80,9 +80,10 @@ public class EmbeddingRounds implements Objective {
 
     @Benchmark
     public RoundResult round() {
-        RoundResult result = AgentRound.run(state, new RoundPlan(0, steps, 0, 0, List.of(), true), CommonSignal.of(state.position()), RULES, this);
-state = result.state();
-return result;
+        RoundResult result = AgentRound.run(
+                state, new RoundPlan(0, steps, 0, 0, List.of(), true), CommonSignal.of(state.position()), RULES, this);
+        state = result.state();
+        return result;
     }
 
     private ExampleBatch batch(long step) {

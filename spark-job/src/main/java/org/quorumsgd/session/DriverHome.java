@@ -8,6 +8,8 @@ import java.util.UUID;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.scheduler.SparkListenerEvent;
+import org.quorumsgd.config.Backend;
+import org.quorumsgd.config.Keys;
 import org.quorumsgd.engine.Decommissioning;
 import org.quorumsgd.engine.JobLabels;
 import org.quorumsgd.experiment.Experiment;
@@ -51,7 +53,11 @@ record DriverHome(JavaSparkContext context) implements Home {
         return ChosenPlacement.mayShardForSpeed(experiment.configuration(), context.getConf())
                 && experiment.length().localSteps() > 1
                 && ShardedEnsemble.wouldShareSlots(
-                        context, experiment.agents(), ShardedEnsembles.heap(context, experiment));
+                        context,
+                        experiment.agents(),
+                        ShardedEnsembles.heap(context, experiment),
+                        Math.toIntExact(experiment.workload().parameters()),
+                        experiment.configuration().value(Keys.MODEL_BACKEND) == Backend.JAVA);
     }
 
     @Override

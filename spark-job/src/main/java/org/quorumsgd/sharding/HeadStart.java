@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.apache.spark.storage.StorageLevel;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.AgentState;
 import org.quorumsgd.agent.PartialRound;
@@ -16,7 +17,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Help for an agent that waits behind another for its slot. The task of a third agent takes the first half of its steps meanwhile, so the round takes
- * 1.5 times as long instead of twice. Nobody waits for the help: if it is not there in time, the agent takes all steps itself.
+ * 1.5 times as long instead of twice. If the help is not there in time, the agent takes all steps itself.
  *
  * @param waiting the state of the agent that is helped
  * @param helper the agent whose task helps, before its own round
@@ -30,12 +31,12 @@ record HeadStart(AgentState waiting, int helper, SliceBlocks.Holder holder) impl
 
     /** Returns whether half of a round of so many seconds takes longer than the agent's way to the helper and back. */
     static boolean pays(double seconds, int parameters) {
-        return bytes(parameters) <= ObjectBlocks.MOST_BYTES
-                && seconds / 2 > LATENCY_SECONDS + SECONDS_PER_PARAMETER * parameters;
+        return seconds / 2 > LATENCY_SECONDS + SECONDS_PER_PARAMETER * parameters;
     }
 
-    private static long bytes(int parameters) {
-        return 3L * Float.BYTES * parameters;
+    /** Returns whether executors with such a heap have room for the copies of an agent's state that the way takes. */
+    static boolean fits(int parameters, double heapBytes) {
+        return 3.0 * Float.BYTES * parameters <= Math.min(ObjectBlocks.MOST_BYTES, heapBytes / 16);
     }
 
     /**
@@ -60,13 +61,10 @@ record HeadStart(AgentState waiting, int helper, SliceBlocks.Holder holder) impl
         return helpers;
     }
 
-    /** Computes the first steps and leaves them in this JVM. */
+    /** Computes the first steps and leaves them on this JVM's disk, so that the transport's threads need not serialize them. */
     void give(int group, Supplier<Timed<PartialRound>> steps) {
         try {
-            ObjectBlocks.write(
-                    ObjectBlocks.id(group, waiting.agent()),
-                    steps.get(),
-                    bytes(waiting.position().length()));
+            ObjectBlocks.write(ObjectBlocks.id(group, waiting.agent()), steps.get(), StorageLevel.DISK_ONLY());
         } catch (ShardsLostException e) { // the agent has finished alone, or will report the loss itself
             LoggerFactory.getLogger(HeadStart.class).debug("Agent {} gets no help", waiting.agent(), e);
         }

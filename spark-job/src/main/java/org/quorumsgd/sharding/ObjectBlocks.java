@@ -12,8 +12,8 @@ import scala.reflect.ClassTag$;
 
 /** Objects as blocks of Spark's block manager. While one stays on its holder's heap, Spark serializes it only for other JVMs. */
 final class ObjectBlocks {
-    /** A block must fit into one message of Spark's transport. */
-    static final int MOST_BYTES = 1 << 30;
+    /** A fetched block lies outside the heap as a whole, where a container has little room. */
+    static final int MOST_BYTES = 256 << 20;
 
     private ObjectBlocks() {}
 
@@ -22,13 +22,9 @@ final class ObjectBlocks {
         return new RDDBlockId(group, Integer.MAX_VALUE - agent);
     }
 
-    static boolean fitsHeap(long bytes) {
-        return bytes <= MOST_BYTES && SliceRoom.holds((int) bytes);
-    }
-
-    static void write(RDDBlockId block, Object value, long bytes) {
+    static void write(RDDBlockId block, Object value, StorageLevel level) {
         SliceBlocks.endIfCancelled();
-        StorageLevel level = fitsHeap(bytes) ? StorageLevel.MEMORY_AND_DISK() : StorageLevel.DISK_ONLY();
+
         SparkEnv.get().blockManager().putSingle(block, value, level, false, ClassTag$.MODULE$.AnyRef());
     }
 

@@ -2,6 +2,7 @@ package org.quorumsgd.sharding;
 
 import java.util.Arrays;
 import java.util.stream.Stream;
+import org.apache.spark.storage.StorageLevel;
 import org.quorumsgd.vector.Slices;
 import org.quorumsgd.vector.Vector;
 import org.quorumsgd.vector.VersionedVector;
@@ -12,9 +13,10 @@ record ResidentVector(int group, int agent, int length, SliceBlocks.Holder holde
     /** Leaves a vector in this JVM if it is versioned and there is room, and returns whether that was so. */
     static boolean leave(int group, int agent, Vector vector) {
         long bytes = (long) vector.length() * Float.BYTES;
-        boolean stays = vector instanceof VersionedVector && ObjectBlocks.fitsHeap(bytes);
+        boolean stays =
+                vector instanceof VersionedVector && bytes <= ObjectBlocks.MOST_BYTES && SliceRoom.holds((int) bytes);
         if (stays) {
-            ObjectBlocks.write(ObjectBlocks.id(group, agent), vector, bytes);
+            ObjectBlocks.write(ObjectBlocks.id(group, agent), vector, StorageLevel.MEMORY_AND_DISK());
         }
         return stays;
     }

@@ -80,13 +80,17 @@ final class ShardTasks {
     }
 
     /** Returns the {@link HeadStart#helpers} for the next round. */
-    Map<Integer, Placement.Team> helpers() {
+    Map<Integer, Placement.Team> helpers(int parameters) {
         List<Placement.Team> teams = teams();
-        return HeadStart.helpers(teams, crowded(teams));
+        return HeadStart.fits(parameters, heapBytes(context)) ? HeadStart.helpers(teams, crowded(teams)) : Map.of();
     }
 
     private Set<String> crowded(List<Placement.Team> teams) {
-        return SharedSlots.crowded(teams, heap, context.sc().executorMemory() * (double) (1 << 20));
+        return SharedSlots.crowded(teams, heap, heapBytes(context));
+    }
+
+    static double heapBytes(JavaSparkContext context) {
+        return context.sc().executorMemory() * (double) (1 << 20);
     }
 
     private Here here(List<Placement.Team> teams) {

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.spark.SparkConf;
 import org.apache.spark.SparkEnv;
+import org.apache.spark.TaskContext;
 import org.apache.spark.broadcast.Broadcast;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.AgentQuestion;
@@ -212,6 +213,12 @@ record ShardedAgents(String runId, Broadcast<Problem> problem, AgentRules rules,
             renewed.add(isNew ? vector.length() : 0);
         }
         AgentReport report = PlacedResult.here(result, seconds, problem.value()).report(Coupled.POSITION);
-        return new Left(report.withoutPosition(), state.step(), renewed, resident, patched, computed.inHostMemory);
+        return new Left(
+                report.withoutPosition(),
+                state.step(),
+                renewed,
+                resident,
+                patched,
+                computed.inHostMemory && TaskContext.get().resourcesJMap().isEmpty());
     }
 }

@@ -25,6 +25,7 @@ import org.quorumsgd.engine.JobLabels;
 import org.quorumsgd.engine.Placement;
 import org.quorumsgd.ensemble.Ensemble;
 import org.quorumsgd.vector.HeapVector;
+import org.quorumsgd.vector.Slices;
 import org.quorumsgd.vector.Vector;
 import org.quorumsgd.vector.VectorStore;
 import org.slf4j.Logger;
@@ -53,8 +54,8 @@ public final class ShardedEnsemble implements Ensemble {
 
     private List<ShardTasks.Done<ShardedAgents.Left>> last = List.of();
 
-    /** Outer momentum keeps moving every row that was ever used, so changes that have become dense stay so. */
-    private boolean quorumChangesDensely;
+    /** The round from which the changes of the quorum variable are looked at again. */
+    private long nextLook;
 
     /** Prepares the agents; nothing runs yet. */
     public ShardedEnsemble(
@@ -75,9 +76,14 @@ public final class ShardedEnsemble implements Ensemble {
     }
 
     /** Returns whether slots are missing now, and sharded agents would share the others instead of computing in two waves. */
-    public static boolean wouldShareSlots(JavaSparkContext context, int agents, AgentHeap heap) {
+    public static boolean wouldShareSlots(
+            JavaSparkContext context, int agents, AgentHeap heap, int parameters, boolean inHostMemory) {
+        double heapBytes = ShardTasks.heapBytes(context);
         return SharedSlots.shortenRound(
-                Placement.preview(context, agents), heap, context.sc().executorMemory() * (double) (1 << 20));
+                Placement.preview(context, agents),
+                heap,
+                heapBytes,
+                inHostMemory && HeadStart.fits(parameters, heapBytes));
     }
 
     @Override
@@ -89,7 +95,7 @@ public final class ShardedEnsemble implements Ensemble {
 
     @Override
     public List<AgentReport> round(RoundPlan plan, CommonSignal signal) {
-        QuorumChanges changes = changesOf(signal.position());
+        QuorumChanges changes = changesOf(signal.position(), plan.round());
         freePatches();
         ShardedAgents sent = agents;
         List<Integer> groups = store.newGroups(ShardedAgents.groups(count));
@@ -136,17 +142,15 @@ public final class ShardedEnsemble implements Ensemble {
     /** Returns the head start that each agent gives or takes. */
     private Map<Integer, HeadStart> headStarts(RoundPlan plan) {
         Map<Integer, HeadStart> headStarts = new HashMap<>();
-        ShardedAgents.Left first = last.get(0).answer();
-        if (plan.localSteps() > 1
-                && first.divisible()
-                && HeadStart.pays(first.report().seconds(), dimension)) {
-            workers.helpers().forEach((waiting, team) -> {
+        if (plan.localSteps() > 1 && last.get(0).answer().divisible() && HeadStart.pays(seconds(0), dimension)) {
+            workers.helpers(dimension).forEach((waiting, team) -> {
                 int helper = team.agents().get(0);
                 HeadStart headStart = new HeadStart(
                         states.get(waiting), helper, last.get(helper).holder());
                 boolean stays = team.executor().isEmpty()
                         || team.executor().equals(headStart.holder().executor());
-                if (stays) {
+                boolean keepsUp = seconds(helper) < 2 * Math.max(seconds(0), seconds(waiting));
+                if (stays && keepsUp) {
                     headStarts.put(waiting, headStart);
                     headStarts.put(helper, headStart);
                 }
@@ -155,15 +159,21 @@ public final class ShardedEnsemble implements Ensemble {
         return headStarts;
     }
 
+    private double seconds(int agent) {
+        return last.get(agent).answer().report().seconds();
+    }
+
     /** The quorum variable can have changed little only if the agents have. Their patches keep its earlier value in the store. */
-    private @Nullable QuorumChanges changesOf(Vector quorum) {
+    private @Nullable QuorumChanges changesOf(Vector quorum, int round) {
         ShardedVector before = known.get(0) instanceof ShardedVector position ? position.baseOfPatches() : null;
-        if (quorumChangesDensely || before == null || !(quorum instanceof ShardedVector now)) {
+        if (round < nextLook || before == null || !(quorum instanceof ShardedVector now)) {
             return null;
         }
         QuorumChanges changes =
                 QuorumChanges.between(before, now, store.newGroups(1).get(0), workers);
-        quorumChangesDensely = changes.holders().isEmpty();
+        if (2 * changes.holders().size() < Slices.count(dimension)) {
+            nextLook = 2L * round; // dense changes tend to stay so
+        }
         return changes;
     }
 

@@ -49,11 +49,11 @@ record SharedSlots<T, R>(Set<String> executors, Round<T, R> round) implements Or
     }
 
     /** Returns whether some agents lack a slot of their own, and all of these can share one or get a {@link HeadStart}. */
-    static boolean shortenRound(List<Placement.Team> teams, AgentHeap agent, double heapBytes) {
+    static boolean shortenRound(List<Placement.Team> teams, AgentHeap agent, double heapBytes, boolean mayHelp) {
         Set<String> crowded = crowded(teams, agent, heapBytes);
         return teams.stream().allMatch(team -> team.agents().size() == 1 || crowded.contains(team.executor()))
                 ? !crowded.isEmpty()
-                : !HeadStart.helpers(teams, crowded).isEmpty();
+                : mayHelp && !HeadStart.helpers(teams, crowded).isEmpty();
     }
 
     @Override

@@ -31,6 +31,7 @@ final class SharedSlotsTest {
                     .forEach(agents ->
                             teams.add(new Placement.Team(id, slots.length(), Collections.nCopies(agents - '0', 0))));
         }
-        assertThat(SharedSlots.shortenRound(teams, new AgentHeap(1, 0), heap)).isEqualTo(helps);
+        assertThat(SharedSlots.shortenRound(teams, new AgentHeap(1, 0), heap, true))
+                .isEqualTo(helps);
     }
 }

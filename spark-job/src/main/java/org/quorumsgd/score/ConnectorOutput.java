@@ -4,8 +4,10 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.apache.hadoop.fs.Path;
+import org.apache.spark.sql.AnalysisException;
 import org.apache.spark.sql.DataFrameWriter;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
@@ -110,8 +112,7 @@ record ConnectorOutput(
         if (table.isEmpty()) {
             create(rows);
         } else if (overwrite && to.partition().isEmpty() && !columns().isShapedLike(rows)) {
-            String provider = table.get().properties().getOrDefault("provider", to.format());
-            rows.writeTo(name).using(provider).createOrReplace();
+            replace(rows, table.get().properties());
         } else if (table.get() instanceof V1Table) {
             if (overwrite && to.partition().isPresent()) {
                 throw to.invalid("a table whose connector can replace one partition");
@@ -132,6 +133,28 @@ record ConnectorOutput(
             }
         } else {
             columns().align(rows).write().mode(SaveMode.Append).insertInto(name);
+        }
+    }
+
+    /** Replaces the table's columns as well as its rows, in one commit. */
+    private void replace(Dataset<Row> rows, Map<String, String> properties) {
+        String provider = properties.getOrDefault("provider", to.format());
+        try {
+            rows.writeTo(name).using(provider).createOrReplace();
+        } catch (Exception e) {
+            // Later versions of Spark 3.5 reject this for Delta 3.3, before they compute a row.
+            String location = properties.get("location");
+            boolean unsupported = e instanceof AnalysisException
+                    && String.valueOf(e.getMessage()).contains("does not support truncate");
+            if (!unsupported || !provider.equalsIgnoreCase(DELTA) || location == null) {
+                throw e;
+            }
+            rows.write()
+                    .format(DELTA)
+                    .mode(SaveMode.Overwrite)
+                    .option("overwriteSchema", true)
+                    .option("partitionOverwriteMode", "static")
+                    .save(location);
         }
     }
 

@@ -73,7 +73,7 @@ final class DeltaDestinationTest {
     @Test
     @Tag("long")
     void aTableIsCreatedAppendedToAndReplacedWithItsHistory(@TempDir Path directory) {
-        Path path = directory.resolve("scores");
+        Path path = directory.resolve("the scores");
         for (String name : List.of(path.toString(), "created")) {
             new ScoreDestination(new Table(name), "delta", REFUSE, Optional.empty()).write(spark.sql("select 1 id"));
             String table = name.equals("created") ? name : "delta.`" + name + "`";

@@ -6,10 +6,13 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.FileSystem;
@@ -56,6 +59,7 @@ record LocationSwitch(TableDirectories table, Configuration hadoop, Path work) {
             Path real = Footprint.resolved(home, hadoop);
             try (StagedDirectory staged = StagedDirectory.open(real.getFileSystem(hadoop), real, false)) {
                 copy(directory.getValue(), staged.content());
+                renameDuplicates(staged.content(), real);
                 staged.replace();
             }
             homes.put(directory.getKey(), home);
@@ -63,11 +67,33 @@ record LocationSwitch(TableDirectories table, Configuration hadoop, Path work) {
         table.relocate(homes);
     }
 
+    /** A killed process may already have published these files, and an object store can only replace files by ones with other names. */
+    private void renameDuplicates(Path content, Path home) throws IOException {
+        FileSystem files = home.getFileSystem(hadoop);
+        Set<String> taken = new HashSet<>(names(home));
+        for (String name : names(content)) {
+            if (taken.contains(name) && !name.startsWith("_")) {
+                // The end of a name holds the bucket and the codec, and a leading dot hides the file.
+                Path renamed = new Path(content, (name.startsWith(".") ? "." : "") + UUID.randomUUID() + "-" + name);
+                if (!files.rename(new Path(content, name), renamed)) {
+                    throw new IOException("could not rename " + name + " to " + renamed);
+                }
+            }
+        }
+    }
+
+    private List<String> names(Path directory) throws IOException {
+        return new Occupants(directory.getFileSystem(hadoop))
+                .list(directory).stream()
+                        .map(FileStatus::getPath)
+                        .map(Path::getName)
+                        .toList();
+    }
+
     /** Copies a directory with one Spark task per file. */
     void copy(Path from, Path to) throws IOException {
         to.getFileSystem(hadoop).mkdirs(to);
-        List<String> names = new Occupants(from.getFileSystem(hadoop))
-                .list(from).stream().map(FileStatus::getPath).map(Path::getName).toList();
+        List<String> names = names(from);
         SerializableConfiguration sent = new SerializableConfiguration(hadoop);
         String source = from.toString();
         String target = to.toString();

@@ -242,6 +242,11 @@ final class TableSettings {
         if (!isAsynchronous() && choose(Keys.QUORUM_AVERAGE, AverageName.EXPONENTIAL) == AverageName.EXPONENTIAL) {
             // The average reaches back over a fifteenth of the run.
             choose(Keys.QUORUM_AVERAGE_WEIGHT, Math.floor(1000 * Math.max(0, 1 - 15 / rounds)) / 1000);
+            if (isFromV3 && !isWarm()) {
+                // The random start must not be a part of it, because a table with text is often best after a few
+                // rounds.
+                choose(Keys.QUORUM_AVERAGE_FROM_EPOCH, rounded(1.5 * epochs() / rounds));
+            }
         }
         choose(Keys.LOG_EVERY_ROUNDS, (int) Math.max(1, Math.min(100, rounds / 100)));
         choose(Keys.PROBE_EVERY_EPOCHS, 0.0);

@@ -26,6 +26,8 @@ public final class ColumnTreatments {
                 treatments.put(
                         columns.get(number.source()).nameOf(number.element()),
                         number.direction() > 0 ? "monotone increasing" : "monotone decreasing");
+            } else if (preprocessing.derived().get(i) instanceof Day day) {
+                treatments.put(columns.get(day.source()).name(), "date and id");
             } else if (preprocessing.derived().get(i) instanceof Code code) {
                 treatments.put(
                         columns.get(code.source()).nameOf(code.element()),

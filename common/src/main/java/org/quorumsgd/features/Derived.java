@@ -4,7 +4,7 @@ import java.io.Serializable;
 import java.util.List;
 
 /** A column that is computed from others when a row becomes a record. Users neither supply it nor see it in reports. */
-public sealed interface Derived extends Serializable permits ShiftedNumber, Code, LabelStatistics {
+public sealed interface Derived extends Serializable permits ShiftedNumber, Code, Day, LabelStatistics {
     /** Returns its description and transform. */
     Column column();
 

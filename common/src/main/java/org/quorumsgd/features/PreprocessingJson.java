@@ -87,6 +87,8 @@ final class PreprocessingJson {
                     .put("direction", shifted.direction());
         } else if (derived instanceof Code code) {
             node.put("as", "code").put("element", code.element());
+        } else if (derived instanceof Day day) {
+            node.put("as", "day").put("first", day.first());
         } else if (derived instanceof LabelStatistics statistics) {
             node.put("as", "statistics").putPOJO("keys", statistics.keys()).putPOJO("values", statistics.values());
         }
@@ -104,6 +106,8 @@ final class PreprocessingJson {
                         node.required("origin").asDouble(),
                         node.path("direction").asInt());
             case "code" -> Code.of(column(node), sources.get(0), element);
+            case "day" ->
+                new Day(column(node), sources.get(0), node.required("first").asInt());
             case "statistics" ->
                 new LabelStatistics(
                         column(node),

@@ -79,6 +79,8 @@ public final class RecordLayout {
                 record[at] = shifted.of(row);
             } else if (derived.get(i) instanceof Code code) {
                 record[at] = code.of(row);
+            } else if (derived.get(i) instanceof Day day) {
+                record[at] = day.index(record[from + begins[day.source()]]);
             } else if (derived.get(i) instanceof LabelStatistics statistics) {
                 statistics.write(statistics.key(this, record, from), record, at);
             }

@@ -13,6 +13,7 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.features.Code;
 import org.quorumsgd.features.Column;
+import org.quorumsgd.features.Day;
 import org.quorumsgd.features.Derived;
 import org.quorumsgd.features.LabelStatistics;
 import org.quorumsgd.features.Preprocessing;
@@ -37,6 +38,18 @@ record OnnxDerived(
                     "Add",
                     graph.clamp(graph.cast(distance, FLOAT), -ShiftedNumber.FURTHEST, ShiftedNumber.FURTHEST),
                     nanUnlessFinite);
+        }
+        if (derived instanceof Day day) {
+            String index =
+                    graph.apply("Sub", graph.apply("Floor", values.apply(day.source())), graph.floats(day.first()));
+            String isKnown = graph.apply(
+                    "And",
+                    graph.apply("Less", graph.floats(-1), index),
+                    graph.apply(
+                            "Less",
+                            index,
+                            graph.floats(day.column().categories().size())));
+            return graph.apply("Where", isKnown, index, graph.floats(Column.UNSEEN));
         }
         return derived instanceof Code code
                 ? index(code, exact(code.source(), code.element(), values))

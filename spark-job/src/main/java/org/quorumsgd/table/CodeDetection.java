@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
+import org.quorumsgd.features.CalendarPart;
 import org.quorumsgd.features.Code;
 import org.quorumsgd.random.RandomStreams;
 
@@ -85,6 +86,16 @@ record CodeDetection(SelectedColumns columns, SampleColumns sample, double[][] t
                 || (isPartial()
                         && repeats(groups)
                         && (NAME_OF_A_CODE.matcher(name).matches() || hasErraticSizes(groups)));
+    }
+
+    /** Returns whether rows of one day have more similar labels than rows of neighbouring days, as after a storm or a campaign. */
+    boolean daysMatter(Slot date) {
+        double[] x = sample.of(date);
+        ValueGroups days = ValueGroups.of(
+                x.length, row -> Math.abs(x[row]) < CalendarPart.FURTHEST_DAYS, row -> (long) Math.floor(x[row]));
+        ValueGroups.Evidence evidence = days.evidence(targets);
+
+        return days.count() > FEW_VALUES && evidence.within() - Math.max(0, evidence.nearby()) > SIGNIFICANT;
     }
 
     private boolean isPartial() {

@@ -6,11 +6,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.DoubleStream;
+import java.util.stream.IntStream;
 import org.quorumsgd.features.BinFitter;
 import org.quorumsgd.features.BinnedNumber;
 import org.quorumsgd.features.CalendarPart;
 import org.quorumsgd.features.Code;
 import org.quorumsgd.features.Column;
+import org.quorumsgd.features.Day;
 import org.quorumsgd.features.Derived;
 import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.features.Transform;
@@ -20,6 +23,9 @@ import org.quorumsgd.run.Part;
 final class ColumnFitter {
     private static final int FEWEST_WORD_BUCKETS = 1 << 10;
     private static final int MOST_WORD_BUCKETS = 1 << 18;
+
+    /** Days that are further from the median date count as unseen. */
+    private static final int FURTHEST_DAY = 7305;
 
     private final SelectedColumns selected;
     private final StatisticsPass.Result statistics;
@@ -47,6 +53,7 @@ final class ColumnFitter {
         fitter.addColumns();
         if (source.columns().derives()) {
             fitter.addCodes();
+            IntStream.range(0, fitter.columns.size()).forEach(fitter::addDay);
             fitter.addStatistics(
                     empty.with(fitter.columns).withDerived(fitter.derived).allColumns());
         }
@@ -81,6 +88,31 @@ final class ColumnFitter {
                     derived.add(Code.of(category(name, new Slot(i, j), columns.size() + derived.size()), i, j));
                 }
             }
+        }
+    }
+
+    private void addDay(int feature) {
+        SelectedColumns.Feature date = selected.features().get(feature);
+        if (!date.isDate() || date.stated().of(0) != StatedKinds.Kind.DETECTED || !categories.coversAllClasses()) {
+            return;
+        }
+        String name = date.name() + " (day)";
+        Slot slot = new Slot(feature, 0);
+        int[] days = DoubleStream.of(statistics.detection().sample().of(slot))
+                .filter(x -> Math.abs(x) < CalendarPart.FURTHEST_DAYS)
+                .mapToInt(x -> (int) Math.floor(x))
+                .sorted()
+                .toArray();
+        if (days.length > 0
+                && (earlier.derived(name, Day.class).isPresent()
+                        || statistics.detection().daysMatter(slot))) {
+            int median = days[days.length / 2];
+            encoded.add(List.of(columns.size() + derived.size()));
+            derived.add(Day.of(
+                    name,
+                    feature,
+                    Math.max(days[0], median - FURTHEST_DAY),
+                    Math.min(days[days.length - 1], median + FURTHEST_DAY)));
         }
     }
 

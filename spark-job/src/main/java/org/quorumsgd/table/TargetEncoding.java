@@ -16,6 +16,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.apache.spark.api.java.JavaRDD;
 import org.apache.spark.sql.catalyst.InternalRow;
+import org.quorumsgd.features.Day;
 import org.quorumsgd.features.Derived;
 import org.quorumsgd.features.ExactOffset;
 import org.quorumsgd.features.LabelStatistics;
@@ -41,6 +42,9 @@ record TargetEncoding(
         Map<Integer, Sums> sums)
         implements Serializable {
     private static final int FOLD_BITS = 4;
+
+    /** So many of the folds get no statistics of their day. From them the network learns to predict days that it has not seen. */
+    private static final double WITHOUT_DAY = 0.3;
 
     /** Weights and labels are summed as multiples of its inverse. */
     private static final double FIXED_POINT = 1 << 24;
@@ -210,11 +214,18 @@ record TargetEncoding(
                 int at = layout.begin(preprocessing.columns().size() + i, record, header.length());
                 if (fold == Folds.HELD_OUT) {
                     column(i).write(key, record, at);
+                } else if (fold < WITHOUT_DAY * folding.count() && isOfDays(column(i))) {
+                    column(i).write(LabelStatistics.UNKNOWN, record, at);
                 } else {
                     write(of, of.ofValues.find(key), of.ofFolds.find(key << FOLD_BITS | fold), record, at);
                 }
             });
             return RecordCoder.bytes(record);
         };
+    }
+
+    private boolean isOfDays(LabelStatistics statistics) {
+        int source = statistics.sources().get(0) - preprocessing.columns().size();
+        return source >= 0 && preprocessing.derived().get(source) instanceof Day;
     }
 }

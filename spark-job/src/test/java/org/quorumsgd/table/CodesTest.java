@@ -212,6 +212,32 @@ final class CodesTest {
     }
 
     @Test
+    void daysOfTheirOwnAreEncodedButNotInEveryTrainingRow() {
+        String query = "SELECT timestamp_seconds(1728000000 + 2880 * id) moment, %s y, 'train' part FROM range(3000)";
+        Dataset<Row> erratic = session.sql(query.formatted("pmod(hash(id div 30), 9)"));
+        DealtTable dealt = deal(scan(erratic, "data.validation-fraction=0"));
+        Preprocessing fitted = Preprocessing.fromJson(dealt.preprocessing().toJson(), "test");
+
+        assertThat(ColumnTreatments.of(fitted)).containsEntry("moment", "date and id");
+        assertThat(ColumnTreatments.of(scan(session.sql(query.formatted("id"))).preprocessing()))
+                .containsEntry("moment", "date");
+        assertThat(ColumnTreatments.of(
+                        scan(erratic, "data.column-kinds=[\"moment=date\"]").preprocessing()))
+                .containsEntry("moment", "date");
+        assertThat(fitted.layout().record(new double[] {20099.9})).containsSequence(99, 3.434f); // ln(1 + 30 rows)
+        for (double unseen : new double[] {19999.9, 20100, Double.NaN}) {
+            assertThat(fitted.layout().record(new double[] {unseen})).endsWith(0, 0);
+        }
+        InputBatch batch = InputBatch.empty(dealt.inputs(), 3000);
+        dealt.read(0, 1).training().write(IntStream.range(0, 3000).toArray(), batch, new float[3000]);
+        int width = batch.dense().length / 3000;
+        assertThat(IntStream.rangeClosed(1, 3000)
+                        .filter(row -> batch.dense()[row * width - 1] == 0)
+                        .count())
+                .isBetween(800L, 1000L);
+    }
+
+    @Test
     void largeNumbersKeepTheirFractions() {
         Preprocessing fitted = scan(session.sql("SELECT 1e12 + id / 500 x, id y, 'train' part FROM range(500)"))
                 .preprocessing();

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.spark.SparkConf;
 import org.apache.spark.ml.Pipeline;
 import org.apache.spark.ml.PipelineModel;
 import org.apache.spark.ml.PipelineStage;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.data.io.HadoopFiles;
+import org.quorumsgd.engine.SparkDefaults;
 
 /**
  * What it costs to look at a table of 40 columns and to deal it: processor time of the whole JVM, which other programs on the machine change
@@ -54,6 +56,7 @@ final class TableScaleTest {
     @BeforeAll
     static void write() {
         session = SparkSession.builder()
+                .config(SparkDefaults.forTables(new SparkConf()))
                 .master("local[2]")
                 .config("spark.ui.enabled", "false")
                 .config("spark.driver.host", "127.0.0.1")

@@ -319,6 +319,9 @@ def test_codes_ids_and_text_in_any_script_are_served_as_they_are_transformed(spa
             "label": 4 * labels + 4 * (np.arange(count) % 2) + 3 * random.normal(size=(20, 20))[shop, item],
         }
     )
+    hours = random.integers(0, 40 * 24, count)
+    frame["moment"] = pd.Timestamp("2024-01-01") + pd.to_timedelta(hours, unit="h")
+    frame["label"] += 3 * (hours // 24 % 2)
     kinds = {"shop": "category", "item": "category", "user": "id"}
     model = QuorumRegressor(features_col=["*"], column_kinds=kinds, agents=1, epochs=20, output_mlflow=False).fit(
         spark.createDataFrame(frame)
@@ -326,9 +329,13 @@ def test_codes_ids_and_text_in_any_script_are_served_as_they_are_transformed(spa
     model.save_run(tmp_path / "run")
     new = frame.head(300).astype({"shop": object, "user": object})
     new.loc[0, "shop"], new.loc[1, "shop"], new.loc[2, "user"], new.loc[3, "item"] = None, 5, None, 0.123
-    rows = spark.createDataFrame(new.to_numpy(object).tolist(), spark.createDataFrame(frame).schema)
+    new.loc[4:5, "moment"] = pd.to_datetime(["2023-12-31 23:00", "2024-02-10 00:00"])
+    zone = spark.conf.get("spark.sql.session.timeZone")
+    values = [[*row[:-1], row[-1].tz_localize(zone).to_pydatetime()] for row in new.to_numpy(object)]
+    rows = spark.createDataFrame(values, spark.createDataFrame(frame).schema)
 
     assert model.column_kinds.items() >= {"user": "id", "item": "category", "chinese": "text"}.items()
+    assert model.column_kinds["moment"] == "date and id"
     assert (model.feature_importance.set_index("feature").importance[["shop", "chinese", "hindi"]] > 0.3).all()
     np.testing.assert_allclose(
         mlflow.pyfunc.load_model(str(tmp_path / "run")).predict(new).prediction,

@@ -209,7 +209,7 @@ KEYS = (
     Key("quorum.reported", "quorum_reported", str, "quorum", False, "Parameters that are evaluated and saved: the quorum variable, or the agents' mean (centre, the default with sd-qsgd). Allowed: one of quorum, centre."),
     Key("quorum.average", "quorum_average", str, None, True, "Averages the reported parameters over the rounds. This affects the evaluated and saved model, but not training. Allowed: one of none, exponential, polyak."),
     Key("quorum.average-weight", "quorum_average_weight", float, None, True, "Weight of the old value in the average; exponential only. Allowed: a finite number >= 0 and < 1."),
-    Key("quorum.average-from-epoch", "quorum_average_from_epoch", float, 0.0, False, "Epoch at which averaging starts. Unit: epochs. Allowed: a finite number >= 0."),
+    Key("quorum.average-from-epoch", "quorum_average_from_epoch", float, None, True, "Epoch at which averaging starts. Unit: epochs. Allowed: a finite number >= 0."),
     Key("state-dependent.gains", "state_dependent_gains", str, "spiking", False, "Gains of sd-qsgd: the best agent's gain spikes after each evaluation of the agents (spiking), or every gain follows its agent's success. Allowed: one of spiking, success."),
     Key("state-dependent.measure", "state_dependent_measure", str, "validation-loss", False, "Metric by which sd-qsgd ranks the agents, every evaluation.agents-every-epochs; train-loss is that of the agent's last round. Allowed: one of validation-loss, validation-error, train-loss."),
     Key("state-dependent.magnification", "state_dependent_magnification", float, 2.0, False, "Magnification A of a spike: the mean gain begins at A k. For spiking. Allowed: a finite number > 0."),

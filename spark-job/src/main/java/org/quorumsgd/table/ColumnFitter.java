@@ -6,8 +6,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
+import org.quorumsgd.config.Configuration;
+import org.quorumsgd.config.Keys;
 import org.quorumsgd.features.BinFitter;
 import org.quorumsgd.features.BinnedNumber;
 import org.quorumsgd.features.CalendarPart;
@@ -48,12 +51,16 @@ final class ColumnFitter {
     }
 
     /** Returns a preprocessing with its columns. Those that an earlier model has keep its transforms, so that its weights keep their meaning. */
-    static Preprocessing fit(Preprocessing empty, TableSource source, EarlierColumns earlier) {
+    static Preprocessing fit(
+            Preprocessing empty, TableSource source, EarlierColumns earlier, Configuration configuration) {
         ColumnFitter fitter = new ColumnFitter(source.columns(), source.statistics(), earlier);
         fitter.addColumns();
         if (source.columns().derives()) {
             fitter.addCodes();
-            IntStream.range(0, fitter.columns.size()).forEach(fitter::addDay);
+            // A forecast never meets a known day, and its tuning run would calibrate on such days.
+            if (configuration.value(Keys.DATA_TIME_COLUMN).isEmpty()) {
+                IntStream.range(0, fitter.columns.size()).forEach(fitter::addDay);
+            }
             fitter.addStatistics(
                     empty.with(fitter.columns).withDerived(fitter.derived).allColumns());
         }
@@ -98,14 +105,17 @@ final class ColumnFitter {
         }
         String name = date.name() + " (day)";
         Slot slot = new Slot(feature, 0);
-        int[] days = DoubleStream.of(statistics.detection().sample().of(slot))
+        Optional<Day> before = earlier.derived(name, Day.class);
+        DoubleStream known = before.stream()
+                .flatMapToDouble(day -> DoubleStream.of(
+                        day.first(), day.first() + day.column().categories().size() - 1));
+        int[] days = DoubleStream.concat(
+                        known, DoubleStream.of(statistics.detection().sample().of(slot)))
                 .filter(x -> Math.abs(x) < CalendarPart.FURTHEST_DAYS)
                 .mapToInt(x -> (int) Math.floor(x))
                 .sorted()
                 .toArray();
-        if (days.length > 0
-                && (earlier.derived(name, Day.class).isPresent()
-                        || statistics.detection().daysMatter(slot))) {
+        if (before.isPresent() || statistics.detection().daysMatter(slot)) {
             int median = days[days.length / 2];
             encoded.add(List.of(columns.size() + derived.size()));
             derived.add(Day.of(

@@ -100,7 +100,7 @@ public final class TableData {
         Preprocessing empty = new Preprocessing(
                 configuration.value(Keys.MODEL_LOSS), new TableTask(configuration, source).task(), List.of());
         Preprocessing fitted = source.columns().binned()
-                ? ColumnFitter.fit(empty, source, earlier)
+                ? ColumnFitter.fit(empty, source, earlier, configuration)
                 : empty.with(StandardColumns.withCategoriesOf(
                         earlier.all(), StandardColumns.of(source.columns(), source.scan())));
         Roles roles = source.columns().roles();

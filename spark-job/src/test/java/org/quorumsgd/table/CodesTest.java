@@ -228,6 +228,12 @@ final class CodesTest {
         for (double unseen : new double[] {19999.9, 20100, Double.NaN}) {
             assertThat(fitted.layout().record(new double[] {unseen})).endsWith(0, 0);
         }
+        Preprocessing warm = deal(scan(erratic.limit(300), "data.validation-fraction=0")
+                        .continuing(fitted))
+                .preprocessing();
+        assertThat(warm.layout().record(new double[] {20099.9})).containsSequence(99, 3.434f);
+        assertThat(ColumnTreatments.of(scan(erratic, "data.time-column=moment").preprocessing()))
+                .containsEntry("moment", "date");
         InputBatch batch = InputBatch.empty(dealt.inputs(), 3000);
         dealt.read(0, 1).training().write(IntStream.range(0, 3000).toArray(), batch, new float[3000]);
         int width = batch.dense().length / 3000;

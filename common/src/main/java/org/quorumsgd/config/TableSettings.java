@@ -265,7 +265,7 @@ final class TableSettings {
                                 Keys.MODEL_L2));
     }
 
-    /** Few validation rows are noisy, a regression often gains most as the rate falls, and a warm start gets worse before it gets better. */
+    /** Few validation rows, or few of a rare class, are noisy, a regression often gains most as the rate falls, and a warm start gets worse before it gets better. */
     private void chooseStopping() {
         if (rows < TINY
                 || isWarm()
@@ -277,6 +277,7 @@ final class TableSettings {
         boolean isEager = effort != Effort.BEST
                 && isClassification()
                 && size.validationRows() >= 1000
+                && size.validationRows() * size.minorityShare() >= 200
                 && rows < 100_000
                 && groupSize() <= 2
                 && value(Keys.SELECTION_METRIC) == SelectionMetric.LOSS;

@@ -4,10 +4,12 @@ package org.quorumsgd.config;
  * What the settings of the table preset depend on in the data.
  *
  * @param features the features of all the network's inputs, counting each bin and category
+ * @param minorityShare the share of the training rows that are not of the most frequent class
  */
-public record TableSize(long trainingRows, long validationRows, int features, boolean hasTwoClasses) {
+public record TableSize(
+        long trainingRows, long validationRows, int features, boolean hasTwoClasses, double minorityShare) {
     public TableSize(long trainingRows, long validationRows, int features) {
-        this(trainingRows, validationRows, features, false);
+        this(trainingRows, validationRows, features, false, 1);
     }
 
     /** Stands in for a table that has not been read yet, so that a configuration can be checked without its data. */

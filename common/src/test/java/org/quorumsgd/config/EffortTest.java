@@ -8,9 +8,13 @@ import org.junit.jupiter.api.Test;
 
 final class EffortTest {
     private static Configuration of(String... settings) {
+        return withMinority(0.3, settings);
+    }
+
+    private static Configuration withMinority(double share, String... settings) {
         return ConfigurationLoader.fromText(
                         "agents = 8, model.preset = table, data.table = rows", "test", List.of(settings))
-                .forTable(new TableSize(20_000, 5000, 300, true));
+                .forTable(new TableSize(20_000, 5000, 300, true, share));
     }
 
     @Test
@@ -20,6 +24,11 @@ final class EffortTest {
                 .containsExactly(64.0, 240.0, 360.0);
         assertThat(of("effort=best").value(Keys.MODEL_HIDDEN)).containsExactly(256, 256);
         assertThatThrownBy(() -> of("effort=fast", "model.preset=mlp")).hasMessageContaining("Invalid effort: fast");
+    }
+
+    @Test
+    void aRareClassNeedsMorePatience() {
+        assertThat(withMinority(0.01).value(Keys.SELECTION_PATIENCE)).contains(10);
     }
 
     @Test

@@ -227,6 +227,12 @@ public final class TableData {
         return source.scan().count(Part.VALIDATION);
     }
 
+    /** Returns the share of the training rows that are not of the most frequent class. */
+    public double minorityShare() {
+        TableScan scan = source.statistics().scan();
+        return 1 - (double) scan.labels().stream().mapToLong(scan::rows).max().orElse(0) / trainingRows();
+    }
+
     public long testRows() {
         return source.scan().count(Part.TEST);
     }

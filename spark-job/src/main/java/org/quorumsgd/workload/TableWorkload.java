@@ -115,7 +115,8 @@ record TableWorkload(
                 scanned.trainingRows(),
                 scanned.validationRows(),
                 scanned.features(),
-                scanned.classes().size() == 2);
+                scanned.classes().size() == 2,
+                scanned.minorityShare());
         return from.isEmpty()
                         || from.get().hasModelOf(given)
                         || !given.chosenKeys().contains(Keys.EPOCHS)

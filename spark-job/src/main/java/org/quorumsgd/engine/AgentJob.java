@@ -143,6 +143,13 @@ public final class AgentJob<R> implements AgentAnswers<R> {
         return LateAgents.of(context, id(), missing(), hosts);
     }
 
+    /** Returns those of its unfinished agents whose executor does not answer. */
+    public List<AgentsLate.Agent> silent(List<String> hosts) {
+        return late(hosts).stream()
+                .filter(agent -> agent.stage().equals(LateAgents.SILENT))
+                .toList();
+    }
+
     /** Returns Spark's number of the job. */
     int id() {
         return (Integer) action.jobIds().head();

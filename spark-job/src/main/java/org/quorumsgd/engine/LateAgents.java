@@ -51,7 +51,7 @@ final class LateAgents {
     private static final String WAITING = "waiting for a core";
     private static final String SENDING = "sending its report";
     private static final String RUNNING = "running its task";
-    private static final String SILENT = "its executor does not answer";
+    static final String SILENT = "its executor does not answer";
 
     /** What a thread with such a frame does; the innermost counts. */
     private static final Map<String, String> STAGES = Map.ofEntries(

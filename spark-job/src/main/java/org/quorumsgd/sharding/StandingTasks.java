@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -224,6 +225,16 @@ final class StandingTasks implements AutoCloseable {
                                 late.add(new AgentsLate.Agent(agent, task.host(), task.executor(), task.stage())));
                     }
                 }
+            }
+            // A late task may only be waiting for the slices of an executor that has nothing to do.
+            if (!late.isEmpty()) {
+                Set<String> asked =
+                        late.stream().map(AgentsLate.Agent::executor).collect(Collectors.toCollection(HashSet::new));
+                hired.forEach((team, task) -> {
+                    if (asked.add(team.executor())) {
+                        late.addAll(task.job.silent(hosts));
+                    }
+                });
             }
             late.sort(Comparator.comparingInt(AgentsLate.Agent::agent));
             return late;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.OperatingSystemMXBean;
 import java.lang.management.ManagementFactory;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -115,8 +116,37 @@ final class TableScaleTest {
                                 directory.resolve(name).toString()));
     }
 
+    /** It needs a JVM of its own, because that of the tests lacks the optimising compiler, which users have. */
     @Test
-    void aTableIsPreparedInAtMostTwelveScans() throws Exception {
+    void aTableIsPreparedInAtMostTwelveScans(@TempDir Path own) throws Exception {
+        List<String> command = new ArrayList<>(
+                List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString()));
+        command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
+        command.removeIf(option -> option.matches("-XX:(TieredStopAtLevel|CompileThresholdScaling)=.*"));
+        command.addAll(List.of(
+                "-Dquorum.table.rows=" + ROWS,
+                "-cp",
+                System.getProperty("java.class.path"),
+                getClass().getName(),
+                own.toString()));
+        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        System.out.print(output);
+
+        assertThat(process.waitFor()).as(output).isZero();
+    }
+
+    public static void main(String[] args) throws Exception {
+        directory = Path.of(args[0]);
+        write();
+        try {
+            compareWithAScan();
+        } finally {
+            close();
+        }
+    }
+
+    private static void compareWithAScan() throws Exception {
         read(session.read().parquet(table));
         double scan = processorSeconds("scan", () -> read(session.read().parquet(table)));
         double scans = prepare("scans") / scan;

@@ -32,13 +32,13 @@ final class LargeModelIT {
     @TempDir
     private Path directory;
 
-    /** Every round is logged. The driver's process has master and workers too, whose messages count. */
+    /** Every round is logged, and none has a checkpoint, whose shared vectors the driver writes. The driver's process has master and workers too, whose messages count. */
     @ParameterizedTest
     @CsvSource({"5000, 16, 4, 2048", "10000, 4, 2, 5120"})
     void theDriverStaysSmall(int hidden, int agents, int executors, int mebibytes) throws IOException {
         Path configuration =
                 Files.writeString(directory.resolve("large.conf"), """
-                agents = %d, batch-size = 8, rounds = %d, log.every-rounds = 1
+                agents = %d, batch-size = 8, rounds = %d, log.every-rounds = 1, checkpoint.every-seconds = 0
                 model { preset = mlp, hidden = [%3$d, %3$d] }
                 """.formatted(agents, LAST + 1, hidden));
         List<String> options = new ArrayList<>(JobProcess.localOptions());

@@ -542,7 +542,7 @@ public final class Keys {
     public static final Key<Optional<String>> DATA_POSITIVE_CLASS = optionalKey(
                     "data.positive-class", text("a value of the label", name -> true))
             .text(
-                    "Which of two classes the decision threshold, precision, recall, F1 and average precision refer to. By default it is 1, true or yes, and otherwise the rarer class; with selection.threshold it is the second class. Table only.")
+                    "Which of two classes the decision threshold, precision, recall, F1 and average precision refer to. By default it is true, yes, or 1 beside a smaller number, and otherwise the rarer class; with selection.threshold it is the second class. Table only.")
             .onlyWith(DATA_FORMAT, DataFormat.TABLE)
             .where(MODEL_LOSS, TrainingLoss::isOfClasses);
     public static final Key<Optional<String>> DATA_SPLIT_COLUMN = optionalKey("data.split-column", column())

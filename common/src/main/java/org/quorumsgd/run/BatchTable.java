@@ -120,7 +120,7 @@ public final class BatchTable {
         columns.doubles("overhead_fraction", "share of the rounds' wall time outside the slowest agent's compute");
         columns.doubles("evaluation_fraction", "share of the wall time spent evaluating models and probing gradients");
         columns.doubles("seconds", "s", "wall time of the run");
-        columns.strings("quorum_sha256", "SHA-256 of the final quorum vector");
+        columns.strings("quorum_sha256", "SHA-256 of the delivered model's parameters");
         columns.strings(REASON, "why the run ended early; empty for a run that is done");
         columns.doubles("mean_staleness", "mean staleness of all commits; asynchronous runs");
         columns.doubles("rms_staleness", "root mean square of the staleness");

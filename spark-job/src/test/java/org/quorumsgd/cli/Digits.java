@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 
-/** The digits inside the jar as files of one's own, the same images for training and for the test. */
+/** The digits inside the jar as ordinary files, the same images for training and for the test. */
 final class Digits {
     private Digits() {}
 

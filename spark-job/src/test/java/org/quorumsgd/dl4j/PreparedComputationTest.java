@@ -139,7 +139,7 @@ final class PreparedComputationTest {
                                 .setInputType(InputType.convolutionalFlat(8, 8, 1))
                                 .build()),
                 Case.of(
-                        "one's own",
+                        "custom",
                         pooling(),
                         convolution().padding(2, 1).activation(Activation.IDENTITY),
                         pooling(),

@@ -1,169 +1,161 @@
-"""Compares untuned Quorum with default CatBoost, LightGBM and XGBoost on seven public tables.
+"""Compares Quorum with boosted trees on seven public tables with ids, dates and text.
 
-A ratio is Quorum's test loss over the lowest of the trees'. Tables and results are cached in the work directory,
-Quorum's for each list of settings. Needs pandas, pyarrow, pyreadr, scikit-learn, catboost, lightgbm and xgboost.
+Sales, access and clicks come from competitions and are subject to their rules. Check the publishers' terms before you
+use a table for anything but measuring, and do not redistribute them.
 """
 
-import argparse
-import hashlib
-import json
-import shutil
-import statistics
-import subprocess
-from collections.abc import Callable, Iterator
-from functools import partial
-from importlib.metadata import version
-from pathlib import Path
-from typing import Any
+from io import BytesIO
+from zipfile import ZipFile
 
-import catboost
-import lightgbm
 import numpy as np
 import pandas as pd
-import xgboost
-from industrial_tables import PARTS, TABLES, Table
-from numpy.typing import ArrayLike
-from sklearn.feature_extraction.text import CountVectorizer
-
-QUORUM = Path(__file__).resolve().parents[2] / "bin" / "quorum"
-PATIENCE = 50
-MOST_TREES = 2000
-MOST_WORDS = 1000
-LEAST_PROBABILITY = 1e-7
-
-Examples = tuple[pd.DataFrame, pd.Series]
+from beside_trees import main
+from public_table import Source, Table, r_data, random_split, sample, time_split, zipped_csv
 
 
-def loss(table: Table, labels: ArrayLike, predictions: ArrayLike) -> float:
-    """Returns the log loss of probabilities of the class 1, or the RMSE of numbers."""
-    errors = np.abs(np.asarray(labels, float) - np.asarray(predictions, float))
-    if table.is_binary:
-        return float(-np.log(np.maximum(1 - errors, LEAST_PROBABILITY)).mean())
-    return float(np.sqrt(np.square(errors).mean()))
+def _sales(file: BytesIO) -> pd.DataFrame:
+    """Walmart's Store Sales Forecasting (Kaggle, 2014), for one store in seven."""
+    weeks = zipped_csv(file, "train.csv.zip", "train.csv")
+    conditions = zipped_csv(file, "features.csv.zip", "features.csv")
+    stores = zipped_csv(file, "stores.csv")
+    rows = weeks.query("Store % 7 == 1").merge(stores, on="Store").merge(conditions, on=["Store", "Date", "IsHoliday"])
+    return time_split(rows, "Date")
 
 
-def encoded(table: Table, column: pd.Series, is_training: pd.Series) -> Iterator[pd.Series]:
-    """Yields the features that the trees get for a column."""
-    if column.name in table.dates:
-        times = pd.to_datetime(column)
-        yield (times - pd.Timestamp("1970-01-01")).dt.total_seconds() / 86_400
-        yield from (getattr(times.dt, part) for part in ("month", "day", "weekday", "dayofyear", "hour"))
-    elif column.name in table.texts:
-        texts = column.fillna("")
-        vocabulary = CountVectorizer(
-            token_pattern=r"\w+", binary=True, min_df=5, max_features=MOST_WORDS, dtype="uint8"
-        )
-        vocabulary.fit(texts[is_training])
-        yield from map(pd.Series, vocabulary.transform(texts).T.toarray())
-    elif column.name in table.codes or column.dtype.kind not in "biuf":
-        # The category 0 stands for values that training has not seen, and 1 for a missing one.
-        ranks = column.astype("category").cat.codes.astype(int) + 2
-        yield (ranks * ranks.isin(ranks[is_training])).astype("category")
-    else:
-        yield column.astype(float)
+def _bookings(file: BytesIO) -> pd.DataFrame:
+    """Hotel booking demand, by Antonio, de Almeida and Nunes (Data in Brief, 2019), less what is known only later."""
+    rows = sample(zipped_csv(file, "hotel_bookings.csv"), 0.4)
+    month = pd.to_datetime(rows.arrival_date_month, format="%B").dt.month
+    arrival = pd.to_datetime({"year": rows.arrival_date_year, "month": month, "day": rows.arrival_date_day_of_month})
+    known = rows.filter(regex="^(?!arrival_date|reservation_status|assigned_room)")
+    return time_split(known.assign(arrival=arrival), "arrival")
 
 
-def fit_catboost(table: Table, training: Examples, validation: Examples) -> Any:
-    estimator = catboost.CatBoostClassifier if table.is_binary else catboost.CatBoostRegressor
-    categories = [name for name, kind in training[0].dtypes.items() if kind == "category"]
-    model = estimator(cat_features=categories, thread_count=1, silent=True, allow_writing_files=False)
-    return model.fit(*training, eval_set=validation, early_stopping_rounds=PATIENCE)
+def _access(file: BytesIO) -> pd.DataFrame:
+    """Amazon's Employee Access Challenge (Kaggle, 2013)."""
+    return random_split(pd.read_csv(file))
 
 
-def fit_lightgbm(table: Table, training: Examples, validation: Examples) -> Any:
-    estimator = lightgbm.LGBMClassifier if table.is_binary else lightgbm.LGBMRegressor
-    model = estimator(n_estimators=MOST_TREES, early_stopping_round=PATIENCE, n_jobs=1, verbose=-1)
-    return model.fit(*training, eval_set=[validation])
+def _claims(file: BytesIO) -> pd.DataFrame:
+    """The motor policies beMTPL97 of Dutang and Charpentier's CASdatasets (GPL 2 or later)."""
+    revealing = ["claim", "nclaims", "average"]
+    decimals = dict.fromkeys(["expo", "long", "lat"], 4) | {"amount": 2}
+    return random_split(r_data(file).round(decimals).drop(columns=["id", *revealing]))
 
 
-def fit_xgboost(table: Table, training: Examples, validation: Examples) -> Any:
-    estimator = xgboost.XGBClassifier if table.is_binary else xgboost.XGBRegressor
-    model = estimator(n_estimators=MOST_TREES, early_stopping_rounds=PATIENCE, n_jobs=1, enable_categorical=True)
-    return model.fit(*training, eval_set=[validation], verbose=False)
+def _clicks(file: BytesIO) -> pd.DataFrame:
+    """The sample of TalkingData's AdTracking Fraud Detection (Kaggle, 2018)."""
+    return random_split(pd.read_csv(file, usecols=lambda name: name != "attributed_time"))
 
 
-TREES = {"CatBoost": fit_catboost, "LightGBM": fit_lightgbm, "XGBoost": fit_xgboost}
+def _reviews(file: BytesIO) -> pd.DataFrame:
+    """Women's E-Commerce Clothing Reviews, by Nick Brooks (Kaggle, 2018). The stars would reveal the label."""
+    rows = zipped_csv(file, "Womens Clothing E-Commerce Reviews.csv").iloc[:, 1:]
+    rows = rows.rename(columns=lambda name: "_".join(name.lower().split())).drop(columns="rating")
+    texts = ["title", "review_text"]
+    rows[texts] = rows[texts].map(lambda text: " ".join(text.split()), na_action="ignore")
+    return random_split(rows)
 
 
-def tree_loss(table: Table, file: Path, library: str) -> float:
-    rows = pd.read_csv(file)
-    split, labels = rows.pop("split"), rows.pop(table.label)
-    columns = [feature for name in rows for feature in encoded(table, rows[name], split == "train")]
-    features = pd.concat(columns, axis=1, ignore_index=True).add_prefix("f")
-    training, validation, (unseen, truth) = ((features[split == part], labels[split == part]) for part in PARTS)
-    model = TREES[library](table, training, validation)
-    return loss(table, truth, model.predict_proba(unseen)[:, 1] if table.is_binary else model.predict(unseen))
+def _blogs(file: BytesIO) -> pd.DataFrame:
+    """BlogFeedback, by Krisztian Buza (UCI, 2014), with its own test days."""
+    names = [*(f"x{number}" for number in range(1, 281)), "log_comments"]
+    with ZipFile(file) as archive:
+
+        def read(prefix: str) -> pd.DataFrame:
+            members = sorted(member for member in archive.namelist() if member.startswith(prefix))
+            return pd.concat(pd.read_csv(archive.open(member), names=names) for member in members).copy()
+
+        earlier = random_split(sample(read("blogData_train"), 0.2), (0.8,))
+        rows = pd.concat([earlier, read("blogData_test").assign(split="test")], ignore_index=True)
+    return rows.assign(log_comments=np.round(np.log1p(rows.log_comments), 5))
 
 
-def quorum_loss(table: Table, file: Path, work: Path, program: Path, settings: list[str]) -> float:
-    """Runs init, train and score. Of a table that is split by time, Quorum chooses its own validation rows."""
-    shutil.rmtree(work, ignore_errors=True)
-    work.mkdir()
-    rows = pd.read_csv(file, dtype=str, na_filter=False)
-    test = rows.query("split == 'test'").drop(columns="split")
-    if table.is_split_by_time:
-        rows = rows.drop(index=test.index, columns="split")
-        test.to_csv(work / "test.csv", index=False)
-        settings = ["data.test-path=test.csv", *settings]
-    rows.to_csv(work / "rows.csv", index=False)
-    test.drop(columns=table.label).to_csv(work / "unlabelled.csv", index_label="position")
-    commands = (
-        ["init", "rows.csv", f"--label={table.label}", "--to=rows.conf"],
-        ["train", "rows.conf", "--out=.", "--run-id=run", *(f"--set={setting}" for setting in settings)],
-        ["score", "run", "--data=unlabelled.csv", "--keep=position", "--to=scores"],
-    )
-    with (work / "log.txt").open("w") as log:
-        for command in commands:
-            if subprocess.call([program, *command], cwd=work, stdout=log, stderr=log):
-                raise SystemExit(f"quorum {command[0]} has failed; see {log.name}")
-    scores = pd.read_parquet(work / "scores").astype({"position": int}).set_index("position").loc[test.index]
-    return loss(table, test[table.label], scores.probability.str[1] if table.is_binary else scores.prediction)
-
-
-def cached(file: Path, measure: Callable[[], float]) -> float:
-    if not file.exists():
-        file.write_text(repr(measure()))
-    return float(file.read_text())
-
-
-def compare(name: str, options: argparse.Namespace) -> float:
-    """Prints the row of a table, and returns its ratio."""
-    table, directory = TABLES[name], options.work / name
-    directory.mkdir(parents=True, exist_ok=True)
-    file = directory / f"{name}.csv"
-    table.provide(file, options.clones)
-    trees = [cached(directory / f"{each}-{version(each)}.txt", partial(tree_loss, table, file, each)) for each in TREES]
-    program = options.quorum.resolve()
-    key = hashlib.sha256(json.dumps([str(program), *options.set]).encode()).hexdigest()[:12]
-    work = directory / f"quorum-{key}"
-    if options.retrain:
-        (work / "loss.txt").unlink(missing_ok=True)
-    own = cached(work / "loss.txt", partial(quorum_loss, table, file, work, program, options.set))
-    ratio = own / min(trees)
-    losses = " | ".join(f"{each:,.0f}" if each >= 1000 else f"{each:#.4g}" for each in (own, *trees))
-    print(f"| {name} | {'log loss' if table.is_binary else 'RMSE'} | {losses} | {ratio:.3f} |", flush=True)
-    return ratio
-
-
-def main() -> None:
-    parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("work", type=Path, help="the directory for tables, runs and results")
-    parser.add_argument("--only", default=",".join(TABLES), metavar="TABLE,...", help="default: %(default)s")
-    parser.add_argument("--set", action="append", default=[], metavar="KEY=VALUE", help="a setting of Quorum")
-    parser.add_argument("--clones", type=Path, help="read clones in CLONES/OWNER+NAME[/repo], and download nothing")
-    parser.add_argument("--quorum", type=Path, default=QUORUM, help="the bin/quorum of another installation")
-    parser.add_argument("--retrain", action="store_true", help="measure Quorum again, as after a change of its code")
-    options = parser.parse_args()
-    names = options.only.split(",")
-    if not TABLES.keys() >= set(names):
-        parser.error(f"Invalid --only: {options.only} (expected some of {', '.join(TABLES)})")
-    print(f"| Table | Test loss | Quorum | {' | '.join(TREES)} | Ratio |")
-    print("|---|---|" + "--:|" * (len(TREES) + 2))
-    ratios = {name: compare(name, options) for name in names}
-    highest, worst = max((ratio, name) for name, ratio in ratios.items())
-    print(f"\nGeometric mean: {statistics.geometric_mean(ratios.values()):.3f}. Highest: {highest:.3f} ({worst}).")
-    print(", ".join(f"{library} {version(library)}" for library in TREES))
-
+TABLES = {
+    "sales": Table(
+        Source(
+            "dsrscientist/dataset4",
+            "f3d6ed5581fe267d727e3780bb6406a0378ddd69",
+            "walmart-recruiting-store-sales-forecasting.zip",
+        ),
+        _sales,
+        "076935aa8031b57e38ea0ebd18ad6371e1c691d1f3ae8b04e7cd76b65ec765ea",
+        label="Weekly_Sales",
+        is_split_by_time=True,
+        dates=("Date",),
+        codes=("Store", "Dept"),
+    ),
+    "bookings": Table(
+        Source(
+            "ChakrabortyJoy/Exploratory-Data-Analysis-on-Hotel-Booking",
+            "af27da935216cd97c3792ae15a9daa509894f0db",
+            "hotel_bookings.csv.zip",
+        ),
+        _bookings,
+        "3fc74958efc11e6abf0651c7b2517492c1a7140d0fcd413ec0f3f4518d905618",
+        label="is_canceled",
+        has_classes=True,
+        is_split_by_time=True,
+        dates=("arrival",),
+        codes=("agent", "company"),
+    ),
+    "access": Table(
+        Source("pyduan/amazonaccess", "f8addfefcee80f0ca15e416954af3926f3007d16", "data/train.csv"),
+        _access,
+        "f0206d33526be2cf4f7ca46ff85e6b945468d354ac62fd8530c94e0a51f90b0d",
+        label="ACTION",
+        has_classes=True,
+        codes=(
+            "RESOURCE",
+            "MGR_ID",
+            "ROLE_ROLLUP_1",
+            "ROLE_ROLLUP_2",
+            "ROLE_DEPTNAME",
+            "ROLE_TITLE",
+            "ROLE_FAMILY_DESC",
+            "ROLE_FAMILY",
+            "ROLE_CODE",
+        ),
+    ),
+    "claims": Table(
+        Source("dutangc/CASdatasets", "dbac69aca3dc8dc872a744e20b94c60c06cbd440", "data/beMTPL97.rda"),
+        _claims,
+        "c21599e5321c9bfb407810e04ac1cc551a2f111875d3fc2fefe90d4452ecc5b2",
+        label="amount",
+    ),
+    "clicks": Table(
+        Source(
+            "edugvs/Project01-AdTracking-Fraud-Detection",
+            "9f67b02a14ddbe2766c216fe018a67a462c0e861",
+            "train_sample.csv",
+        ),
+        _clicks,
+        "1a4536902adff62a0625471133c305815c817b6431039120f52c4dfb9ee036af",
+        label="is_attributed",
+        has_classes=True,
+        dates=("click_time",),
+        codes=("ip", "app", "device", "os", "channel"),
+    ),
+    "reviews": Table(
+        Source(
+            "irmakozveren01/Womens-clothing-text-analysis",
+            "18e084eca89ca3f0fe66ee29933876c2e8b909af",
+            "Womens Clothing E-Commerce Reviews.csv.zip",
+        ),
+        _reviews,
+        "3520e485f80a1f820b521e350edfa3b3dee7c4b141b83c49b7c78a5983a08d0e",
+        label="recommended_ind",
+        has_classes=True,
+        codes=("clothing_id",),
+        texts=("title", "review_text"),
+    ),
+    "blogs": Table(
+        Source("Akshaya0909/enigma", "b722038f1c9ecd6d030e72805b3c359a33e413df", "BlogFeedback.zip"),
+        _blogs,
+        "3b894251497b58a8bf9a773da688e6ec83d8963aa2a62e226bea50fc0ef127d3",
+        label="log_comments",
+    ),
+}
 
 if __name__ == "__main__":
-    main()
+    main(TABLES)

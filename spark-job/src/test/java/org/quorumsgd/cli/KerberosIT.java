@@ -8,19 +8,24 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorumsgd.driver.ExitCode;
 
-/** Runs on a YARN and an HDFS that ask for Kerberos, whose tickets and tokens last a minute in place of a day. */
+/** Runs on a YARN and an HDFS that ask for Kerberos, whose tickets and tokens last two minutes in place of a day. */
 @Tag("long")
 final class KerberosIT {
-    private static final Duration LIFETIME = Duration.ofSeconds(60);
+    /** A run without a keytab must end within this time, also beside another test. */
+    private static final Duration LIFETIME = Duration.ofMinutes(2);
+
     private static final Pattern ROUND = Pattern.compile("round ([\\d,]+)/");
+    private static final Pattern RENEWAL = Pattern.compile("Updating delegation tokens");
     private static final Pattern INTERRUPTED = Pattern.compile("interrupted after ([\\d,]+) rounds");
 
     @TempDir
@@ -44,19 +49,31 @@ final class KerberosIT {
     }
 
     @Test
+    @Timeout(value = 20, unit = TimeUnit.MINUTES)
     void aRunWithAKeytabOutlivesTicketsAndTokensAndOneWithATicketEndsIt() throws Exception {
         String keytab = directory.resolve("quorum.keytab").toString();
+        Path logging = Files.writeString(
+                directory.resolve("renewals.properties"),
+                Files.readString(JobProcess.REPOSITORY.resolve("conf/log4j2.properties")) + """
+                        logger.tokens.name = org.apache.spark.deploy.security
+                        logger.tokens.level = info
+                        """);
         try (JobProcess job = train(
                 lasting(1_000_000),
                 "none",
                 "--deploy-mode",
                 "cluster",
+                "--conf",
+                "spark.yarn.appMasterEnv.LOG4J_CONFIGURATION_FILE=" + logging,
                 "--principal",
                 "quorum@EXAMPLE.COM",
                 "--keytab",
                 keytab)) {
             job.await("a round", () -> highest(ROUND) > 0);
             Thread.sleep(2 * LIFETIME.toMillis());
+            // Spark sends new tokens only to registered executors, so one that starts during a renewal misses them.
+            long renewals = renewals();
+            job.await("a renewal of the tokens", () -> renewals() > renewals);
             // Their successors get their files from HDFS, and then the agents, with tokens that the run did not begin
             // with.
             List<ProcessHandle> lost = cluster.executors();
@@ -84,6 +101,10 @@ final class KerberosIT {
             cluster.endsWith(job, ExitCode.INVALID_INPUT);
             assertThat(job.err()).singleElement().asString().contains("kinit", "--keytab");
         }
+    }
+
+    private static long renewals() {
+        return RENEWAL.matcher(cluster.containerLogs()).results().count();
     }
 
     /** Of the numbers that drivers in containers have printed. */

@@ -99,7 +99,9 @@ final class ClosingText {
         String row = "%-" + width + "s %12s %12s";
         lines.add(format(row, title, "model", "constant"));
         for (EvaluationReport.Metric metric : report.metrics()) {
-            lines.add(format(row, "  " + metric.name(), figure(metric.model()), figure(metric.baseline())));
+            // A score has no unit. The constant's R² is 0, apart from rounding errors.
+            double baseline = metric.higherIsBetter() && Math.abs(metric.baseline()) < 1e-9 ? 0 : metric.baseline();
+            lines.add(format(row, "  " + metric.name(), figure(metric.model()), figure(baseline)));
         }
     }
 

@@ -41,6 +41,7 @@ final class ClosingTextTest {
         }
         // The standard deviation of all penguins' masses is 802 g.
         assertThat(figures(run.out(), "RMSE")[1]).isBetween(600.0, 1000.0);
+        assertThat(figures(run.out(), "R²")[1]).isZero();
         assertThat(run.out())
                 .noneMatch(line -> line.contains("test loss"))
                 .containsSequence(

@@ -30,7 +30,16 @@ final class FirstUseIT {
                 sleep 1
                 echo finished >>spark-job/target/quorum.jar
                 """);
-        String[] command = {"env", "-C", clone.toString(), "JAVA_HOME=" + clone, "bin/quorum", "--version"};
+        String[] command = {
+            "env",
+            "-C",
+            clone.toString(),
+            "JAVA_HOME=" + clone,
+            "QUORUM_BUILT=",
+            "QUORUM_SPARK=",
+            "bin/quorum",
+            "--version"
+        };
 
         try (JobProcess first = JobProcess.start(clone, command);
                 JobProcess second = JobProcess.start(clone, command)) {

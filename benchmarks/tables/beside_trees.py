@@ -35,7 +35,7 @@ Examples = tuple[pd.DataFrame, pd.Series]
 
 
 def targets(table: Table, labels: pd.Series) -> pd.Series:
-    """Returns the labels as numbers. Classes are numbered in sorted order, as Quorum orders its probabilities."""
+    """Returns the labels as numbers. Classes must be names, or 0 and 1, which Quorum also sorts."""
     return labels.astype("category").cat.codes if table.has_classes else labels.astype(float)
 
 

@@ -12,9 +12,6 @@ import static org.quorumsgd.score.ScoreDestination.Existing.REFUSE;
 
 import java.io.IOException;
 import java.lang.reflect.Field;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -137,27 +134,24 @@ final class ScoreDestinationTest {
         ExternalCatalog real = shared.unwrapped();
         AtomicInteger refused = new AtomicInteger();
         AtomicBoolean full = new AtomicBoolean();
-        InvocationHandler likeGlue = (proxy, method, arguments) -> {
-            if (full.get()
-                    && method.getName().equals("createTable")
-                    && ((CatalogTable) arguments[0]).identifier().table().equals("glued")) {
-                throw new IllegalStateException("too many tables");
+        ExternalCatalog likeGlue = new ExternalCatalogWithListener(real) {
+            @Override
+            public void createTable(CatalogTable table, boolean ignoreIfExists) {
+                if (full.get() && table.identifier().table().equals("glued")) {
+                    throw new IllegalStateException("too many tables");
+                }
+                super.createTable(table, ignoreIfExists);
             }
-            if (method.getName().equals("renameTable")) {
+
+            @Override
+            public void renameTable(String database, String oldName, String newName) {
                 refused.incrementAndGet();
                 throw new IllegalStateException(new UnsupportedOperationException("Table rename is not supported"));
-            }
-            try {
-                return method.invoke(real, arguments);
-            } catch (InvocationTargetException e) {
-                throw e.getCause();
             }
         };
         Field delegate = ExternalCatalogWithListener.class.getDeclaredField("delegate");
         delegate.setAccessible(true);
-        delegate.set(
-                shared,
-                Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {ExternalCatalog.class}, likeGlue));
+        delegate.set(shared, likeGlue);
         try {
             to("default.glued", REFUSE, "").write(row(1));
             assertThatThrownBy(() ->

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -15,8 +16,8 @@ final class FirstUseIT {
     @TempDir
     private Path clone;
 
-    @Test
-    void concurrentCommandsBuildOnceAndRunTheFinishedJar() throws IOException {
+    @BeforeEach
+    void writeClone() throws IOException {
         for (String source :
                 List.of("pom.xml", "python/quorumsgd", "common", "notebooks-export", "conf/spark-defaults.conf")) {
             script(source, "");
@@ -30,24 +31,41 @@ final class FirstUseIT {
                 sleep 1
                 echo finished >>spark-job/target/quorum.jar
                 """);
-        String[] command = {
-            "env",
-            "-C",
-            clone.toString(),
-            "JAVA_HOME=" + clone,
-            "QUORUM_BUILT=",
-            "QUORUM_SPARK=",
-            "bin/quorum",
-            "--version"
-        };
+    }
 
-        try (JobProcess first = JobProcess.start(clone, command);
-                JobProcess second = JobProcess.start(clone, command)) {
-            for (JobProcess each : List.of(first, second)) {
-                assertThat(each.exitCode()).as(each::logs).isZero();
-                assertThat(each.out()).containsExactly("begun", "finished");
-            }
+    @Test
+    void concurrentCommandsBuildOnceAndRunTheFinishedJar() {
+        try (JobProcess first = start("bin/quorum --version");
+                JobProcess second = start("bin/quorum --version")) {
+            assertRanTheFinishedJar(first);
+            assertRanTheFinishedJar(second);
         }
+    }
+
+    @Test
+    void aCommandDoesNotWaitForItsCallersLockOnTheCheckout() {
+        try (JobProcess locked = start("flock . timeout 60 bin/quorum --version")) {
+            assertRanTheFinishedJar(locked);
+        }
+    }
+
+    private JobProcess start(String command) {
+        return JobProcess.start(
+                clone,
+                "env",
+                "-C",
+                clone.toString(),
+                "JAVA_HOME=" + clone,
+                "QUORUM_BUILT=",
+                "QUORUM_SPARK=",
+                "bash",
+                "-c",
+                command);
+    }
+
+    private static void assertRanTheFinishedJar(JobProcess process) {
+        assertThat(process.exitCode()).as(process::logs).isZero();
+        assertThat(process.out()).containsExactly("begun", "finished");
     }
 
     private void script(String name, String text) throws IOException {

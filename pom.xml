@@ -463,6 +463,8 @@
               <!-- Deeplearning4j repeats its bits for a fixed number of threads only. -->
               <OMP_NUM_THREADS>1</OMP_NUM_THREADS>
               <SPARK_LOCAL_IP>127.0.0.1</SPARK_LOCAL_IP>
+              <!-- Java reads names of files in the encoding of the locale, and a new account may have none. -->
+              <LC_ALL>C.UTF-8</LC_ALL>
             </environmentVariables>
           </configuration>
         </plugin>
@@ -489,6 +491,8 @@
               <!-- Deeplearning4j repeats its bits for a fixed number of threads only. -->
               <OMP_NUM_THREADS>1</OMP_NUM_THREADS>
               <SPARK_LOCAL_IP>127.0.0.1</SPARK_LOCAL_IP>
+              <!-- Java reads names of files in the encoding of the locale, and a new account may have none. -->
+              <LC_ALL>C.UTF-8</LC_ALL>
             </environmentVariables>
           </configuration>
         </plugin>

@@ -52,9 +52,9 @@ final class LargeModelIT {
         RunFiles run = new RunFiles(directory.resolve("large"));
 
         try (JobProcess job = JobProcess.start(directory, command.toArray(String[]::new))) {
-            job.await("round " + FIRST, () -> run.roundsSoFar() >= FIRST);
+            awaitRound(job, run, FIRST);
             Map<String, Long> before = bytesOfSockets(job.pid());
-            job.await("round " + LAST, () -> run.roundsSoFar() >= LAST);
+            awaitRound(job, run, LAST);
             long bytes = bytesOfSockets(job.pid()).entrySet().stream()
                             .mapToLong(socket -> socket.getValue() - before.getOrDefault(socket.getKey(), 0L))
                             .sum()
@@ -72,6 +72,14 @@ final class LargeModelIT {
                     (seconds(run, LAST) - seconds(run, FIRST)) / (LAST - FIRST));
             assertThat(bytes).isBetween(1_000L, 100_000L);
             assertThat(heap).as("MiB, less than one vector").isLessThan(95);
+        }
+    }
+
+    /** Waits for one round at a time, because on a slow machine several take longer than one wait may. */
+    private static void awaitRound(JobProcess job, RunFiles run, int last) {
+        for (int round = 1; round <= last; round++) {
+            int next = round;
+            job.await("round " + next, () -> run.roundsSoFar() >= next);
         }
     }
 

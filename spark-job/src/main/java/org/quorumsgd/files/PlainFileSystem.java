@@ -2,7 +2,6 @@ package org.quorumsgd.files;
 
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.attribute.PosixFilePermissions;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.LocalFileSystem;
@@ -30,20 +29,18 @@ final class PlainFileSystem {
         return disk;
     }
 
-    /** Without its native library Hadoop starts a process, chmod, for every file that it makes. */
+    /** Without its native library Hadoop starts a process, chmod, for every file and directory that it makes. */
     private static final class Disk extends RawLocalFileSystem {
+        private static final String MODE = "unix:mode";
+
+        /** The set-user-ID and set-group-ID bits, which chmod keeps on a directory. */
+        private static final int SET_ID_BITS = 06000;
+
         @Override
         public void setPermission(Path path, FsPermission rights) throws IOException {
             java.nio.file.Path file = pathToFile(path).toPath();
-            if (rights.getStickyBit() || Files.isDirectory(file)) { // whose set-group-ID bit chmod keeps
-                super.setPermission(path, rights);
-            } else {
-                Files.setPosixFilePermissions(
-                        file,
-                        PosixFilePermissions.fromString(rights.getUserAction().SYMBOL
-                                + rights.getGroupAction().SYMBOL
-                                + rights.getOtherAction().SYMBOL));
-            }
+            int kept = Files.isDirectory(file) ? (int) Files.getAttribute(file, MODE) & SET_ID_BITS : 0;
+            Files.setAttribute(file, MODE, kept | rights.toShort());
         }
     }
 }

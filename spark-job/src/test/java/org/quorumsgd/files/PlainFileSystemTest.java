@@ -7,6 +7,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import org.apache.hadoop.conf.Configuration;
+import org.apache.hadoop.fs.FileSystem;
+import org.apache.hadoop.fs.permission.FsPermission;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,5 +23,19 @@ final class PlainFileSystemTest {
         PlainFileSystem.of(path, hadoop).create(path).close();
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
                 .isEqualTo("rw-rw----");
+    }
+
+    @Test
+    void aDirectoryKeepsTheSetGroupIdBitOfItsParent(@TempDir Path shared) throws IOException {
+        Files.setAttribute(shared, "unix:mode", 02770);
+        Path run = shared.resolve("run");
+        var path = new org.apache.hadoop.fs.Path(run.toUri());
+        FileSystem disk = PlainFileSystem.of(path, new Configuration());
+
+        disk.mkdirs(path);
+        disk.setPermission(path, new FsPermission("1750"));
+
+        assertThat(Integer.toOctalString((int) Files.getAttribute(run, "unix:mode")))
+                .endsWith("3750");
     }
 }

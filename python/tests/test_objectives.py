@@ -93,7 +93,11 @@ def test_a_validation_loss_of_nan_is_named(rows):
 
 @pytest.mark.parametrize("release", ["e4a4e34c", "9cf37c62"])
 def test_a_python_model_of_a_release_resumes_and_scores(tmp_path, release):
-    """The archive is laid out as that of ReleasedRunsTest. PyTorch rounds differently on other processors."""
+    """The archive is laid out as that of ReleasedRunsTest. PyTorch rounds differently on other processors.
+
+    The archived model must not have a bias directly before batch normalization. The gradient of such a bias is only
+    rounding error, which Adam scales up to full steps, so the losses would differ by percents between processors.
+    """
     with zipfile.ZipFile(Path(__file__).with_name(f"run-{release}.zip")) as archive:
         archive.extractall(tmp_path)
 

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
@@ -32,20 +32,14 @@ import javassist.bytecode.MethodInfo;
 import javassist.bytecode.SignatureAttribute;
 
 /**
- * Checks that a jar is binary and source compatible with the released API: {@code check|record SIGNATURES JAR LIBRARY...}.
+ * Checks that a jar is binary and source compatible with the released API: {@code SIGNATURES TYPES JAR LIBRARY...}. If it is, the
+ * TYPES, which are separated by blanks, enter the record with the members that they have now. Nothing else becomes API.
  *
  * <p>japicmp compares two jars, and a clone need not have the released commit. So the release is recorded as text, from which this
  * program makes classes without code. A line is {@code kind name flags type generic-signature others}: the type is the superclass
  * or the descriptor, the others are the interfaces or the exceptions, and "-" stands for none.
  */
 public final class CheckApi {
-    /** The classes whose public and protected members docs/api.md declares. */
-    private static final Pattern API = Pattern.compile("org\\.nd4j\\.nativeblas\\.Nd4jCpu.*|org\\.quorumsgd\\.("
-            + "(agent|asynchronous|compress|config|contender|coupling|decentralized|ensemble|measure|optimise|problem|quorum|random"
-            + "|run|schedule|simulate|theory|vector|event|ml)\\..+|(cli\\.Quorum|engine\\.QuorumKryoRegistrator|ui\\.Quorum(History)?Plugin"
-            + "|predict\\.(TableModel|Prediction|Contributions)"
-            + "|dl4j\\.(Dl4jAcceleration|NativeReport)|dl4j\\.spark\\.QuorumTrainingMaster)(\\$.+)?)");
-
     private static final Map<String, Integer> FLAGS = new TreeMap<>(Map.of(
             "public", AccessFlag.PUBLIC, "protected", AccessFlag.PROTECTED, "static", AccessFlag.STATIC, "final", AccessFlag.FINAL,
             "abstract", AccessFlag.ABSTRACT, "interface", AccessFlag.INTERFACE, "enum", AccessFlag.ENUM,
@@ -54,15 +48,39 @@ public final class CheckApi {
     private static final String NONE = "-";
 
     public static void main(String[] args) throws IOException {
-        Path signatures = Path.of(args[1]);
-        List<String> current = signaturesOf(Path.of(args[2]));
-        if (args[0].equals("record")) {
-            Files.write(signatures, current);
-            return;
-        }
-        List<String> breaks = breaks(Files.readAllLines(signatures), current, List.of(args).subList(2, args.length));
+        Path signatures = Path.of(args[0]);
+        List<String> admitted = Stream.of(args[1].split(" ")).filter(name -> !name.isEmpty()).toList();
+        List<String> released = Files.readAllLines(signatures);
+        Map<String, List<String>> recorded = byType(released);
+        List<String> current = signaturesOf(Path.of(args[2]), name -> recorded.containsKey(name) || admitted.contains(name));
+        List<String> breaks = breaks(released, current, List.of(args).subList(2, args.length));
         breaks.forEach(line -> System.err.println("[ERROR] API break: " + line));
-        System.exit(breaks.isEmpty() ? 0 : 1);
+        if (!breaks.isEmpty()) {
+            System.exit(1);
+        }
+        Map<String, List<String>> offered = byType(current);
+        for (String name : admitted) {
+            if (!offered.containsKey(name)) {
+                System.err.println("Invalid type: " + name + " (expected the binary name of a public type, with its enclosing type in the API)");
+                System.exit(2);
+            }
+            recorded.put(name, offered.get(name));
+        }
+        if (!admitted.isEmpty()) {
+            Files.write(signatures, recorded.values().stream().flatMap(List::stream).toList());
+        }
+    }
+
+    private static Map<String, List<String>> byType(List<String> lines) {
+        Map<String, List<String>> types = new TreeMap<>();
+        List<String> own = new ArrayList<>();
+        for (String line : lines) {
+            if (line.startsWith("class ")) {
+                own = types.computeIfAbsent(line.split(" ")[1], name -> new ArrayList<>());
+            }
+            own.add(line);
+        }
+        return types;
     }
 
     private static List<String> breaks(List<String> released, List<String> current, List<String> classPath) throws IOException {
@@ -98,11 +116,11 @@ public final class CheckApi {
         return method.getParameters().stream().map(each -> each.getType()).collect(Collectors.joining(", ", "(", ")"));
     }
 
-    private static List<String> signaturesOf(Path jar) throws IOException {
+    private static List<String> signaturesOf(Path jar, Predicate<String> isApi) throws IOException {
         Map<String, ClassFile> classes = new TreeMap<>();
         try (ZipFile zip = new ZipFile(jar.toFile())) {
             for (ZipEntry entry : Collections.list(zip.entries())) {
-                if (entry.getName().endsWith(".class") && API.matcher(entry.getName().replace(".class", "").replace('/', '.')).matches()) {
+                if (entry.getName().endsWith(".class") && isApi.test(entry.getName().replace(".class", "").replace('/', '.'))) {
                     ClassFile type = new ClassFile(new DataInputStream(zip.getInputStream(entry)));
                     classes.put(type.getName(), type);
                 }
@@ -126,7 +144,8 @@ public final class CheckApi {
 
     private static boolean isVisible(ClassFile type, Map<String, ClassFile> classes) {
         int dollar = type.getName().lastIndexOf('$');
-        return (flags(type) & VISIBLE) != 0 && (dollar < 0 || isVisible(classes.get(type.getName().substring(0, dollar)), classes));
+        ClassFile outer = dollar < 0 ? null : classes.get(type.getName().substring(0, dollar));
+        return (flags(type) & VISIBLE) != 0 && (dollar < 0 || (outer != null && isVisible(outer, classes)));
     }
 
     private static int flags(ClassFile type) {

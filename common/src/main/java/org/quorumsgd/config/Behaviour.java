@@ -22,10 +22,15 @@ public enum Behaviour {
      * offsets stay out of the label's scale, and the rarer of two unconventional classes is the positive one. The table preset detects
      * codes, target-encodes ids, splits text in any script and does not extrapolate dates. A label that is never negative gets no negative prediction.
      */
-    V3;
+    V3,
+    /**
+     * Label statistics come from earlier rows if the table has a time column, and an id that gives labels away has none. The newest days share one
+     * level. A warm start learns changed columns anew and forgets values that have left the table. Contributions are centred on the training rows.
+     */
+    V4;
 
     /** The version of new runs. */
-    public static final Behaviour LATEST = V3;
+    public static final Behaviour LATEST = V4;
 
     /** Returns the version in settings that are nested as in a manifest. Settings without one have the first version. */
     public static Behaviour in(Map<String, ?> settings) {

@@ -34,6 +34,9 @@ final class ReleasedRunsTest {
 
     private static final Path SECOND_HOME = Path.of("target", "released-2");
 
+    /** bin/archive-runs has written these, whose predictions include contributions. */
+    private static final Path THIRD_HOME = Path.of("target", "released-d4c0c626");
+
     private static void unpack(String commit, Path home) throws IOException {
         FileUtils.deleteDirectory(home.toFile());
         try (ZipInputStream zip =
@@ -47,13 +50,17 @@ final class ReleasedRunsTest {
     }
 
     private static Path home(String name) {
-        return Files.exists(HOME.resolve(name + ".conf")) ? HOME : SECOND_HOME;
+        return Stream.of(HOME, SECOND_HOME, THIRD_HOME)
+                .filter(home -> Files.exists(home.resolve(name + ".conf")))
+                .findFirst()
+                .orElseThrow();
     }
 
     @BeforeAll
     static void unpack() throws IOException {
         unpack("e4a4e34c", HOME);
         unpack("9cf37c62", SECOND_HOME);
+        unpack("d4c0c626", THIRD_HOME);
         // A manifest names a folder of images by its absolute path.
         Path manifest = HOME.resolve("interrupted/resnet/manifest.json");
         String images = "file:" + HOME.resolve("images").toAbsolutePath();
@@ -61,7 +68,19 @@ final class ReleasedRunsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"classes", "counts", "prices", "resnet", "automatic", "quantiles", "threshold"})
+    @ValueSource(
+            strings = {
+                "classes",
+                "counts",
+                "prices",
+                "resnet",
+                "automatic",
+                "quantiles",
+                "threshold",
+                "ids",
+                "forecast",
+                "continued"
+            })
     void aCheckpointResumesToTheResultOfThatRelease(String name) {
         InProcess resumed = InProcess.run(
                 "train",
@@ -81,20 +100,20 @@ final class ReleasedRunsTest {
             assertThat(run.summary().validationLoss()).isEqualTo(expected.validationLoss());
             assertThat(run.summary().testLoss()).isEqualTo(expected.testLoss());
         }
-        if (name.equals("quantiles")) {
-            assertThat(SECOND_HOME.resolve("interrupted/quantiles/final/quorum.npy"))
-                    .hasSameBinaryContentAs(SECOND_HOME.resolve("whole/quantiles/final/quorum.npy"));
+        if (List.of("quantiles", "forecast", "continued").contains(name)) {
+            assertThat(home(name).resolve("interrupted/" + name + "/final/quorum.npy"))
+                    .hasSameBinaryContentAs(home(name).resolve("whole/" + name + "/final/quorum.npy"));
         }
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"automatic", "quantiles", "threshold"})
-    void aNewRunWithBehaviourTwoHasTheResultOfThatRelease(String name) {
-        Path out = SECOND_HOME.resolve("again");
+    @CsvSource({"automatic, 2", "quantiles, 2", "threshold, 2", "ids, 3"})
+    void aNewRunWithAnEarlierBehaviourHasTheResultOfThatRelease(String name, int behaviour) {
+        Path out = home(name).resolve("again");
         InProcess trained = InProcess.run(
                 "train",
-                SECOND_HOME.resolve(name + ".conf").toString(),
-                "--set=behaviour=2",
+                home(name).resolve(name + ".conf").toString(),
+                "--set=behaviour=" + behaviour,
                 "--out=" + out,
                 "--run-id=" + name);
 
@@ -104,7 +123,19 @@ final class ReleasedRunsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"classes", "counts", "prices", "resnet", "automatic", "quantiles", "threshold"})
+    @ValueSource(
+            strings = {
+                "classes",
+                "counts",
+                "prices",
+                "resnet",
+                "automatic",
+                "quantiles",
+                "threshold",
+                "ids",
+                "forecast",
+                "continued"
+            })
     void aModelKeepsItsTestRowsAndItsPredictions(String name) throws IOException {
         String run = home(name).resolve("whole").resolve(name).toString();
         assertThat(InProcess.run("score", run).out())
@@ -118,6 +149,7 @@ final class ReleasedRunsTest {
                 run,
                 "--data=" + home(name).resolve(isImages ? "images" : "rows.csv"),
                 "--keep=" + (isImages ? "label" : "x"),
+                "--contributions=" + home(name).equals(THIRD_HOME),
                 "--to=" + scores);
         assertThat(scored.exitCode()).as("%s", scored).isZero();
         List<String> expected =

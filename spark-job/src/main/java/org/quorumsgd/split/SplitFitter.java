@@ -16,6 +16,7 @@ import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.Detection;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
+import org.quorumsgd.config.ModelPreset;
 import org.quorumsgd.config.SplitBy;
 import org.quorumsgd.data.Boundaries;
 import org.quorumsgd.data.ComposedText;
@@ -112,11 +113,17 @@ public final class SplitFitter {
         Optional<TimeColumn> time = (rule.by() == SplitBy.TIME
                         ? rule.columns().stream().findFirst()
                         : configuration.value(Keys.DATA_TIME_COLUMN).map(ComposedText::of))
-                .filter(name -> rule.by() != SplitBy.NONE)
+                .filter(name -> rule.by() != SplitBy.NONE || ordersStatistics())
                 .map(name -> new TimeColumn(
                         name, Positions.isDate(table.schema().apply(name).dataType())));
         boolean aimsAtShares = rule.by() != SplitBy.FEATURES || (column.isEmpty() && !hasTestFile);
         return new TableSplit(rule, column, hasTestFile, time, aimsAtShares, List.copyOf(warnings));
+    }
+
+    /** The label statistics of the table preset need the time even if no rows are held out. */
+    private boolean ordersStatistics() {
+        return configuration.value(Keys.MODEL_PRESET) == ModelPreset.TABLE
+                && configuration.behaviour().isAtLeast(Behaviour.V4);
     }
 
     private boolean isBasic() {

@@ -22,7 +22,7 @@ import org.quorumsgd.run.TimeColumn;
  *
  * @param column the split column, if the table names its parts itself
  * @param hasTestFile whether the test rows are in another table
- * @param time the time column, if there is one and rows are held out
+ * @param time the time column, if there is one and it is used
  * @param aimsAtShares whether the rule's fractions decide the sizes, rather than the table itself
  * @param warnings what the user should know about it, one line each
  */

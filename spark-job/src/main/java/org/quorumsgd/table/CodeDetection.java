@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.quorumsgd.features.CalendarPart;
 import org.quorumsgd.features.Code;
 import org.quorumsgd.random.RandomStreams;
@@ -96,6 +97,19 @@ record CodeDetection(SelectedColumns columns, SampleColumns sample, double[][] t
         ValueGroups.Evidence evidence = days.evidence(targets);
 
         return days.count() > FEW_VALUES && evidence.within() - Math.max(0, evidence.nearby()) > SIGNIFICANT;
+    }
+
+    /** Returns whether most of what a categorical column says about the newest fifth of the rows cannot be learnt from the older ones. */
+    boolean fades(Slot slot, Slot date) {
+        double[] days = sample.of(date);
+        double[] sorted =
+                DoubleStream.of(days).filter(Double::isFinite).sorted().toArray();
+        ValueGroups groups = sample.groups(slot);
+        if (sorted.length == 0 || groups.count() <= FEW_VALUES) {
+            return false;
+        }
+        double start = Math.max(sorted[4 * sorted.length / 5], Math.nextUp(sorted[0]));
+        return Stream.of(targets).anyMatch(target -> groups.fading(target, row -> days[row] >= start) > SIGNIFICANT);
     }
 
     private boolean isPartial() {

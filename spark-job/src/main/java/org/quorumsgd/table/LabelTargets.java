@@ -106,6 +106,12 @@ record LabelTargets(Link link, Roles roles, double meanWeight, List<Target> targ
         return targets.size();
     }
 
+    /** Returns the variance of a target's {@link #value}. */
+    double variance(int target) {
+        double mean = targets.get(target).mean;
+        return link == Link.SOFTMAX ? mean * (1 - mean) : 1;
+    }
+
     /** Returns how much a row counts, which is about 1 on average. */
     double weight(double weight, double offset) {
         return Math.min(HEAVIEST, weight * exposure(offset) / meanWeight);

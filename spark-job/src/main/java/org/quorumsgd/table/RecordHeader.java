@@ -37,6 +37,13 @@ record RecordHeader(int labels, boolean precise, boolean timed) implements Seria
         row[length() - 1] = (float) (time - (float) time);
     }
 
+    /** Returns a time with the precision that a row keeps of it. */
+    double storedTime(double time) {
+        float[] row = new float[length()];
+        putTime(row, time);
+        return time(row);
+    }
+
     /** Returns the row's time, or NaN if it has none. */
     double time(float[] row) {
         return timed ? row[length() - 2] + (double) row[length() - 1] : Double.NaN;

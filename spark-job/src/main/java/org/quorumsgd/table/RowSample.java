@@ -41,10 +41,10 @@ final class RowSample implements Serializable {
         }
     }
 
-    /** Takes a row of {@link SelectedColumns#select} as its weight, its labels and its features. An array is preceded by its length. */
+    /** Takes a row of {@link SelectedColumns#select} as its weight, its labels, its features and its time. An array is preceded by its length. */
     void add(long hash, InternalRow row, SelectedColumns columns) {
         int width = 2 * columns.features().size();
-        double[] numbers = new double[1 + columns.labels().size() + width];
+        double[] numbers = new double[2 + columns.labels().size() + width];
         int at = 0;
         numbers[at++] = NumberStorage.FLOAT.number(row, SelectedColumns.WEIGHT);
         for (int label = 0; label < columns.labels().size(); label++) {
@@ -75,6 +75,7 @@ final class RowSample implements Serializable {
             }
             place++;
         }
+        numbers[at++] = row.getDouble(SelectedColumns.TIME);
         widest = Math.max(widest, width);
         add(hash, Arrays.copyOf(numbers, at));
     }
@@ -110,13 +111,14 @@ final class RowSample implements Serializable {
         double[][][] values = new double[lengths.length][][];
         Arrays.setAll(
                 values, i -> new double[features.get(i).kind() == SelectedColumns.Kind.TEXT ? 1 : lengths[i]][size]);
-        SampleColumns sample =
-                new SampleColumns(new double[size], new double[size][], values, new int[lengths.length][size]);
+        SampleColumns sample = new SampleColumns(
+                new double[size], new double[size], new double[size][], values, new int[lengths.length][size]);
         Iterator<double[]> each = rows.values().iterator();
         for (int row = 0; row < size; row++) {
             double[] numbers = each.next();
             int at = 1 + columns.labels().size();
             sample.weights()[row] = numbers[0];
+            sample.times()[row] = numbers[numbers.length - 1];
             sample.labels()[row] = Arrays.copyOfRange(numbers, 1, at);
             for (int i = 0; i < values.length; i++) {
                 int count = features.get(i).kind() == SelectedColumns.Kind.NUMBERS ? (int) numbers[at++] : 1;

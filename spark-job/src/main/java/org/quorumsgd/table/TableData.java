@@ -23,6 +23,7 @@ import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Key;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.ModelPreset;
+import org.quorumsgd.config.SplitBy;
 import org.quorumsgd.data.io.HadoopFiles;
 import org.quorumsgd.features.Input;
 import org.quorumsgd.features.LabelMatch;
@@ -173,7 +174,7 @@ public final class TableData {
     }
 
     public Optional<TimeColumn> time() {
-        return source.split().time();
+        return source.split().time().filter(time -> split().by() != SplitBy.NONE);
     }
 
     /** Returns the loss that agents train by. */
@@ -241,8 +242,9 @@ public final class TableData {
      * Rows that agents can train on.
      *
      * @param sha256 of all their records
+     * @param warnings about ids and days whose gain would not last
      */
-    public record Dealt(DealtTable table, String sha256, Background background) {}
+    public record Dealt(DealtTable table, String sha256, Background background, List<String> warnings) {}
 
     /**
      * Partitions the rows among the agents and writes each one's to files.
@@ -255,16 +257,27 @@ public final class TableData {
         int summed = header.length() + (source.columns().binned() ? 0 : preprocessing.numbers());
         int agents = configuration.value(Keys.AGENTS);
         List<AgentPart> parts;
+        List<String> warnings = List.of();
+        boolean guardsIds = isBinned(configuration) && configuration.behaviour().isAtLeast(Behaviour.V4);
+        CodeDetection detection = source.statistics().detection();
         TargetEncoding encoding = new TargetEncoding(
                 preprocessing,
                 header,
                 source.statistics().targets(),
                 task().classWeights(),
-                Folds.of(source.statistics().detection()),
+                guardsIds && header.timed()
+                        ? Folds.byTime(detection, source.scan().lastTime(), header)
+                        : Folds.random(detection),
                 Map.of());
         try (TableDealer dealer = dealer(session, preprocessing, task().classWeights())) {
             JavaRDD<InternalRow> shuffled = dealer.shuffled(source.rows(session), agents * piecesPerAgent(agents));
-            encoding = encoding.fitted(shuffled, source.scan());
+            Map<Long, LongSums> sums = encoding.count(shuffled, source.scan());
+            if (guardsIds && !header.timed()) {
+                IdLeaks leaks = new IdLeaks(source, preprocessing, sums);
+                sums = leaks.kept();
+                warnings = leaks.warnings();
+            }
+            encoding = encoding.fitted(sums, source.scan(), configuration.behaviour());
             Broadcast<TargetEncoding> sent =
                     JavaSparkContext.fromSparkContext(session.sparkContext()).broadcast(encoding.withoutCategories());
             try {
@@ -303,7 +316,8 @@ public final class TableData {
         return new Dealt(
                 table,
                 AgentPart.sha256(sha256.toString().getBytes(StandardCharsets.US_ASCII)),
-                background(parts, table));
+                background(parts, table),
+                warnings);
     }
 
     private Background background(List<AgentPart> parts, DealtTable table) {

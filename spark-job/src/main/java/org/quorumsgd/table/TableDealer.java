@@ -50,6 +50,10 @@ record TableDealer(Broadcast<RecordCoder> coder, RowHash hash, RowSplit split, b
             .add("record", DataTypes.BinaryType)
             .add("entity", DataTypes.DoubleType);
 
+    static boolean isTraining(InternalRow dealt) {
+        return dealt.getInt(PART) == Part.TRAINING.ordinal();
+    }
+
     static InvalidInputException changedSource() {
         return InvalidInputException.of(
                 "Invalid table: its rows changed between two readings (expected the same rows each time;"

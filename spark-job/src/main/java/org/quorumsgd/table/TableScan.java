@@ -46,6 +46,7 @@ final class TableScan implements Serializable {
     private long badOffsets;
     private long skipped;
     private long checksum;
+    private double lastTime = -Float.MAX_VALUE;
     private String unknownSplit = "";
 
     TableScan(SelectedColumns selected) {
@@ -90,6 +91,8 @@ final class TableScan implements Serializable {
         }
         if (training && selected.derives()) {
             numbers.add(row, selected);
+            double time = row.getDouble(SelectedColumns.TIME);
+            lastTime = time > lastTime && time < Float.MAX_VALUE ? time : lastTime;
         }
         if (training && selected.binned() && sample.wants(rowHash)) {
             sample.add(rowHash, row, selected);
@@ -154,8 +157,14 @@ final class TableScan implements Serializable {
         badOffsets += other.badOffsets;
         skipped += other.skipped;
         checksum += other.checksum;
+        lastTime = Math.max(lastTime, other.lastTime);
         unknownSplit = unknownSplit.isEmpty() ? other.unknownSplit : unknownSplit;
         return this;
+    }
+
+    /** Returns the time of the newest training row, if the table has a time column. */
+    double lastTime() {
+        return lastTime;
     }
 
     long count(Part part) {

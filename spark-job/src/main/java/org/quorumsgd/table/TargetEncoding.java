@@ -10,12 +10,13 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
-import java.util.function.ToIntFunction;
+import java.util.function.ToIntBiFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.apache.spark.api.java.JavaRDD;
 import org.apache.spark.sql.catalyst.InternalRow;
+import org.quorumsgd.config.Behaviour;
 import org.quorumsgd.features.Day;
 import org.quorumsgd.features.Derived;
 import org.quorumsgd.features.ExactOffset;
@@ -26,8 +27,8 @@ import org.quorumsgd.run.Part;
 import scala.Tuple2;
 
 /**
- * Computes the {@link LabelStatistics} from the records of the training rows, and writes them into all records. A training row gets those of the
- * other folds, so that its own label never reaches its features.
+ * Computes the {@link LabelStatistics} from the records of the training rows, and writes them into all records. The {@link Folds} keep a row's own
+ * label, and with a time column all later ones, from its features.
  *
  * @param classWeights by which the records' weights have been multiplied
  * @param sums by the index of their derived column; empty until {@link #fitted}
@@ -41,21 +42,20 @@ record TargetEncoding(
         Folds folding,
         Map<Integer, Sums> sums)
         implements Serializable {
-    private static final int FOLD_BITS = 4;
 
     /** So many of the folds get no statistics of their day. From them the network learns to predict days that it has not seen. */
     private static final double WITHOUT_DAY = 0.3;
 
     /** Weights and labels are summed as multiples of its inverse. */
-    private static final double FIXED_POINT = 1 << 24;
+    static final double FIXED_POINT = 1 << 24;
 
     /** All statistics together keep at most so many numbers, those of the most frequent values. */
     private static final int MOST_NUMBERS = 1 << 21;
 
     private static final int ENTRIES_OF_A_BLOCK = 1 << 19;
 
-    /** The rows, the weight and the weighted targets of each value, and of each value in each fold. */
-    record Sums(LongSums ofValues, LongSums ofFolds, long fewestRows) implements Serializable {}
+    /** The rows, the weight and the weighted targets of each value, and the part of them that is {@link Folds#hidden hidden} from each fold. */
+    record Sums(LongSums ofValues, LongSums hidden, long fewestRows) implements Serializable {}
 
     /** Returns the indices of the statistics among the derived columns. */
     private int[] columns() {
@@ -68,26 +68,38 @@ record TargetEncoding(
         return (LabelStatistics) preprocessing.derived().get(index);
     }
 
-    /** @param dealt the sorted rows of {@link TableDealer} */
-    TargetEncoding fitted(JavaRDD<InternalRow> dealt, TableScan scan) {
+    /**
+     * Returns the sums of each value in each fold, by the index of their derived column.
+     *
+     * @param dealt the sorted rows of {@link TableDealer}
+     */
+    Map<Long, LongSums> count(JavaRDD<InternalRow> dealt, TableScan scan) {
         if (columns().length == 0) {
-            return this;
+            return Map.of();
         }
         TargetEncoding light = new TargetEncoding(
                 preprocessing.withoutVocabularies(), header, targets, classWeights, folding, Map.of());
         Map<Long, Integer> most = IntStream.of(columns())
                 .boxed()
                 .collect(Collectors.toMap(Integer::longValue, i -> mostValues(column(i))));
-        Map<Long, LongSums> kept = new FrequentSums(
-                        scan.count(Part.TRAINING), FOLD_BITS, Vocabularies.fewestRowsOfAnId(scan), most)
+        return new FrequentSums(scan.count(Part.TRAINING), Folds.BITS, Vocabularies.fewestRowsOfAnId(scan), most)
                 .of(dealt.mapPartitions(light::blocks).flatMapToPair(List::iterator));
+    }
+
+    /**
+     * Returns the encoding with its statistics.
+     *
+     * @param kept what {@link #count} has found. The statistics of a column that is not in it are all 0.
+     * @param behaviour before the fourth version, a warm start keeps the values that have left the table
+     */
+    TargetEncoding fitted(Map<Long, LongSums> kept, TableScan scan, Behaviour behaviour) {
         Map<Integer, Sums> all = new HashMap<>();
         List<Derived> derived = new ArrayList<>(preprocessing.derived());
         for (int i : columns()) {
             LongSums found = kept.getOrDefault((long) i, new LongSums(2 + targets.count()));
-            Sums own = new Sums(found.merged(FOLD_BITS), found, Vocabularies.fewestRowsOfAnId(scan));
+            Sums own = new Sums(found.merged(Folds.BITS), folding.hidden(found), Vocabularies.fewestRowsOfAnId(scan));
             all.put(i, own);
-            derived.set(i, table(column(i), own));
+            derived.set(i, table(column(i), own, behaviour));
         }
         return new TargetEncoding(preprocessing.withDerived(derived), header, targets, classWeights, folding, all);
     }
@@ -111,7 +123,7 @@ record TargetEncoding(
     }
 
     private Iterator<List<Tuple2<Long, LongSums>>> blocks(Iterator<InternalRow> rows) {
-        ToIntFunction<InternalRow> folds = folding.ofPartition();
+        ToIntBiFunction<InternalRow, float[]> folds = folding.ofPartition();
         return new Iterator<>() {
             @Override
             public boolean hasNext() {
@@ -125,21 +137,22 @@ record TargetEncoding(
         };
     }
 
-    private List<Tuple2<Long, LongSums>> block(Iterator<InternalRow> rows, ToIntFunction<InternalRow> folds) {
+    private List<Tuple2<Long, LongSums>> block(
+            Iterator<InternalRow> rows, ToIntBiFunction<InternalRow, float[]> folds) {
         RecordLayout layout = preprocessing.layout();
         List<Tuple2<Long, LongSums>> block = IntStream.of(columns())
                 .mapToObj(i -> new Tuple2<>((long) i, new LongSums(2 + targets.count())))
                 .toList();
         for (int entries = 0; entries < ENTRIES_OF_A_BLOCK && rows.hasNext(); entries += block.size()) {
             InternalRow row = rows.next();
-            int fold = folds.applyAsInt(row);
-            if (fold != Folds.HELD_OUT) {
+            if (TableDealer.isTraining(row)) {
                 float[] record = RecordCoder.floats(row.getBinary(TableDealer.RECORD));
+                int fold = folds.applyAsInt(row, record);
                 long[] terms = terms(record, layout);
                 for (Tuple2<Long, LongSums> each : block) {
                     long key = column(each._1().intValue()).key(layout, record, header.length());
                     if (key != LabelStatistics.UNKNOWN) {
-                        each._2().add(key << FOLD_BITS | fold, terms, 0);
+                        each._2().add(key << Folds.BITS | fold, terms, 0);
                     }
                 }
             }
@@ -166,11 +179,12 @@ record TargetEncoding(
     }
 
     /** A warm start keeps the inherited numbers of the values of which it has less than a quarter of the rows, as far as there is room. */
-    private LabelStatistics table(LabelStatistics inherited, Sums of) {
+    private LabelStatistics table(LabelStatistics inherited, Sums of, Behaviour behaviour) {
         LongSums own = of.ofValues;
         long[] keys = LongStream.concat(
                         IntStream.range(0, own.size()).mapToLong(own::key),
-                        LongStream.of(inherited.keys()).filter(key -> own.find(key) < 0))
+                        LongStream.of(inherited.keys())
+                                .filter(key -> own.find(key) < 0 && !behaviour.isAtLeast(Behaviour.V4)))
                 .limit(mostValues(inherited))
                 .sorted()
                 .toArray();
@@ -186,12 +200,12 @@ record TargetEncoding(
         return inherited.with(keys, values);
     }
 
-    /** Writes the numbers of a value's entry less those of a fold's entry. They are rounded, which makes the saved model smaller. */
+    /** Writes the numbers of a value's entry less those of a hidden one. They are rounded, which makes the saved model smaller. */
     private void write(Sums of, int value, int fold, float[] to, int at) {
-        long rows = of.ofValues.sum(value, 0) - of.ofFolds.sum(fold, 0);
-        double weight = (of.ofValues.sum(value, 1) - of.ofFolds.sum(fold, 1)) / FIXED_POINT;
+        long rows = of.ofValues.sum(value, 0) - of.hidden.sum(fold, 0);
+        double weight = (of.ofValues.sum(value, 1) - of.hidden.sum(fold, 1)) / FIXED_POINT;
         for (int j = 0; j <= targets.count(); j++) {
-            double sum = (of.ofValues.sum(value, 1 + j) - of.ofFolds.sum(fold, 1 + j)) / FIXED_POINT;
+            double sum = (of.ofValues.sum(value, 1 + j) - of.hidden.sum(fold, 1 + j)) / FIXED_POINT;
             double number = rows < of.fewestRows
                     ? 0
                     : j == 0 ? StrictMath.log1p((double) rows) : targets.statistic(j - 1, sum, weight);
@@ -205,19 +219,20 @@ record TargetEncoding(
             return row -> row.getBinary(TableDealer.RECORD);
         }
         RecordLayout layout = preprocessing.layout();
-        ToIntFunction<InternalRow> folds = folding.ofPartition();
+        ToIntBiFunction<InternalRow, float[]> folds = folding.ofPartition();
         return row -> {
             float[] record = RecordCoder.floats(row.getBinary(TableDealer.RECORD));
-            int fold = folds.applyAsInt(row);
+            int fold = folds.applyAsInt(row, record);
             sums.forEach((i, of) -> {
                 long key = column(i).key(layout, record, header.length());
                 int at = layout.begin(preprocessing.columns().size() + i, record, header.length());
-                if (fold == Folds.HELD_OUT) {
+                if (fold == Folds.NONE) {
                     column(i).write(key, record, at);
                 } else if (fold < WITHOUT_DAY * folding.count() && isOfDays(column(i))) {
                     column(i).write(LabelStatistics.UNKNOWN, record, at);
                 } else {
-                    write(of, of.ofValues.find(key), of.ofFolds.find(key << FOLD_BITS | fold), record, at);
+                    int value = of.ofValues.find(key);
+                    write(of, value, value < 0 ? -1 : folding.find(of.hidden, key, fold), record, at);
                 }
             });
             return RecordCoder.bytes(record);

@@ -97,6 +97,40 @@ record ValueGroups(int[] ofRow, int[] sizes) {
         return sum / weight;
     }
 
+    /**
+     * Predicts some rows by the mean of their group, once from all other rows and once from the older ones alone. Returns by how many standard
+     * errors the second gains less than half of what the first does, or 0 if the first gains nothing.
+     */
+    double fading(double[] target, IntPredicate isNew) {
+        ValueGroups ages = of(target.length, row -> true, row -> isNew.test(row) ? 1 : 0);
+        double[] y = ages.residuals(new double[][] {target})[0];
+        double[] all = sums(y, value -> value);
+        double[] old = new double[count()];
+        int[] oldSizes = new int[count()];
+        IntStream.range(0, y.length)
+                .filter(row -> ofRow[row] >= 0 && !isNew.test(row))
+                .forEach(row -> {
+                    old[ofRow[row]] += y[row];
+                    oldSizes[ofRow[row]]++;
+                });
+        double gain = 0;
+        double shortfall = 0;
+        double variance = 0;
+        for (int row = 0; row < y.length; row++) {
+            int group = ofRow[row];
+            if (group >= 0 && isNew.test(row)) {
+                double ofOthers = square(y[row])
+                        - square(y[row] - (all[group] - y[row]) / (sizes[group] - 1 + LabelTargets.PRIOR_ROWS));
+                double ofOlder =
+                        square(y[row]) - square(y[row] - old[group] / (oldSizes[group] + LabelTargets.PRIOR_ROWS));
+                gain += ofOthers;
+                shortfall += ofOthers / 2 - ofOlder;
+                variance += square(ofOthers / 2 - ofOlder);
+            }
+        }
+        return gain > 0 ? Math.min(shortfall, gain / 2) / Math.sqrt(variance) : 0;
+    }
+
     /** Returns the targets less the shrunken means of their groups. */
     double[][] residuals(double[][] targets) {
         return Stream.of(targets)

@@ -1,0 +1,115 @@
+package org.quorumsgd.table;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.quorumsgd.config.Keys;
+import org.quorumsgd.config.PlainLine;
+import org.quorumsgd.features.Code;
+import org.quorumsgd.features.Column;
+import org.quorumsgd.features.Day;
+import org.quorumsgd.features.Preprocessing;
+import org.quorumsgd.run.SplitRule;
+
+/**
+ * Finds the ids and days of a table without a time column whose gain would not last. An id that gives labels away loses its statistics. Whether
+ * the others help depends on the rows that the model will meet, so they get a warning if rows are held out at random.
+ */
+final class IdLeaks {
+    private static final String TIME = Keys.DATA_TIME_COLUMN.name();
+
+    private final TableSource source;
+    private final Preprocessing preprocessing;
+    private final Map<Long, LongSums> kept;
+    private final List<String> warnings = new ArrayList<>();
+
+    /** @param counted what {@link TargetEncoding#count} has found */
+    IdLeaks(TableSource source, Preprocessing preprocessing, Map<Long, LongSums> counted) {
+        this.source = source;
+        this.preprocessing = preprocessing;
+        this.kept = new HashMap<>(counted);
+        int given = preprocessing.columns().size();
+        for (int i = 0; i < given; i++) {
+            if (preprocessing.columns().get(i).kind() == Column.Kind.CATEGORY) {
+                check(i, new Slot(i, 0));
+            }
+        }
+        for (int i = 0; i < preprocessing.derived().size(); i++) {
+            if (preprocessing.derived().get(i) instanceof Code code) {
+                check(given + i, new Slot(code.source(), code.element()));
+            } else if (preprocessing.derived().get(i) instanceof Day day && holdsOutAtRandom()) {
+                String name = name(new Slot(day.source(), 0));
+                warnings.add("The model learns single days of " + name + ", which does not help on later days; "
+                        + forecast(name));
+            }
+        }
+    }
+
+    /** Returns the sums without those of the ids that give labels away, and of their pairs. */
+    Map<Long, LongSums> kept() {
+        return kept;
+    }
+
+    List<String> warnings() {
+        return warnings;
+    }
+
+    /** @param column the index among all columns */
+    private void check(int column, Slot slot) {
+        Optional<IdEvidence> id = kept.entrySet().stream()
+                .filter(each -> sources(each.getKey()).equals(List.of(column)))
+                .map(each -> new IdEvidence(each.getValue(), source.statistics().targets()))
+                .findFirst();
+        String name = name(slot);
+        if (id.filter(IdEvidence::labelsExcludeEachOther).isPresent()) {
+            kept.keySet().removeIf(index -> sources(index).contains(column));
+            warnings.add("The label statistics of " + name
+                    + " are not used: a label hardly ever repeats among the rows of one value, so they"
+                    + " would give each other's labels away; with " + TIME + ", only earlier rows count");
+        } else if (holdsOutAtRandom()) {
+            doubt(slot, id).ifPresent(warnings::add);
+        }
+    }
+
+    private Optional<String> doubt(Slot slot, Optional<IdEvidence> id) {
+        String name = name(slot);
+        if (id.filter(IdEvidence::labelIsConstant).isPresent()) {
+            return Optional.of("Rows with the same " + name
+                    + " have nearly the same label; the validation and test figures are too good for"
+                    + " new values, unless you set " + Keys.DATA_ENTITY_COLUMN.name() + " = " + name);
+        }
+        List<SelectedColumns.Feature> features = source.columns().features();
+        return IntStream.range(0, features.size())
+                .filter(feature -> features.get(feature).isDate())
+                .mapToObj(feature -> new Slot(feature, 0))
+                .filter(date -> source.statistics().detection().fades(slot, date))
+                .findFirst()
+                .map(date -> "Most of what " + name + " says about the label does not carry over to a later "
+                        + name(date) + "; " + forecast(name(date)))
+                .or(() -> id.filter(IdEvidence::countPredictsLabel)
+                        .map(found -> "The number of rows with the same " + name
+                                + " predicts the label; if these rows arise over time, the"
+                                + " validation and test figures are too good, unless you set " + TIME));
+    }
+
+    private static String forecast(String date) {
+        return "the validation and test figures are too good for a forecast, unless you set " + TIME + " = " + date;
+    }
+
+    private boolean holdsOutAtRandom() {
+        SplitRule rule = source.split().rule();
+        return rule.validationFraction() + rule.testFraction() > 0;
+    }
+
+    private List<Integer> sources(long derived) {
+        return preprocessing.derived().get((int) derived).sources();
+    }
+
+    private String name(Slot slot) {
+        String name = preprocessing.columns().get(slot.feature()).nameOf(slot.element());
+        return PlainLine.of(source.columns().elementNames().getOrDefault(name, name));
+    }
+}

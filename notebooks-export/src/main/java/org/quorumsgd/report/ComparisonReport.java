@@ -96,6 +96,10 @@ record ComparisonReport(
         json.put("ended", endings.inWords());
         json.put("times", endings.times());
         json.put("early", early(place));
+        json.put(
+                "warnings",
+                WarningsFile.readAll(
+                        runs().stream().map(run -> run.facts().directory()).toList()));
         json.put("verdict", verdict.sentences());
         json.put("next", verdict.next());
         json.put("command", verdict.command());

@@ -39,7 +39,7 @@ record RunReport(RunDetails run, String title) implements Report {
     }
 
     @Override
-    public String html(Directory place) {
+    public String html(Directory place) throws IOException {
         return ReportPage.html(title, "run", json(), Map.of());
     }
 
@@ -48,7 +48,7 @@ record RunReport(RunDetails run, String title) implements Report {
         return RunFigures.of(run);
     }
 
-    private Map<String, @Nullable Object> json() {
+    private Map<String, @Nullable Object> json() throws IOException {
         Map<String, @Nullable Object> json =
                 PageJson.head(run.facts(), plannedRounds(), run.logged(), run::latest, RunDetails.MEASURES);
         json.put("name", title);
@@ -73,6 +73,7 @@ record RunReport(RunDetails run, String title) implements Report {
         json.put("layers", run.layers().stream().map(RunReport::layer).toList());
         json.put("theory", TheoryRows.of(run));
         json.put("facts", facts());
+        json.put("warnings", WarningsFile.read(run.facts().directory()));
         json.put("alarms", run.alarms().stream().map(Alarm::json).toList());
         json.put("spreadBound", run.spreadBound());
         return json;

@@ -540,7 +540,8 @@ const Quorum = (() => {
       parts.heading.replaceChildren(el('h2', null, titleOf(run), ' ', stateMark(run)));
       const round = clockOf(run) === 'none' ? '' : ` A round is ${run.agents} ${run.algorithm === 'dasgd' ? 'gradients' : 'commits'}.`;
       parts.words.replaceChildren(el('p', null, `${inWords(run)}.${round} Run ${run.id}, started ${time(run.startMillis)}.`));
-      parts.failure.replaceChildren(...(run.failure ? [el('p', {class: 'failure'}, run.failure)] : []));
+      parts.failure.replaceChildren(...(run.failure ? [el('p', {class: 'failure'}, run.failure)] : []),
+        ...(run.warnings ?? []).filter(text => text !== run.evaluation?.warning).map(text => el('p', {class: 'warning'}, text)));
       parts.alarms.replaceChildren(...(run.alarms.length ? [alarmList(run)] : []));
       parts.links.className = 'links';
       parts.links.replaceChildren(...source.links.of(run).map(([text, address, download]) => el('a', {href: address, download}, text)));

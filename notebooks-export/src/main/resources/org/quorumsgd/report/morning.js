@@ -37,6 +37,7 @@ const Morning = (() => {
         el('p', {class: 'first'}, data.next, data.command ? ':' : '.'), data.command ? command(data.command) : null),
       section('early', 'What went wrong', data.early.length ? list(data.early.map(ending))
         : el('p', null, 'Nothing: every run is done.')),
+      data.warnings.length ? section('warnings', 'Warnings', list(data.warnings.map(text => el('li', null, text)))) : null,
       nights ? section('changes', 'What changed since last night',
         nights.changed.length ? el('p', {class: 'first'}, 'Not the same as last night:') : null,
         nights.changed.length ? list(nights.changed.map(text => el('li', {class: 'changed'}, arrows(text)))) : null,

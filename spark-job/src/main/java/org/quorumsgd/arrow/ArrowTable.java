@@ -111,6 +111,10 @@ public final class ArrowTable {
                 .toList();
     }
 
+    public TableSplit fittedSplit() {
+        return split;
+    }
+
     public SplitRule split() {
         return split.rule();
     }

@@ -47,13 +47,15 @@ public record BatchNotification(String target, Duration patience) {
      * @param verdict which setting is best and what to do next, a line each
      * @param changes lines about tonight against the nights before; none for a batch without a date
      * @param problems that kept it from its end, as they are printed; none where it got there
+     * @param warnings those of all runs
      */
     public record End(
             ExitCode exitCode,
             Map<String, Integer> counts,
             List<String> verdict,
             List<String> changes,
-            List<String> problems) {}
+            List<String> problems,
+            List<String> warnings) {}
 
     /**
      * Whom to tell: the address of a web hook is its password, and a command may hold one. So it can be said where neither other
@@ -104,6 +106,7 @@ public record BatchNotification(String target, Duration patience) {
         message.put("verdict", end.verdict());
         message.put("changes", end.changes());
         message.put("problems", end.problems());
+        message.put("warnings", end.warnings());
         try {
             String json = new ObjectMapper().writeValueAsString(message);
             if (isUrl(target)) {

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.Batch;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.Keys;
+import org.quorumsgd.config.Notice;
 import org.quorumsgd.config.PlainLine;
 import org.quorumsgd.driver.ExitCode;
 import org.quorumsgd.run.BatchTable;
@@ -187,9 +188,9 @@ public final class BatchReport {
         }
         trainedByAsked.forEach((asked, trained) -> {
             if (trained.getMax() > UNFAIR * trained.getMin() && trained.getMin() >= asked) {
-                console.println(format(
-                        "Warning: runs with epochs = %s trained for %.2f to %.2f epochs, because each is rounded up to whole rounds; more epochs make the comparison fairer.",
-                        asked, trained.getMin(), trained.getMax()));
+                console.println(Notice.warning(format(
+                        "runs with epochs = %s trained for %.2f to %.2f epochs, because each is rounded up to whole rounds; more epochs make the comparison fairer.",
+                        asked, trained.getMin(), trained.getMax())));
             }
         });
     }

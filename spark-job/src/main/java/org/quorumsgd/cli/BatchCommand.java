@@ -30,7 +30,9 @@ import org.quorumsgd.driver.ExitCode;
 import org.quorumsgd.experiment.Experiment;
 import org.quorumsgd.files.BatchDirectory;
 import org.quorumsgd.files.BatchLock;
+import org.quorumsgd.files.HadoopDirectory;
 import org.quorumsgd.files.ReportWriter;
+import org.quorumsgd.report.WarningsFile;
 import org.quorumsgd.run.BatchCommands;
 import org.quorumsgd.run.RunIds;
 import org.quorumsgd.run.RunStatus;
@@ -83,7 +85,7 @@ final class BatchCommand implements Callable<Integer> {
             }
         } catch (IOException | InterruptedException | RuntimeException e) {
             BatchNotification.End failed = new BatchNotification.End(
-                    Quorum.exitCodeOf(e), Map.of(), List.of(), List.of(), Quorum.explanation(e));
+                    Quorum.exitCodeOf(e), Map.of(), List.of(), List.of(), Quorum.explanation(e), List.of());
             if (notification.isPresent()) {
                 notification.get().send(id, directory, failed);
             }
@@ -107,7 +109,9 @@ final class BatchCommand implements Callable<Integer> {
             List<String> changes = options.night()
                     .map(night -> NightsWriter.tryWrite(hadoop(), output, locked, night, console))
                     .orElse(List.of());
-            return new BatchNotification.End(exitCode, report.counts(), verdict, changes, List.of());
+            HadoopDirectory directory = HadoopDirectory.of(hadoop(), output + "/" + id);
+            List<String> warnings = directory.exists() ? WarningsFile.readAll(directory.subdirectories()) : List.of();
+            return new BatchNotification.End(exitCode, report.counts(), verdict, changes, List.of(), warnings);
         }
     }
 

@@ -13,6 +13,7 @@ import org.quorumsgd.config.Batch;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
+import org.quorumsgd.config.Notice;
 import org.quorumsgd.config.PeriodRule;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.config.ProblemsByRun;
@@ -68,9 +69,7 @@ final class CheckCommand implements Callable<Integer> {
         if (!brief) {
             console.println(Secrets.masked(configuration.render()));
         }
-        experiment.workload().enable().forEach(console::println);
-        configuration.warnings().forEach(warning -> console.println("Warning: " + warning));
-        RunLauncher.warnings(experiment).forEach(warning -> console.println("Warning: " + warning));
+        RunLauncher.announcements(experiment).forEach(console::println);
         console.println(experiment.sentence());
         experiment.workload().columnTreatments().forEach(console::println);
         preflight(experiment);
@@ -83,7 +82,7 @@ final class CheckCommand implements Callable<Integer> {
     private void checkBatch(Batch batch) {
         ProblemsByRun byRun = new ProblemsByRun(batch.runs().size());
         org.apache.hadoop.conf.Configuration hadoop = RunLauncher.hadoop();
-        Set<String> announcements = new LinkedHashSet<>();
+        Set<Notice> announcements = new LinkedHashSet<>();
         TextTable table = new TextTable("run", "parameters", "rounds");
         for (Batch.Run run : batch.runs()) {
             try {

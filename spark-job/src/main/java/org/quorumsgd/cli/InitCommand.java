@@ -13,6 +13,7 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.config.Notice;
 import org.quorumsgd.driver.ExitCode;
 import org.quorumsgd.init.FirstConfiguration;
 import org.quorumsgd.preflight.ChosenAgents;
@@ -96,7 +97,7 @@ final class InitCommand implements Callable<Integer> {
         } catch (InvalidInputException e) {
             return String.valueOf(e.getMessage())
                     .lines()
-                    .map(line -> "Warning: training will report: " + line)
+                    .map(line -> Notice.warning("training will report: " + line).toString())
                     .toList();
         }
     }

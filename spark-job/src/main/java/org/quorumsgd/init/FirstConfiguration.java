@@ -11,6 +11,7 @@ import org.apache.spark.SparkConf;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.Keys;
+import org.quorumsgd.config.Notice;
 import org.quorumsgd.config.PlainLine;
 import org.quorumsgd.data.image.DataSettings;
 import org.quorumsgd.data.image.ImageSurvey;
@@ -108,7 +109,8 @@ public record FirstConfiguration(
                         + " looks like a time. If the model is to predict later rows, enable data.time-column,"
                         + " because a random split flatters it."));
         look.leftOut().forEach((column, why) -> remarks.add("Left out: " + column + ", because " + why + "."));
-        look.warnings().forEach(warning -> remarks.add("Warning: " + warning + "."));
+        look.warnings()
+                .forEach(warning -> remarks.add(Notice.warning(warning + ".").toString()));
         return remarks.stream().map(PlainLine::of).toList();
     }
 

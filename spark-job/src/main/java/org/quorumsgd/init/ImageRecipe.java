@@ -7,6 +7,7 @@ import org.apache.spark.SparkConf;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.Keys;
+import org.quorumsgd.config.Notice;
 import org.quorumsgd.data.image.ImageDataSet;
 import org.quorumsgd.data.image.ImageShape;
 import org.quorumsgd.data.image.ImageSurvey;
@@ -121,7 +122,9 @@ public record ImageRecipe(ImageSurvey survey, ImageShape shape, int agents) {
     /** Returns what the terminal should show. */
     List<String> remarks() {
         List<String> remarks = new ArrayList<>(List.of(summary()));
-        survey.dataSet().warnings().forEach(warning -> remarks.add("Warning: " + warning + "."));
+        survey.dataSet()
+                .warnings()
+                .forEach(warning -> remarks.add(Notice.warning(warning + ".").toString()));
         remarks.add("Network: resnet on images of " + shape + ", for " + epochs() + " epochs.");
         if (flips()) {
             remarks.add(

@@ -32,10 +32,10 @@ import org.quorumsgd.predict.Background;
 import org.quorumsgd.reading.ColumnReading;
 import org.quorumsgd.reading.ColumnType;
 import org.quorumsgd.reading.TableReading;
+import org.quorumsgd.report.WarningsFile;
 import org.quorumsgd.run.DeliveredModel;
 import org.quorumsgd.run.EvaluationReport;
 import org.quorumsgd.run.Summary;
-import org.quorumsgd.session.RunWarnings;
 
 /**
  * A finished run in memory: its model, and the files that it takes to have it again, which are those of a run directory.
@@ -55,7 +55,7 @@ record TrainedRun(
     private static final String SUMMARY = "summary.json";
     private static final String ROUNDS = "rounds.csv";
     private static final List<String> FIGURES =
-            List.of(SUMMARY, ROUNDS, EvaluationReport.FILE, RunWarnings.FILE, "report.html");
+            List.of(SUMMARY, ROUNDS, EvaluationReport.FILE, WarningsFile.NAME, "report.html");
     private static final Predicate<String> TO_CONTINUE =
             name -> name.matches(".*\\.(json|safetensors)|model\\.(?!onnx).*") && !name.equals(Background.FILE);
     private static final String LABEL_TYPE = "label-type.txt";

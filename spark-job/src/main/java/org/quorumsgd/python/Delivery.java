@@ -17,6 +17,7 @@ import org.quorumsgd.agent.Split;
 import org.quorumsgd.config.Behaviour;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
+import org.quorumsgd.config.Notice;
 import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.vector.HeapVector;
 
@@ -44,7 +45,7 @@ public record Delivery(PythonProblem problem) implements Serializable {
      *
      * @throws InvalidInputException if the saved model is not the one that was evaluated, unless it need not be reproducible
      */
-    public List<String> complete(JavaSparkContext context, RunDirectory directory, EvaluationSums reported)
+    public List<Notice> complete(JavaSparkContext context, RunDirectory directory, EvaluationSums reported)
             throws IOException {
         boolean compares = problem.configuration().behaviour().isAtLeast(Behaviour.V2) && reported.count() > 0;
         if (!compares && !problem.settles() && !problem.trial().findings().hasMetrics()) {
@@ -68,10 +69,11 @@ public record Delivery(PythonProblem problem) implements Serializable {
             Model settled = new Model(saved.parameters(), HeapVector.owning(first.buffers));
             directory.write(PythonModel.WEIGHTS, out -> layout.write(out, settled));
         }
-        List<String> lines = new ArrayList<>();
+        List<Notice> lines = new ArrayList<>();
         if (!first.metrics.isEmpty()) {
             directory.write(METRICS, out -> out.write(Messages.JSON.writeValueAsBytes(first.metrics)));
-            first.metrics.forEach((name, value) -> lines.add(String.format(Locale.ROOT, "  %-18s %.4f", name, value)));
+            first.metrics.forEach(
+                    (name, value) -> lines.add(Notice.note(String.format(Locale.ROOT, "  %-18s %.4f", name, value))));
         }
         EvaluationSums fresh = found.stream().map(Found::validation).reduce(EvaluationSums.ZERO, EvaluationSums::plus);
         if (compares && differs(fresh.meanLoss(), reported.meanLoss())) {
@@ -90,7 +92,7 @@ public record Delivery(PythonProblem problem) implements Serializable {
                 && !(Math.abs(one - other) <= TOLERANCE * Math.max(Math.abs(other), TOLERANCE));
     }
 
-    private String mismatch(String measure, double fresh, double reported) {
+    private Notice mismatch(String measure, double fresh, double reported) {
         String found = String.format(
                 Locale.ROOT,
                 "its validation %s is %.6g in a fresh worker, but was %.6g in training",
@@ -103,7 +105,7 @@ public record Delivery(PythonProblem problem) implements Serializable {
                             + " (expected whatever training changes to be in a parameter or a registered buffer;"
                             + " python.reproducible = false delivers it anyway)");
         }
-        return "Warning: The saved model is not the one that was evaluated: " + found;
+        return Notice.warning("The saved model is not the one that was evaluated: " + found);
     }
 
     private Found here(Worker worker, Model saved, int task, int tasks) {

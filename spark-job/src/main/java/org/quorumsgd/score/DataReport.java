@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.stream.DoubleStream;
 import java.util.stream.Stream;
 import org.quorumsgd.agent.EvaluationSums;
+import org.quorumsgd.config.Notice;
 import org.quorumsgd.config.PlainLine;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.features.Column;
@@ -134,7 +135,7 @@ public final class DataReport {
                 lines.add("  The other columns have no such values.");
             }
         }
-        warnings().forEach(warning -> lines.add("Warning: " + warning));
+        warnings().forEach(warning -> lines.add(Notice.warning(warning).toString()));
         return lines.stream().map(PlainLine::of).toList();
     }
 

@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.Keys;
+import org.quorumsgd.config.Notice;
 import org.quorumsgd.files.NextSteps;
 import org.quorumsgd.run.DeliveredModel;
 import org.quorumsgd.run.EvaluationReport;
@@ -119,7 +120,9 @@ final class ClosingText {
     }
 
     private String withWarning() {
-        evaluation.flatMap(EvaluationReport::warning).ifPresent(warning -> lines.add("Warning: " + warning));
+        evaluation
+                .flatMap(EvaluationReport::warning)
+                .ifPresent(warning -> lines.add(Notice.warning(warning).toString()));
         return String.join(System.lineSeparator(), lines);
     }
 

@@ -17,6 +17,7 @@ import org.quorumsgd.config.TrainingLoss;
 import org.quorumsgd.driver.ExitCode;
 import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.files.FinalModelFiles;
+import org.quorumsgd.files.ReportWriter;
 import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.model.SavedRun;
 import org.quorumsgd.run.DeliveredModel;
@@ -108,6 +109,7 @@ final class FinalTraining {
         }
         if (deliversOneModel()) {
             FinalModelFiles.deliver(directory.files());
+            ReportWriter.tryWrite(directory.files()); // again, for the warnings of the inner runs
             RunLauncher.track(directory);
             console.println("The run now has the final model. The figures above describe the first one, in "
                     + DeliveredModel.FIRST + "/.");

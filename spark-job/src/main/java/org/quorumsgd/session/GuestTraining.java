@@ -23,6 +23,7 @@ import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.quorumsgd.compat.Seqs;
 import org.quorumsgd.compat.SparkLine;
+import org.quorumsgd.config.Notice;
 import org.quorumsgd.driver.ExitCode;
 import org.quorumsgd.driver.Interruption;
 import org.quorumsgd.engine.SparkDefaults;
@@ -136,7 +137,7 @@ public final class GuestTraining {
         if (stopping) {
             return ExitCode.INTERRUPTED;
         }
-        RunWarnings.among(RunLauncher.announcements(run.experiment()))
+        Notice.warnings(RunLauncher.announcements(run.experiment()))
                 .forEach(warning -> console.warn(run.id(), warning));
         try (Scratch scratch = run.scratch()) {
             try {

@@ -3,6 +3,7 @@ package org.quorumsgd.session;
 import java.io.PrintStream;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.quorumsgd.config.Notice;
 import org.quorumsgd.config.Secrets;
 import org.slf4j.LoggerFactory;
 
@@ -55,7 +56,7 @@ public final class RunConsole {
         if (notes == null) {
             LoggerFactory.getLogger(RunConsole.class).warn("{}: {}", runId, warning);
         } else {
-            note(RunWarnings.PREFIX + warning);
+            note(Notice.warning(warning).toString());
         }
     }
 

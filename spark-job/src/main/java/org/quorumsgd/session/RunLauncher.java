@@ -17,6 +17,7 @@ import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.DeadlineAction;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
+import org.quorumsgd.config.Notice;
 import org.quorumsgd.driver.EventLogs;
 import org.quorumsgd.driver.ExitCode;
 import org.quorumsgd.driver.Interruption;
@@ -98,16 +99,16 @@ public record RunLauncher(JavaSparkContext context, Interruption interruption, R
 
     /** Warnings of the configurations, each once, and what computes here. */
     public static void announce(Collection<Experiment> experiments, PrintStream out) {
-        Set<String> lines = new LinkedHashSet<>();
+        Set<Notice> lines = new LinkedHashSet<>();
         experiments.forEach(experiment -> lines.addAll(announcements(experiment)));
         lines.forEach(out::println);
     }
 
     /** What a run says before it begins: warnings of its configuration, data and cluster, and what computes here. */
-    public static List<String> announcements(Experiment experiment) {
-        List<String> lines = new ArrayList<>();
-        experiment.configuration().warnings().forEach(warning -> lines.add("Warning: " + warning));
-        warnings(experiment).forEach(warning -> lines.add("Warning: " + warning));
+    public static List<Notice> announcements(Experiment experiment) {
+        List<Notice> lines = new ArrayList<>();
+        experiment.configuration().warnings().forEach(warning -> lines.add(Notice.warning(warning)));
+        warnings(experiment).forEach(warning -> lines.add(Notice.warning(warning)));
         lines.addAll(experiment.workload().enable());
         return lines;
     }

@@ -1,25 +1,20 @@
 package org.quorumsgd.session;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Set;
 import org.apache.hadoop.fs.Path;
 import org.quorumsgd.config.PlainLine;
 import org.quorumsgd.config.Secrets;
 import org.quorumsgd.files.RunDirectory;
+import org.quorumsgd.report.WarningsFile;
 
 /**
  * Shows a run's warnings and keeps them in {@code warnings.txt}, one a line, where batches and remote clients find them. A run that is nested in
  * another, as its final training is, adds to the file of that one.
  */
-public final class RunWarnings {
-    /** A run without warnings has no such file. */
-    public static final String FILE = "warnings.txt";
-
-    static final String PREFIX = "Warning: ";
+final class RunWarnings {
 
     private final String id;
     private final RunConsole console;
@@ -61,28 +56,20 @@ public final class RunWarnings {
         }
     }
 
-    /** Returns the warnings among lines for the console, without their prefix. */
-    static List<String> among(List<String> lines) {
-        return lines.stream()
-                .filter(line -> line.startsWith(PREFIX))
-                .map(line -> line(line.substring(PREFIX.length())))
-                .toList();
-    }
-
     private static String line(String warning) {
         return PlainLine.of(Secrets.masked(warning));
     }
 
     /** Adds the warnings to the file, which may have those from before a resume. */
     void write() throws IOException {
-        Set<String> all = new LinkedHashSet<>();
-        if (!warnings.isEmpty() && directory.files().has(FILE)) {
-            try (InputStream in = directory.files().open(FILE)) {
-                new String(in.readAllBytes(), StandardCharsets.UTF_8).lines().forEach(all::add);
-            }
+        if (warnings.isEmpty()) {
+            return;
         }
+        Set<String> all = new LinkedHashSet<>(WarningsFile.read(directory.files()));
         if (all.addAll(warnings)) {
-            directory.write(FILE, out -> out.write((String.join("\n", all) + "\n").getBytes(StandardCharsets.UTF_8)));
+            directory.write(
+                    WarningsFile.NAME,
+                    out -> out.write((String.join("\n", all) + "\n").getBytes(StandardCharsets.UTF_8)));
         }
     }
 }

@@ -9,6 +9,7 @@ import org.quorumsgd.agent.Split;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.DataFormat;
 import org.quorumsgd.config.Keys;
+import org.quorumsgd.config.Notice;
 import org.quorumsgd.config.PlainLine;
 import org.quorumsgd.config.SplitBy;
 import org.quorumsgd.driver.ExitCode;
@@ -122,7 +123,7 @@ final class TrainingSession {
                         ? RunLauncher.warnings(experiment)
                         : experiment.workload().warnings())
                 .forEach(warnings::keep);
-        RunWarnings.among(experiment.workload().enable()).forEach(warnings::keep);
+        Notice.warnings(experiment.workload().enable()).forEach(warnings::keep);
     }
 
     private void tellPositiveClass(Task task) {
@@ -166,9 +167,13 @@ final class TrainingSession {
             loop = exchange.loop();
         }
         if (outcome.status() == RunStatus.DONE) {
-            List<String> lines = experiment.workload().deliver(loaded, directory, outcome.validation());
-            lines.stream().filter(line -> !line.startsWith(RunWarnings.PREFIX)).forEach(console::println);
-            RunWarnings.among(lines).forEach(warnings::add);
+            for (Notice notice : experiment.workload().deliver(loaded, directory, outcome.validation())) {
+                if (notice.isWarning()) {
+                    warnings.add(notice.text());
+                } else {
+                    console.println(notice.text());
+                }
+            }
         }
         return end(outcome, loop, interruption);
     }

@@ -7,6 +7,7 @@ import org.quorumsgd.agent.AgentState;
 import org.quorumsgd.agent.Objective;
 import org.quorumsgd.agent.Problem;
 import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.config.Notice;
 import org.quorumsgd.data.image.Normalisation;
 import org.quorumsgd.init.ImageRecipe;
 import org.quorumsgd.workload.ImageWorkload;
@@ -31,8 +32,9 @@ public final class TrainingTime {
             return "Training will take " + rounded(seconds) + " on " + cores + (cores == 1 ? " core" : " cores")
                     + " of this machine.";
         } catch (InvalidInputException e) {
-            return "Warning: this machine cannot train the network. "
-                    + e.problems().get(0);
+            return Notice.warning("this machine cannot train the network. "
+                            + e.problems().get(0))
+                    .toString();
         }
     }
 

@@ -2,7 +2,6 @@ package org.quorumsgd.split;
 
 import static org.apache.spark.sql.functions.col;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -30,15 +29,12 @@ import org.quorumsgd.run.TimeColumn;
  * trained on is evaluated, and in a table that grows with time the new rows are trained on.
  */
 public final class SplitFitter {
-    /** How the warning begins that a warm start may be evaluated on rows which were trained on. */
-    public static final String NOT_INHERITED =
-            "The split of the run in " + Keys.START_FROM.name() + " is not inherited";
 
     private final Dataset<Row> table;
     private final Configuration configuration;
     private final SplitColumns columns;
     private final Optional<SplitRule> earlier;
-    private final List<String> warnings = new ArrayList<>();
+    private Optional<String> notInherited = Optional.empty();
     private boolean presumesDistinctRows;
 
     /**
@@ -117,7 +113,7 @@ public final class SplitFitter {
                 .map(name -> new TimeColumn(
                         name, Positions.isDate(table.schema().apply(name).dataType())));
         boolean aimsAtShares = rule.by() != SplitBy.FEATURES || (column.isEmpty() && !hasTestFile);
-        return new TableSplit(rule, column, hasTestFile, time, aimsAtShares, List.copyOf(warnings));
+        return new TableSplit(rule, column, hasTestFile, time, aimsAtShares, notInherited);
     }
 
     /** The label statistics of the table preset need the time even if no rows are held out. */
@@ -174,10 +170,7 @@ public final class SplitFitter {
     }
 
     private void warn(String why) {
-        if (warnings.isEmpty()) {
-            warnings.add(NOT_INHERITED + ", because " + why
-                    + "; if the tables share rows, the validation and test figures are too good");
-        }
+        notInherited = notInherited.or(() -> Optional.of(why));
     }
 
     private double noMoreThan(double earlierFraction, double fraction) {

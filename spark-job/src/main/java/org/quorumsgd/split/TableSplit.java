@@ -11,6 +11,7 @@ import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.functions;
+import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.SplitBy;
 import org.quorumsgd.reading.TableReading;
 import org.quorumsgd.run.Part;
@@ -24,7 +25,7 @@ import org.quorumsgd.run.TimeColumn;
  * @param hasTestFile whether the test rows are in another table
  * @param time the time column, if there is one and it is used
  * @param aimsAtShares whether the rule's fractions decide the sizes, rather than the table itself
- * @param warnings what the user should know about it, one line each
+ * @param notInherited why a warm start could not keep the earlier split, and so may hold out rows that were trained on
  */
 public record TableSplit(
         SplitRule rule,
@@ -32,7 +33,7 @@ public record TableSplit(
         boolean hasTestFile,
         Optional<TimeColumn> time,
         boolean aimsAtShares,
-        List<String> warnings) {
+        Optional<String> notInherited) {
     private static final String PART = "_quorum_part";
     private static final String POSITION = "_quorum_position";
     private static final String TIME = "_quorum_time";
@@ -40,7 +41,11 @@ public record TableSplit(
     /** Returns the warnings once the rows of each part have been counted. */
     public List<String> warningsFor(long training, long validation, long test) {
         return Stream.concat(
-                        warnings.stream(),
+                        notInherited
+                                .map(why -> "The split of the run in " + Keys.START_FROM.name()
+                                        + " is not inherited, because " + why
+                                        + "; if the tables share rows, the validation and test figures are too good")
+                                .stream(),
                         SplitShares.warning(rule, training, validation, test).filter(far -> aimsAtShares).stream())
                 .toList();
     }

@@ -36,6 +36,7 @@ import org.quorumsgd.run.Part;
 import org.quorumsgd.run.SeenRows;
 import org.quorumsgd.run.SplitRule;
 import org.quorumsgd.run.TimeColumn;
+import org.quorumsgd.split.TableSplit;
 import org.quorumsgd.task.NetworkLoss;
 import org.quorumsgd.task.Task;
 
@@ -163,6 +164,10 @@ public final class TableData {
     /** Returns how the table was read. */
     public TableReading reading() {
         return source.reader().reading();
+    }
+
+    public TableSplit fittedSplit() {
+        return source.split();
     }
 
     public SplitRule split() {

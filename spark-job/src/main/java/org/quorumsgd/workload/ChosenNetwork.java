@@ -14,6 +14,7 @@ import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.DataFormat;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
+import org.quorumsgd.config.Notice;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.data.image.AgentImages;
 import org.quorumsgd.dl4j.Dl4jAcceleration;
@@ -134,15 +135,15 @@ public record ChosenNetwork(
     }
 
     /** Makes the backend ready in this JVM and returns lines that say what computes here and where the agents start. */
-    List<String> enable() {
-        List<String> lines = new ArrayList<>(List.of(model.network().enable()));
+    List<Notice> enable() {
+        List<Notice> lines = new ArrayList<>(List.of(Notice.note(model.network().enable())));
         if (model.network() instanceof Dl4jNetwork) {
-            Dl4jAcceleration.enable().warning().ifPresent(text -> lines.add("Warning: " + text));
+            Dl4jAcceleration.enable().warning().ifPresent(text -> lines.add(Notice.warning(text)));
         }
         if (start != null) {
-            lines.add(
-                    "Agents start from " + configuration.value(Keys.START_FROM).orElseThrow()
-                            + (start.notes().isEmpty() ? "" : "; not taken over: " + String.join("; ", start.notes())));
+            lines.add(Notice.note("Agents start from "
+                    + configuration.value(Keys.START_FROM).orElseThrow()
+                    + (start.notes().isEmpty() ? "" : "; not taken over: " + String.join("; ", start.notes()))));
         }
         return lines;
     }

@@ -15,7 +15,7 @@ import org.quorumsgd.files.HadoopDirectory;
 import org.quorumsgd.model.SavedRun;
 import org.quorumsgd.run.SeenRows;
 import org.quorumsgd.run.SplitRule;
-import org.quorumsgd.split.SplitFitter;
+import org.quorumsgd.split.TableSplit;
 
 /**
  * The run that a warm start continues. Of a run with a final training that is the final model. But a run that has a final training itself
@@ -101,10 +101,10 @@ record EarlierRun(SavedRun run, Optional<SplitRule> split, SeenRows seen) {
         }
     }
 
-    /** @param notes the table's own warnings, which say if the split is not inherited */
-    Leaks leaks(SplitRule rule, SeenRows rows, List<String> notes) {
+    Leaks leaks(TableSplit fitted, SeenRows rows) {
+        SplitRule rule = fitted.rule();
         SeenRows leaking = rows.leakingUntil(rule.by() == SplitBy.TIME ? rows.last() : Double.POSITIVE_INFINITY);
-        if (notes.stream().anyMatch(note -> note.startsWith(SplitFitter.NOT_INHERITED))) {
+        if (fitted.notInherited().isPresent()) {
             return new Leaks(leaking, List.of());
         }
         Optional<String> changes = rule.hashesWholeRows() ? changes(rule, rows) : Optional.empty();

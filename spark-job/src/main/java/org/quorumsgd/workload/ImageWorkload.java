@@ -12,6 +12,7 @@ import org.apache.spark.api.java.JavaSparkContext;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
+import org.quorumsgd.config.Notice;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.data.image.AgentImages;
 import org.quorumsgd.data.image.Augmentation;
@@ -178,7 +179,7 @@ public record ImageWorkload(Configuration configuration, AgentImages images, Dat
     }
 
     @Override
-    public List<String> enable() {
+    public List<Notice> enable() {
         return network.enable();
     }
 

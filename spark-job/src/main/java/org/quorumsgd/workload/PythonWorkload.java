@@ -19,6 +19,7 @@ import org.quorumsgd.config.Algorithm;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
+import org.quorumsgd.config.Notice;
 import org.quorumsgd.config.OptimiserName;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.config.SuccessMeasure;
@@ -101,7 +102,7 @@ record PythonWorkload(
                                             + run.card().file(),
                                     run.sha256(run.card().file())))
                             .orElse(Map.of()),
-                    from.map(run -> run.leaks(table.split(), SeenRows.UNKNOWN, table.notes()))
+                    from.map(run -> run.leaks(table.fittedSplit(), SeenRows.UNKNOWN))
                             .orElse(EarlierRun.Leaks.none(SeenRows.UNKNOWN)),
                     hadoop);
         });
@@ -233,9 +234,9 @@ record PythonWorkload(
     }
 
     @Override
-    public List<String> enable() {
-        return List.of("Python " + versions().get("python") + " (" + interpreter.executable() + "), PyTorch "
-                + versions().get("pytorch") + " on " + device());
+    public List<Notice> enable() {
+        return List.of(Notice.note("Python " + versions().get("python") + " (" + interpreter.executable()
+                + "), PyTorch " + versions().get("pytorch") + " on " + device()));
     }
 
     @Override
@@ -244,7 +245,7 @@ record PythonWorkload(
     }
 
     @Override
-    public List<String> deliver(LoadedWorkload loaded, RunDirectory directory, EvaluationSums validation)
+    public List<Notice> deliver(LoadedWorkload loaded, RunDirectory directory, EvaluationSums validation)
             throws IOException {
         JavaSparkContext context = JavaSparkContext.fromSparkContext(SparkContext.getOrCreate());
         return new Delivery((PythonProblem) loaded.problem()).complete(context, directory, validation);

@@ -10,6 +10,7 @@ import org.apache.spark.api.java.JavaSparkContext;
 import org.quorumsgd.agent.Problem;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.Keys;
+import org.quorumsgd.config.Notice;
 import org.quorumsgd.config.StartPoint;
 import org.quorumsgd.problem.NoisyQuadratic;
 import org.quorumsgd.random.RandomStreams;
@@ -74,7 +75,7 @@ public record QuadraticWorkload(Configuration configuration) implements Workload
     }
 
     @Override
-    public List<String> enable() {
+    public List<Notice> enable() {
         return List.of();
     }
 

@@ -15,6 +15,7 @@ import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.GroupVariant;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
+import org.quorumsgd.config.Notice;
 import org.quorumsgd.config.Secrets;
 import org.quorumsgd.config.TableSize;
 import org.quorumsgd.data.PerCommand;
@@ -105,7 +106,7 @@ record TableWorkload(
                 continued,
                 network.started(run, earlier, continued.preprocessing()),
                 Map.of(path, run.sha256(Preprocessing.FILE)),
-                from.orElseThrow().leaks(table.split(), table.seenRows(), table.warnings()),
+                from.orElseThrow().leaks(table.fittedSplit(), table.seenRows()),
                 hadoop);
     }
 
@@ -232,7 +233,7 @@ record TableWorkload(
     }
 
     @Override
-    public List<String> enable() {
+    public List<Notice> enable() {
         return network.enable();
     }
 

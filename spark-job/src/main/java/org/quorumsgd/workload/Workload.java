@@ -10,6 +10,7 @@ import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.DataFormat;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
+import org.quorumsgd.config.Notice;
 import org.quorumsgd.config.ProblemName;
 import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.model.ModelFamily;
@@ -110,7 +111,7 @@ public interface Workload {
     }
 
     /** Makes ready what computes the gradients in this JVM and tells in lines what that is; none for plain Java. */
-    List<String> enable();
+    List<Notice> enable();
 
     /**
      * Looks at all the data.
@@ -135,7 +136,7 @@ public interface Workload {
     }
 
     /** Checks and completes the saved model of a finished run, once its agents have ended. Returns lines for the user. */
-    default List<String> deliver(LoadedWorkload loaded, RunDirectory directory, EvaluationSums validation)
+    default List<Notice> deliver(LoadedWorkload loaded, RunDirectory directory, EvaluationSums validation)
             throws IOException {
         return List.of();
     }

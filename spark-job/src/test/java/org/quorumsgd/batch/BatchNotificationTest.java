@@ -62,8 +62,8 @@ final class BatchNotificationTest {
     @Test
     void aHookThatFailsOrHangsIsOnlyAWarning() throws IOException {
         Path message = directory.resolve("message.json");
-        BatchNotification.End end =
-                new BatchNotification.End(ExitCode.DONE, Map.of(), List.of(), List.of("x".repeat(200_000)), List.of());
+        BatchNotification.End end = new BatchNotification.End(
+                ExitCode.DONE, Map.of(), List.of(), List.of("x".repeat(200_000)), List.of(), List.of());
         new BatchNotification("cat > " + message + "; exit 3").send("b", "d", end);
         assertThat(message).isNotEmptyFile();
         long begin = System.nanoTime();

@@ -2,6 +2,7 @@ package org.quorumsgd.suite;
 
 import java.time.Instant;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.apache.spark.SparkConf;
 import org.apache.spark.SparkEnv;
 import org.apache.spark.api.java.JavaSparkContext;
@@ -10,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.AgentReport;
 import org.quorumsgd.agent.Split;
 import org.quorumsgd.config.Configuration;
+import org.quorumsgd.config.Notice;
 import org.quorumsgd.contender.Contender;
 import org.quorumsgd.engine.JobLabels;
 import org.quorumsgd.engine.NextGradient;
@@ -53,7 +55,8 @@ public final class JobContender implements Contender {
     JobContender(Configuration configuration, Workload workload, Measure measure) {
         this.measure = measure;
         this.experiment = new Experiment(configuration, workload);
-        this.library = String.join("; ", experiment.workload().enable());
+        this.library =
+                experiment.workload().enable().stream().map(Notice::toString).collect(Collectors.joining("; "));
         this.context = openContext(measure.name());
         LoadedWorkload loaded = experiment.workload().load(context, "");
         this.sparksOwnHeap = measure == Measure.HEAP_VECTORS ? LiveHeap.bytes() : 0;

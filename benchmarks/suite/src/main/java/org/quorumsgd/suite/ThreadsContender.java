@@ -7,9 +7,11 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.IntConsumer;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.Keys;
+import org.quorumsgd.config.Notice;
 import org.quorumsgd.contender.Contender;
 import org.quorumsgd.dl4j.Dl4jAcceleration;
 import org.quorumsgd.dl4j.GradientLoop;
@@ -49,7 +51,7 @@ public final class ThreadsContender implements Contender {
     /** The gradient of the configuration's network in a thread an agent, uncoupled; images per second. */
     public static Contender bareLoops(Configuration configuration) {
         ImageWorkload workload = NoiseWorkload.images(configuration);
-        String library = String.join("; ", workload.enable());
+        String library = workload.enable().stream().map(Notice::toString).collect(Collectors.joining("; "));
         int agents = configuration.value(Keys.AGENTS);
         int batchSize = configuration.value(Keys.BATCH_SIZE);
         return new ThreadsContender(

@@ -52,10 +52,44 @@ public final class BinFitter {
         if (sorted.length == 0 || quantile(sorted, 99, 100) <= end) {
             return earlier;
         }
+        return joined(earlier, known, fitted, earlier.gaps());
+    }
+
+    /**
+     * Does the same from the fourth behaviour version on, and adds a feature for new gaps. It adds no narrow bin, in which a few of the newest rows
+     * would decide about all later ones: a number waits until it has outgrown a whole bin, and a time widens its last one.
+     */
+    public static BinnedNumber grown(BinnedNumber earlier, BinnedNumber fitted) {
+        float[] known = earlier.edges();
+        float[] edges = fitted.edges();
+        boolean gaps = earlier.gaps() || fitted.gaps();
+        if (known.length < 2 || edges.length < 2) {
+            return joined(earlier, known, fitted, gaps);
+        }
+        float lastStart = edges[edges.length - 2];
+        float end = edges[edges.length - 1];
+        if (known[known.length - 1] <= lastStart) {
+            return joined(earlier, known, fitted, gaps);
+        }
+        if (!earlier.bounded() || (earlier.part() != CalendarPart.NONE && end <= known[known.length - 1])) {
+            return joined(earlier, known, earlier, gaps);
+        }
+        // The bins of an earlier behaviour version may reach beyond the end.
+        int kept = 1;
+        while (kept < known.length - 1 && known[kept] < end) {
+            kept++;
+        }
+        float[] moved = Arrays.copyOf(known, kept + 1);
+        moved[kept] = end - known[kept - 1] > 2 * (end - lastStart) ? lastStart : end;
+        return joined(earlier, moved[kept] > moved[kept - 1] && kept >= earlier.origin() ? moved : known, fitted, gaps);
+    }
+
+    /** Returns the earlier number with the known edges, followed by the fitted ones above them. */
+    private static BinnedNumber joined(BinnedNumber earlier, float[] known, BinnedNumber fitted, boolean gaps) {
         float[] edges = Arrays.copyOf(known, known.length + fitted.edges().length);
         int count = known.length;
         for (float edge : fitted.edges()) {
-            if (edge > end) {
+            if (count == 0 || edge > edges[count - 1]) {
                 edges[count++] = edge;
             }
         }
@@ -67,7 +101,7 @@ public final class BinFitter {
                 Arrays.copyOf(edges, count),
                 known.length == 0 ? fitted.origin() : earlier.origin(),
                 earlier.points(),
-                earlier.gaps(),
+                gaps,
                 earlier.bounded());
     }
 

@@ -53,6 +53,11 @@ public record BinnedNumber(
         return new BinnedNumber(index, part, median, scale, bounds, origin, points, gaps, true);
     }
 
+    /** Returns the same features with the index -1, which matches no number of a column. */
+    public BinnedNumber withoutSource() {
+        return new BinnedNumber(-1, part, median, scale, edges, origin, points, gaps, bounded);
+    }
+
     /** Returns whether both are derived from the same number of a column in the same way. */
     public boolean hasSourceOf(BinnedNumber other) {
         return index == other.index && part == other.part;

@@ -69,6 +69,11 @@ public record Column(
         return new Column(name, kind, numbers, List.of(), pooledShare, minimum, maximum, transform);
     }
 
+    /** Returns the column under a name that matches no other. */
+    public Column withoutName() {
+        return new Column("\0" + name, kind, numbers, categories, pooledShare, minimum, maximum, transform);
+    }
+
     /** Describes a column without categories and without a range. */
     public static Column of(String name, Kind kind, int numbers, Transform transform) {
         return new Column(name, kind, numbers, List.of(), 0, new float[0], new float[0], transform);

@@ -26,7 +26,7 @@ public final class ColumnTreatments {
                 treatments.put(
                         columns.get(number.source()).nameOf(number.element()),
                         number.direction() > 0 ? "monotone increasing" : "monotone decreasing");
-            } else if (preprocessing.derived().get(i) instanceof Day day) {
+            } else if (preprocessing.derived().get(i) instanceof Day day && !day.isIndicator()) {
                 treatments.put(columns.get(day.source()).name(), "date and id");
             } else if (preprocessing.derived().get(i) instanceof Code code) {
                 treatments.put(
@@ -72,6 +72,10 @@ public final class ColumnTreatments {
                 + (how.equals("number") && all.size() > MOST_NAMED
                         ? "the other " + all.size() + " columns"
                         : String.join(", ", all)))));
+        preprocessing.derived().stream()
+                .filter(each -> each instanceof Day day && day.isIndicator())
+                .forEach(day -> lines.add(PlainLine.of(
+                        "Learnt as an exceptional day: " + day.column().name())));
         long pairs = preprocessing.derived().stream()
                 .filter(each -> each.sources().size() > 1)
                 .count();

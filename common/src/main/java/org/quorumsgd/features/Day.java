@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * The day of a date, as a category that has {@link LabelStatistics} and no weights. The column's categories are consecutive days.
+ * The day of a date, as a category that has either {@link LabelStatistics} or weights. The column's categories are consecutive days.
  *
  * @param first the first of them, in days since 1970
  */
@@ -18,6 +18,16 @@ public record Day(Column column, int source, int first) implements Derived {
         Transform nothing = new Transform.Lookup(0, false, false, false);
         return new Day(
                 new Column(name, Column.Kind.CATEGORY, 1, days, 0, new float[0], new float[0], nothing), source, first);
+    }
+
+    /** Returns a column with weights for one day, which no other day gets. */
+    public static Day indicator(String date, int source, int day) {
+        Column column = of(date + " (" + LocalDate.ofEpochDay(day) + ")", source, day, day).column;
+        return new Day(column.with(new Transform.Lookup(1, false, false, false)), source, day);
+    }
+
+    public boolean isIndicator() {
+        return column.transform() instanceof Transform.Lookup lookup && lookup.size() > 0;
     }
 
     @Override

@@ -109,21 +109,28 @@ public final class FeatureSources {
         return IntStream.range(0, count).map(source).toArray();
     }
 
-    /** Returns the sources of the dense or the sparse features of numbers. Each may have gained bins at its upper end. */
+    /** Returns the sources of the dense or the sparse features of numbers. Each may have gained or lost bins at its upper end, and a feature for missing values. */
     private static int[] ofBins(List<BinnedNumber> later, List<BinnedNumber> earlier, boolean dense) {
         IntStream.Builder sources = IntStream.builder();
         for (BinnedNumber number : later) {
             int match = 0;
-            int next = 0;
+            int first = 0;
             for (; match < earlier.size() && !earlier.get(match).hasSourceOf(number); match++) {
-                next += dense ? 1 : earlier.get(match).lookups();
+                first += dense ? 1 : earlier.get(match).lookups();
             }
             for (int j = 0; j < (dense ? 1 : number.lookups()); j++) {
-                boolean isNew = match == earlier.size()
-                        || (!dense && j >= earlier.get(match).bins() && j < number.bins());
-                sources.add(isNew ? NONE : next++);
+                int within = match == earlier.size() ? NONE : dense ? 0 : ofLookup(j, number, earlier.get(match));
+                sources.add(within == NONE ? NONE : first + within);
             }
         }
         return sources.build().toArray();
+    }
+
+    private static int ofLookup(int j, BinnedNumber later, BinnedNumber earlier) {
+        if (j < later.bins()) {
+            return j < earlier.bins() ? j : NONE;
+        }
+        int source = j - later.bins() + earlier.bins();
+        return source < earlier.lookups() ? source : NONE;
     }
 }

@@ -12,6 +12,9 @@ public record LabelMatch(Preprocessing earlier, Preprocessing later, Behaviour b
     /** The first estimators recorded every label under this name. */
     private static final String UNNAMED = "label";
 
+    /** A label keeps its scaling while its mean stays within so many scales, and its scale within this factor. */
+    private static final double FURTHEST = 2;
+
     /** Returns whether the outputs of both networks have the same unit. */
     public boolean sharesUnit() {
         return earlier.task().loss().link() == later.task().loss().link()
@@ -44,9 +47,28 @@ public record LabelMatch(Preprocessing earlier, Preprocessing later, Behaviour b
                 .toList();
     }
 
+    /** Returns the labels whose unit or level, or that of whose offset, has changed so much that the earlier scaling would hinder training. */
+    public List<String> rescaledLabels() {
+        if (!behaviour.isAtLeast(Behaviour.V4)) {
+            return List.of();
+        }
+        boolean hasOtherOffset = later.offset()
+                .flatMap(is ->
+                        earlier.offset().filter(was -> Math.abs(is.center() - was.center()) > FURTHEST * was.scale()))
+                .isPresent();
+        return later.task().labels().stream()
+                .filter(is -> source(is.name())
+                        .filter(was -> hasOtherOffset
+                                || Math.abs(is.mean() - was.mean()) > FURTHEST * was.scale()
+                                || Math.max(is.scale() / was.scale(), was.scale() / is.scale()) > FURTHEST)
+                        .isPresent())
+                .map(Label::name)
+                .toList();
+    }
+
     /** Returns the later preprocessing with the earlier scaling of the labels that both have, and of the offset. Floors follow the later rows. */
     public Preprocessing scaled() {
-        if (newLabels().equals(later.labelNames())) {
+        if (newLabels().equals(later.labelNames()) || !rescaledLabels().isEmpty()) {
             return later;
         }
         List<Label> labels = later.task().labels().stream()

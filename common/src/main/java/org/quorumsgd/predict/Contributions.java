@@ -30,7 +30,7 @@ public final class Contributions {
         return output;
     }
 
-    /** Returns the mean of the explained value over the background rows. */
+    /** Returns the mean of the explained value over the training rows, or over the background rows that were given. */
     public double baseValue() {
         return baseValue;
     }

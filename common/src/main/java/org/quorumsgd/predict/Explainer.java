@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 import org.apache.commons.rng.UniformRandomProvider;
@@ -32,6 +33,7 @@ final class Explainer {
     private final List<Row> background;
     private final List<String> outputs;
     private final int membersOfAWalk;
+    private final Background.Centre centre;
 
     /** The order of the sources in each walk. Walk w starts from the background row w modulo their number. */
     private final int[][] orders;
@@ -39,10 +41,9 @@ final class Explainer {
     /**
      * @param sums the first layer's, by member
      * @param parts the same if only one source had features, by source and member
-     * @param values the explained ones
      */
     @SuppressWarnings("ArrayRecordComponent") // no one compares rows
-    private record Row(float[] record, float[][] sums, float[][][] parts, double[] values) {}
+    private record Row(float[] record, float[][] sums, float[][][] parts) {}
 
     /**
      * @param features the dense features of pairs that change, by {@code amounts}
@@ -57,18 +58,42 @@ final class Explainer {
         sources = new SourceColumns(model.preprocessing(), rows.elementNames());
         networks = model.frozen().networks();
         outputs = model.preprocessing().task().explainedNames();
-        background = rows.records().stream().map(this::row).toList();
+        background = rows.records().stream()
+                .map(record -> row(record, member -> true))
+                .toList();
         int count = sources.names().size();
         orders = new int[background.size() * (count <= FEW_COLUMNS ? WALKS_WITH_FEW_COLUMNS : 1)][];
         membersOfAWalk = count <= FEW_COLUMNS ? networks.size() : (networks.size() + orders.length - 1) / orders.length;
         UniformRandomProvider random = RandomStreams.ofKey(0);
         Arrays.setAll(orders, walk -> new PermutationSampler(random, count, count).sample());
+        centre = rows.centre() != null ? rows.centre() : ownCentre(rows.records());
     }
 
-    private Row row(float[] record) {
+    private Background.Centre ownCentre(List<float[]> records) {
+        List<double[]> values = records.stream().map(model::explained).toList();
+        double[] bases = new double[outputs.size()];
+        Arrays.setAll(
+                bases,
+                output -> values.stream()
+                        .mapToDouble(row -> row[output])
+                        .average()
+                        .orElseThrow());
+        return new Background.Centre(bases, noCredits());
+    }
+
+    private double[][] noCredits() {
+        return new double[outputs.size()][sources.names().size()];
+    }
+
+    int walks() {
+        return orders.length;
+    }
+
+    /** Leaves out the members that are not needed. */
+    private Row row(float[] record, IntPredicate needed) {
         FrozenNetwork.Room room = new FrozenNetwork.Room(networks.get(0));
-        Function<InputBatch, float[][]> first = inputs -> networks.stream()
-                .map(network -> network.firstLayer(inputs, room))
+        Function<InputBatch, float[][]> first = inputs -> IntStream.range(0, networks.size())
+                .mapToObj(member -> needed.test(member) ? networks.get(member).firstLayer(inputs, room) : new float[0])
                 .toArray(float[][]::new);
         InputBatch inputs = model.inputs(record);
         float[][][] parts = new float[sources.names().size()][][];
@@ -76,7 +101,7 @@ final class Explainer {
                 parts,
                 source ->
                         first.apply(sources.only(source, inputs, model.frozen().inputs())));
-        return new Row(record, first.apply(inputs), parts, explained(model.outputs(List.of(record)), record));
+        return new Row(record, first.apply(inputs), parts);
     }
 
     private double[] explained(float[] ofModel, float[] withOffset) {
@@ -84,35 +109,52 @@ final class Explainer {
     }
 
     List<Contributions> explain(float[] record) {
-        Row own = row(record);
-        double[][] credits = new double[outputs.size()][sources.names().size()];
+        Row own = row(record, member -> true);
+        double[][] credits = noCredits();
         for (int walk = 0; walk < orders.length; walk++) {
-            List<Step> steps = new ArrayList<>();
-            Row other = background.get(walk % background.size());
-            BitSet differing = sources.differing(record, other.record);
-            if (model.base(record) != model.base(other.record)) {
-                differing.set(sources.last());
-            }
-            int[] order = IntStream.of(orders[walk]).filter(differing::get).toArray();
-            plan(other, own, order, steps);
-            plan(own, other, order, steps);
-            for (int i = 0; i < membersOfAWalk; i++) {
-                predict((walk * membersOfAWalk + i) % networks.size(), other, steps);
-            }
-            credit(steps, credits);
+            credit(walk(walk, own), orders.length, credits);
         }
+        double[] values = model.explained(record);
         return IntStream.range(0, credits.length)
-                .mapToObj(output -> completed(output, credits[output], own))
+                .mapToObj(output -> completed(output, credits[output], values[output]))
                 .toList();
     }
 
+    /** Estimates the mean credits of some rows from one walk for each. Their number must be a multiple of the {@link #walks}. */
+    double[][] meanCredits(List<float[]> records) {
+        double[][] credits = noCredits();
+        for (int i = 0; i < records.size(); i++) {
+            int walk = i % orders.length;
+            Row own = row(
+                    records.get(i),
+                    member -> Math.floorMod(member - walk * membersOfAWalk, networks.size()) < membersOfAWalk);
+            credit(walk(walk, own), records.size(), credits);
+        }
+        return credits;
+    }
+
+    private List<Step> walk(int walk, Row own) {
+        float[] record = own.record;
+        List<Step> steps = new ArrayList<>();
+        Row other = background.get(walk % background.size());
+        BitSet differing = sources.differing(record, other.record);
+        if (model.base(record) != model.base(other.record)) {
+            differing.set(sources.last());
+        }
+        int[] order = IntStream.of(orders[walk]).filter(differing::get).toArray();
+        plan(other, own, order, steps);
+        plan(own, other, order, steps);
+        for (int i = 0; i < membersOfAWalk; i++) {
+            predict((walk * membersOfAWalk + i) % networks.size(), other, steps);
+        }
+        return steps;
+    }
+
     /** Walks through a part of the ensemble miss its prediction a little. The columns share that difference by the size of their credits. */
-    private Contributions completed(int output, double[] credits, Row own) {
-        double base = background.stream()
-                .mapToDouble(row -> row.values[output])
-                .average()
-                .orElseThrow();
-        double missing = own.values[output] - base - DoubleStream.of(credits).sum();
+    private Contributions completed(int output, double[] credits, double value) {
+        double base = centre.baseValues()[output];
+        Arrays.setAll(credits, column -> credits[column] - centre.means()[output][column]);
+        double missing = value - base - DoubleStream.of(credits).sum();
         double size = DoubleStream.of(credits).map(Math::abs).sum();
         double[] values = DoubleStream.of(credits)
                 .map(credit -> credit + missing * (size > 0 ? Math.abs(credit) / size : 1.0 / credits.length))
@@ -166,13 +208,13 @@ final class Explainer {
     }
 
     /** A walk ends where it has begun, and its second half takes the explained row's values away. */
-    private void credit(List<Step> steps, double[][] credits) {
+    private void credit(List<Step> steps, int walks, double[][] credits) {
         double[][] values = steps.stream()
                 .map(step -> explained(model.mean(step.sums), step.offset.record))
                 .toArray(double[][]::new);
         for (int i = 0; i < values.length; i++) {
             double[] before = values[Math.floorMod(i - 1, values.length)];
-            double share = (2 * i < values.length ? 0.5 : -0.5) / orders.length;
+            double share = (2 * i < values.length ? 0.5 : -0.5) / walks;
             for (int j = 0; j < credits.length; j++) {
                 credits[j][steps.get(i).source] += share * (values[i][j] - before[j]);
             }

@@ -92,6 +92,11 @@ public final class RowModel implements Serializable {
         return all;
     }
 
+    /** Returns the values that contributions sum to. */
+    double[] explained(float[] record) {
+        return preprocessing.task().explained(outputs(List.of(record)), base(record));
+    }
+
     InputBatch inputs(float[] record) {
         InputBatch batch = InputBatch.empty(frozen().inputs(), 1);
         frozen().layout().writer(batch).write(record, 0);

@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.Keys;
@@ -26,7 +27,7 @@ public final class TableStart {
     /**
      * Matches a planned model with the model of a run on a table.
      *
-     * @param earlier the run's preprocessing
+     * @param earlier what is kept of the run's preprocessing
      * @param later the preprocessing of the planned model
      */
     public static WarmStart of(
@@ -39,7 +40,7 @@ public final class TableStart {
         TrainedModel model = run.model();
         Architecture from = run.description().orElse(null);
         Architecture to = planned.description().orElse(null);
-        List<String> notes = changes(earlier, later, labels);
+        List<String> notes = changes(Objects.requireNonNull(run.preparation()), later, labels);
         if (!run.configuration()
                 .value(Keys.DATA_MONOTONE_CONSTRAINTS)
                 .equals(configuration.value(Keys.DATA_MONOTONE_CONSTRAINTS))) {
@@ -78,7 +79,11 @@ public final class TableStart {
                 notes.add("the column " + column.name() + ", whose type or length has changed");
             } else {
                 note(notes, "categories of " + column.name() + " that the run does not know", without(column, before));
-                note(notes, "categories of " + column.name() + " that are gone", without(before, column));
+                // They may have been erased on purpose, and so are not named.
+                int gone = without(before, column).size();
+                if (gone > 0) {
+                    notes.add(gone + " of the categories of " + column.name() + ", which the table no longer has");
+                }
             }
         }
         note(notes, "columns that the run does not know", added);

@@ -92,6 +92,7 @@ final class TrainingSession {
         try {
             if (!warnings.isNested()) {
                 keepFirstWarnings();
+                loaded.warnings().forEach(warnings::add);
                 loaded.task().ifPresent(this::tellPositiveClass);
                 warnings.write();
             }

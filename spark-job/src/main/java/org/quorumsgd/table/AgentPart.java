@@ -47,6 +47,7 @@ record AgentPart(
             Function<InternalRow, byte[]> records,
             int numbers,
             LabelScaling labels,
+            PopulationSample drawing,
             int sampled,
             int length,
             HadoopFiles files,
@@ -56,6 +57,7 @@ record AgentPart(
         String[] names = {name + ".training", name + ".validation", name + ".test"};
         Moments moments = new Moments(numbers);
         TreeMap<Long, float[]> sample = new TreeMap<>();
+        long largest = Long.MAX_VALUE;
         long training = 0;
         long bytes = 0;
         long previous = 0;
@@ -91,9 +93,13 @@ record AgentPart(
                     mostCopies = Math.max(mostCopies, copies);
                     float[] values = RecordCoder.floats(record);
                     labels.add(values);
-                    sample.put(RandomStreams.absorb(row.getLong(TableDealer.HASH), -1000 - training), values);
+                    long key =
+                            drawing.key(RandomStreams.absorb(row.getLong(TableDealer.HASH), -1000 - training), values);
+                    if (key <= largest) {
+                        sample.put(key, values);
+                    }
                     if (sample.size() > sampled) {
-                        sample.pollLastEntry();
+                        largest = sample.pollLastEntry().getKey();
                     }
                     for (int j = 0; j < numbers; j++) {
                         moments.add(j, values[j], 1);

@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.quorumsgd.config.Behaviour;
 import org.quorumsgd.features.BinnedNumber;
 import org.quorumsgd.features.CalendarPart;
 import org.quorumsgd.features.Column;
@@ -19,7 +20,8 @@ import org.quorumsgd.run.Part;
  * Chooses how a categorical column is learnt. A network memorises the labels of a category with few rows if that has weights of its own. In a
  * column with many such rows, an <em>id</em>, only frequent values therefore get weights, and all get {@link LabelStatistics}.
  */
-record CategoryFitter(SelectedColumns selected, StatisticsPass.Result statistics, EarlierColumns earlier) {
+record CategoryFitter(
+        SelectedColumns selected, StatisticsPass.Result statistics, EarlierColumns earlier, Behaviour behaviour) {
     /** A column with more categories gets a narrow embedding in place of rows of the first layer. */
     private static final int MOST_LOOKUPS = 1024;
 
@@ -63,10 +65,15 @@ record CategoryFitter(SelectedColumns selected, StatisticsPass.Result statistics
                 .orElse(new Transform.Lookup(0, false, false, false));
         List<String> known = before.map(Column::categories).orElse(List.of());
         boolean isStated = selected.features().get(slot.feature()).stated().of(slot.element()) == StatedKinds.Kind.ID;
-        boolean wasId = earlier.named(statisticsName(List.of(name))).isPresent();
-        boolean isId = selected.derives() && (isStated || (before.isPresent() ? wasId : isId(slot, counts, present)));
+
+        boolean isId = selected.derives()
+                && (isStated || (before.isPresent() ? earlier.isId(name) : isId(slot, counts, present)));
         long fewest = isId ? MANY_ROWS : rare;
         Set<String> categories = new LinkedHashSet<>(known.subList(0, was.size()));
+        boolean forgets = behaviour.isAtLeast(Behaviour.V4);
+        if (forgets) {
+            categories.retainAll(counts.keySet());
+        }
         counts.forEach((category, count) -> {
             if (count >= fewest) {
                 categories.add(category);
@@ -85,7 +92,7 @@ record CategoryFitter(SelectedColumns selected, StatisticsPass.Result statistics
                                     .sorted(Map.Entry.<String, Long>comparingByValue()
                                             .reversed())
                                     .map(Map.Entry::getKey),
-                            known.stream())
+                            forgets ? Stream.empty() : known.stream())
                     .distinct()
                     .limit(MOST_IDS)
                     .forEach(categories::add);
@@ -138,7 +145,7 @@ record CategoryFitter(SelectedColumns selected, StatisticsPass.Result statistics
         return statistics.scan().labels().size() <= LabelTargets.MOST;
     }
 
-    private static String statisticsName(List<String> sources) {
+    static String statisticsName(List<String> sources) {
         return String.join(" and ", sources) + " (statistics)";
     }
 

@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
+import org.quorumsgd.config.Behaviour;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.features.BinFitter;
@@ -24,6 +25,9 @@ import org.quorumsgd.run.Part;
 
 /** Chooses each column's transform for the table preset, and the derived columns. */
 final class ColumnFitter {
+    /** The name of a code is that of its number, followed by this. */
+    static final String CODE = " (code)";
+
     private static final int FEWEST_WORD_BUCKETS = 1 << 10;
     private static final int MOST_WORD_BUCKETS = 1 << 18;
 
@@ -43,23 +47,28 @@ final class ColumnFitter {
     /** The columns and pairs of columns that get statistics. */
     private final List<List<Integer>> encoded = new ArrayList<>();
 
-    private ColumnFitter(SelectedColumns selected, StatisticsPass.Result statistics, EarlierColumns earlier) {
+    private ColumnFitter(
+            SelectedColumns selected, StatisticsPass.Result statistics, EarlierColumns earlier, Behaviour behaviour) {
         this.selected = selected;
         this.statistics = statistics;
         this.earlier = earlier;
-        this.categories = new CategoryFitter(selected, statistics, earlier);
+        this.categories = new CategoryFitter(selected, statistics, earlier, behaviour);
     }
 
     /** Returns a preprocessing with its columns. Those that an earlier model has keep its transforms, so that its weights keep their meaning. */
     static Preprocessing fit(
             Preprocessing empty, TableSource source, EarlierColumns earlier, Configuration configuration) {
-        ColumnFitter fitter = new ColumnFitter(source.columns(), source.statistics(), earlier);
-        fitter.addColumns();
+        ColumnFitter fitter =
+                new ColumnFitter(source.columns(), source.statistics(), earlier, configuration.behaviour());
+        fitter.addColumns(configuration);
         if (source.columns().derives()) {
             fitter.addCodes();
             // A forecast never meets a known day, and its tuning run would calibrate on such days.
             if (configuration.value(Keys.DATA_TIME_COLUMN).isEmpty()) {
                 IntStream.range(0, fitter.columns.size()).forEach(fitter::addDay);
+            }
+            if (configuration.behaviour().isAtLeast(Behaviour.V4)) {
+                IntStream.range(0, fitter.columns.size()).forEach(fitter::addExceptionalDays);
             }
             fitter.addStatistics(
                     empty.with(fitter.columns).withDerived(fitter.derived).allColumns());
@@ -67,9 +76,9 @@ final class ColumnFitter {
         return empty.with(fitter.columns).withDerived(fitter.derived);
     }
 
-    private void addColumns() {
+    private void addColumns(Configuration configuration) {
         NumberFitter numbers = new NumberFitter(
-                selected, statistics.scan(), statistics.detection().sample(), earlier);
+                selected, statistics.scan(), statistics.detection().sample(), earlier, configuration);
         for (SelectedColumns.Feature feature : selected.features()) {
             int i = columns.size();
             columns.add(
@@ -88,7 +97,7 @@ final class ColumnFitter {
                     columns.get(i).transform() instanceof Transform.Bins
                             && j < columns.get(i).numbers();
                     j++) {
-                String name = columns.get(i).nameOf(j) + " (code)";
+                String name = columns.get(i).nameOf(j) + CODE;
                 boolean wasCode = earlier.derived(name, Code.class).isPresent()
                         && selected.features().get(i).stated().of(j) == StatedKinds.Kind.DETECTED;
                 if (wasCode || statistics.vocabularies().codes().containsKey(new Slot(i, j))) {
@@ -123,6 +132,17 @@ final class ColumnFitter {
                     feature,
                     Math.max(days[0], median - FURTHEST_DAY),
                     Math.min(days[days.length - 1], median + FURTHEST_DAY)));
+        }
+    }
+
+    private void addExceptionalDays(int feature) {
+        SelectedColumns.Feature date = selected.features().get(feature);
+        if (date.isDate()
+                && date.stated().of(0) != StatedKinds.Kind.NUMBER
+                && date.stated().of(0).direction() == 0) {
+            CodeDetection detection = statistics.detection();
+            ExceptionalDays.of(detection.sample().of(new Slot(feature, 0)), detection.targets())
+                    .forEach(day -> derived.add(Day.indicator(date.name(), feature, day)));
         }
     }
 

@@ -34,6 +34,16 @@ record EarlierColumns(List<Column> all, List<Derived> derived, boolean sameLabel
         return all.stream().filter(column -> column.name().equals(name)).findFirst();
     }
 
+    boolean isId(String name) {
+        return named(CategoryFitter.statisticsName(List.of(name))).isPresent();
+    }
+
+    /** Returns the same without its pairs, so that they are chosen anew. */
+    EarlierColumns withoutPairs() {
+        return new EarlierColumns(
+                all, derived.stream().filter(each -> each.sources().size() == 1).toList(), sameLabels);
+    }
+
     <T extends Derived> Optional<T> derived(String name, Class<T> type) {
         return derived.stream()
                 .filter(each -> type.isInstance(each) && each.column().name().equals(name))

@@ -40,7 +40,7 @@ final class IdLeaks {
         for (int i = 0; i < preprocessing.derived().size(); i++) {
             if (preprocessing.derived().get(i) instanceof Code code) {
                 check(given + i, new Slot(code.source(), code.element()));
-            } else if (preprocessing.derived().get(i) instanceof Day day && holdsOutAtRandom()) {
+            } else if (preprocessing.derived().get(i) instanceof Day day && !day.isIndicator() && holdsOutAtRandom()) {
                 String name = name(new Slot(day.source(), 0));
                 warnings.add("The model learns single days of " + name + ", which does not help on later days; "
                         + forecast(name));

@@ -8,6 +8,10 @@ import java.util.function.IntFunction;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.quorumsgd.config.Behaviour;
+import org.quorumsgd.config.Configuration;
+import org.quorumsgd.config.Keys;
+import org.quorumsgd.data.ComposedText;
 import org.quorumsgd.features.BinFitter;
 import org.quorumsgd.features.BinnedNumber;
 import org.quorumsgd.features.CalendarPart;
@@ -17,7 +21,12 @@ import org.quorumsgd.features.ShiftedNumber;
 import org.quorumsgd.features.Transform;
 
 /** Chooses the scaling and the bins of numbers and dates. Those that an earlier model has are kept, so that its weights keep their meaning. */
-record NumberFitter(SelectedColumns selected, TableScan scan, SampleColumns sample, EarlierColumns earlier) {
+record NumberFitter(
+        SelectedColumns selected,
+        TableScan scan,
+        SampleColumns sample,
+        EarlierColumns earlier,
+        Configuration configuration) {
     static final int BINS = 16;
 
     /** Every step takes time for every bin, so the numbers of a wide table share so many. */
@@ -32,12 +41,18 @@ record NumberFitter(SelectedColumns selected, TableScan scan, SampleColumns samp
     /** A number is shifted if floats would divide its interquartile range into fewer steps. */
     private static final int FEWEST_STEPS = 4096;
 
+    /** The newest two weeks, and at least so many dates, share one level, unless they are over a quarter of all dates. */
+    private static final int LEVEL_DAYS = 14;
+
+    private static final int FEWEST_LEVEL_DATES = 4;
+
     /** Fits a column, and adds its {@link ShiftedNumber}s to a list. */
     Column column(int feature, List<Derived> derived) {
         SelectedColumns.Feature of = selected.features().get(feature);
         Column column = of.numeric(scan.column(feature), new Transform.Bins(List.of()));
         List<BinnedNumber> known = earlier.bins(column).stream()
-                .filter(number -> !of.stated().of(number.index()).isCategorical()
+                .filter(number -> number.index() >= 0
+                        && !of.stated().of(number.index()).isCategorical()
                         && of.stated().of(number.index()).direction() == 0)
                 .toList();
         List<BinnedNumber> binned = new ArrayList<>();
@@ -47,34 +62,74 @@ record NumberFitter(SelectedColumns selected, TableScan scan, SampleColumns samp
             }
             Slot slot = new Slot(feature, j);
             boolean isDate = of.isDate() && of.stated().of(j) != StatedKinds.Kind.NUMBER;
+            boolean isTime = isDate
+                    || (isFromV4()
+                            && of.stated().of(j) != StatedKinds.Kind.NUMBER
+                            && configuration
+                                    .value(Keys.DATA_TIME_COLUMN)
+                                    .map(ComposedText::of)
+                                    .equals(Optional.of(of.name())));
             boolean isKnown = known.stream()
                     .anyMatch(number -> number.index() == slot.element() && number.part() == CalendarPart.NONE);
             Optional<ShiftedNumber> shifted = selected.derives()
                             && !isKnown
                             && !of.name().equals(selected.roles().offset())
-                    ? shifted(column, slot, isDate)
+                    ? shifted(column, slot, isTime)
                     : Optional.empty();
             shifted.ifPresent(derived::add);
             float[] values = varying(sample.floats(slot, 0), column.minimum()[j], column.maximum()[j]);
             for (CalendarPart part : isDate && direction(slot) == 0 ? parts(slot) : List.of(CalendarPart.NONE)) {
                 if (part != CalendarPart.NONE || shifted.isEmpty()) {
-                    fit(column, j, part, values, isDate).ifPresent(binned::add);
+                    fit(column, j, part, values, isTime).ifPresent(binned::add);
                 }
             }
         }
         return column.with(continued(column, known, binned, element -> sample.floats(new Slot(feature, element), 0)));
     }
 
-    private Optional<BinnedNumber> fit(Column column, int index, CalendarPart part, float[] values, boolean isDate) {
+    private boolean isFromV4() {
+        return configuration.behaviour().isAtLeast(Behaviour.V4);
+    }
+
+    /** Gives the newest times one value. Later times get its level, which a single holiday must not set. */
+    private static float[] levelled(float[] times, boolean areDays) {
+        double[] steps = IntStream.range(0, times.length)
+                .mapToDouble(row -> areDays ? Math.floor(times[row]) : times[row])
+                .filter(Double::isFinite)
+                .sorted()
+                .distinct()
+                .toArray();
+        int most = steps.length / 4;
+        if (most < 2) {
+            return times;
+        }
+        double gap = IntStream.range(steps.length - most, steps.length)
+                .mapToDouble(i -> steps[i] - steps[i - 1])
+                .sorted()
+                .toArray()[most / 2];
+        double wanted =
+                areDays ? Math.max(FEWEST_LEVEL_DATES, LEVEL_DAYS / gap) : Math.max(LEVEL_DAYS, steps.length / BINS);
+        float last = (float) steps[steps.length - (int) Math.min(most, wanted)];
+        float[] levelled = new float[times.length];
+        for (int row = 0; row < times.length; row++) {
+            levelled[row] = Float.isFinite(times[row]) ? Math.min(last, times[row]) : times[row];
+        }
+        return levelled;
+    }
+
+    private Optional<BinnedNumber> fit(Column column, int index, CalendarPart part, float[] sampled, boolean isTime) {
+        float[] values = isTime && part == CalendarPart.NONE && isFromV4()
+                ? levelled(sampled, column.kind() == Column.Kind.DATE)
+                : sampled;
         return BinFitter.fit(
                         index,
                         part,
                         values,
                         column.numbers() > LONGEST_BINNED
                                 ? 0
-                                : part == CalendarPart.DAY_OF_YEAR ? BINS_OF_A_YEAR : isDate ? BINS : bins())
+                                : part == CalendarPart.DAY_OF_YEAR ? BINS_OF_A_YEAR : isTime ? BINS : bins())
                 .map(number -> {
-                    if (!isDate || !selected.derives()) {
+                    if (!isTime || !selected.derives()) {
                         return number;
                     }
                     var range = IntStream.range(0, values.length)
@@ -118,7 +173,7 @@ record NumberFitter(SelectedColumns selected, TableScan scan, SampleColumns samp
                 .direction();
     }
 
-    private Optional<ShiftedNumber> shifted(Column source, Slot slot, boolean isDate) {
+    private Optional<ShiftedNumber> shifted(Column source, Slot slot, boolean isTime) {
         int direction = direction(slot);
         Column column = Column.of(
                 source.nameOf(slot.element()) + (direction == 0 ? " (shifted)" : " (monotone)"),
@@ -133,7 +188,7 @@ record NumberFitter(SelectedColumns selected, TableScan scan, SampleColumns samp
                     float[] values = varying(
                             sample.floats(slot, origin), (float) (source.minimum()[slot.element()] - origin), (float)
                                     (source.maximum()[slot.element()] - origin));
-                    List<BinnedNumber> fitted = fit(source, 0, CalendarPart.NONE, values, isDate)
+                    List<BinnedNumber> fitted = fit(source, 0, CalendarPart.NONE, values, isTime)
                             .map(number -> direction == 0 ? number : number.withoutPoints())
                             .stream()
                             .toList();
@@ -179,11 +234,13 @@ record NumberFitter(SelectedColumns selected, TableScan scan, SampleColumns samp
     private Transform continued(
             Column column, List<BinnedNumber> known, List<BinnedNumber> fitted, IntFunction<float[]> values) {
         List<BinnedNumber> all = new ArrayList<>(known);
-        if (selected.derives() && column.numbers() <= LONGEST_BINNED) {
+        if (isFromV4() || (selected.derives() && column.numbers() <= LONGEST_BINNED)) {
             all.replaceAll(was -> fitted.stream()
                     .filter(was::hasSourceOf)
                     .findFirst()
-                    .map(is -> BinFitter.extended(was, is, values.apply(was.index())))
+                    .map(is -> isFromV4()
+                            ? BinFitter.grown(was, is)
+                            : BinFitter.extended(was, is, values.apply(was.index())))
                     .orElse(was));
         }
         fitted.stream()

@@ -2,7 +2,6 @@ package org.quorumsgd.table;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -28,9 +27,8 @@ import org.quorumsgd.data.io.HadoopFiles;
 import org.quorumsgd.features.Input;
 import org.quorumsgd.features.LabelMatch;
 import org.quorumsgd.features.Preprocessing;
-import org.quorumsgd.features.RecordLayout;
 import org.quorumsgd.features.Transform;
-import org.quorumsgd.predict.Background;
+import org.quorumsgd.predict.Population;
 import org.quorumsgd.reading.TableReading;
 import org.quorumsgd.run.Part;
 import org.quorumsgd.run.SeenRows;
@@ -67,11 +65,15 @@ public final class TableData {
     /** The earlier model whose scaling is kept, if there is one. */
     private final @Nullable Preprocessing earlier;
 
+    private final ChangedColumns changes;
+
     private TableData(
             Configuration configuration,
             TableSource source,
             Preprocessing preprocessing,
-            @Nullable Preprocessing earlier) {
+            @Nullable Preprocessing earlier,
+            ChangedColumns changes) {
+        this.changes = changes;
         this.configuration = configuration;
         this.source = source;
         this.preprocessing = preprocessing;
@@ -91,7 +93,8 @@ public final class TableData {
     public static TableData open(
             SparkSession session, Configuration configuration, Optional<TableReading> known, Optional<SplitRule> rule) {
         TableSource source = TableSource.scan(session, configuration, known, rule);
-        return new TableData(configuration, source, fit(configuration, source, EarlierColumns.NONE), null);
+        return new TableData(
+                configuration, source, fit(configuration, source, EarlierColumns.NONE), null, ChangedColumns.NONE);
     }
 
     public static boolean isBinned(Configuration configuration) {
@@ -104,7 +107,8 @@ public final class TableData {
         Preprocessing fitted = source.columns().binned()
                 ? ColumnFitter.fit(empty, source, earlier, configuration)
                 : empty.with(StandardColumns.withCategoriesOf(
-                        earlier.all(), StandardColumns.of(source.columns(), source.scan())));
+                        configuration.behaviour().isAtLeast(Behaviour.V4) ? List.of() : earlier.all(),
+                        StandardColumns.of(source.columns(), source.scan())));
         Roles roles = source.columns().roles();
         Preprocessing preprocessing = fitted.with(fitted.columns().stream()
                 .map(column -> column.name().equals(roles.offset())
@@ -130,27 +134,48 @@ public final class TableData {
 
     /** Returns the same table for another run. */
     public TableData with(Configuration other) {
-        return new TableData(other, source, preprocessing, earlier);
+        return new TableData(other, source, preprocessing, earlier, changes);
     }
 
-    /** Returns the same table for a warm start, which keeps the earlier scaling, bins and categories and adds new categories. */
+    /** Compares this table, which must not continue a model yet, with that of an earlier one. */
+    public ChangedColumns changesSince(Preprocessing from) {
+        return configuration.behaviour().isAtLeast(Behaviour.V4)
+                ? ChangedColumns.of(from, preprocessing, source)
+                : ChangedColumns.NONE;
+    }
+
+    /** Returns the same table for a warm start, which keeps the scaling, bins and categories of the columns that have not changed. */
     public TableData continuing(Preprocessing from) {
-        // A network from a file has a fixed number of inputs, so there is no room for categories that have left the
-        // table.
-        boolean fixed = configuration.value(Keys.MODEL_PRESET) == ModelPreset.FILE;
-        Preprocessing fitted =
-                fit(configuration, source, fixed ? EarlierColumns.NONE : EarlierColumns.of(from, preprocessing));
-        return new TableData(configuration, source, fitted.with(task().task(Optional.of(from.task()))), from);
+        ChangedColumns found = changesSince(from);
+        Preprocessing remembered = found.remembered(from);
+        EarlierColumns kept = EarlierColumns.of(remembered, preprocessing);
+        // A network from a file has no room for categories that have left the table.
+        Preprocessing fitted = found.areMost() || configuration.value(Keys.MODEL_PRESET) == ModelPreset.FILE
+                ? preprocessing
+                : fit(configuration, source, found.needFullTraining() ? kept.withoutPairs() : kept);
+        return new TableData(
+                configuration,
+                source,
+                fitted.with(task().task(Optional.of(from.task()))),
+                found.areMost() ? null : remembered,
+                found);
+    }
+
+    /** Returns how the table differs from that of the model which it continues. */
+    public ChangedColumns changes() {
+        return changes;
     }
 
     /** Returns the same table without anything of an earlier model. */
     public TableData withoutEarlier() {
-        return new TableData(configuration, source, fit(configuration, source, EarlierColumns.NONE), null);
+        return new TableData(
+                configuration, source, fit(configuration, source, EarlierColumns.NONE), null, ChangedColumns.NONE);
     }
 
     /** Returns what is allowed but probably not meant. */
     public List<String> warnings() {
         List<String> warnings = new ArrayList<>(source.notes());
+        warnings.addAll(changes.warnings());
         if (source.scan().withoutLabel() > 0) {
             warnings.add(String.format(
                     Locale.ROOT,
@@ -247,9 +272,9 @@ public final class TableData {
      * Rows that agents can train on.
      *
      * @param sha256 of all their records
-     * @param warnings about ids and days whose gain would not last
+     * @param warnings about ids and days whose gain would not last, and about changed labels
      */
-    public record Dealt(DealtTable table, String sha256, Background background, List<String> warnings) {}
+    public record Dealt(DealtTable table, String sha256, Population population, List<String> warnings) {}
 
     /**
      * Partitions the rows among the agents and writes each one's to files.
@@ -262,38 +287,38 @@ public final class TableData {
         int summed = header.length() + (source.columns().binned() ? 0 : preprocessing.numbers());
         int agents = configuration.value(Keys.AGENTS);
         List<AgentPart> parts;
-        List<String> warnings = List.of();
-        boolean guardsIds = isBinned(configuration) && configuration.behaviour().isAtLeast(Behaviour.V4);
+        List<String> warnings = new ArrayList<>();
+        boolean isPresetFromV4 =
+                isBinned(configuration) && configuration.behaviour().isAtLeast(Behaviour.V4);
+        int background = configuration.value(Keys.DATA_BACKGROUND_ROWS);
+        PopulationSample sample = new PopulationSample(
+                isPresetFromV4 && background > 0 ? Math.max(background, Population.size(recordBytes())) : background,
+                isPresetFromV4,
+                task().classWeights());
         CodeDetection detection = source.statistics().detection();
         TargetEncoding encoding = new TargetEncoding(
                 preprocessing,
                 header,
                 source.statistics().targets(),
                 task().classWeights(),
-                guardsIds && header.timed()
+                isPresetFromV4 && header.timed()
                         ? Folds.byTime(detection, source.scan().lastTime(), header)
                         : Folds.random(detection),
                 Map.of());
         try (TableDealer dealer = dealer(session, preprocessing, task().classWeights())) {
             JavaRDD<InternalRow> shuffled = dealer.shuffled(source.rows(session), agents * piecesPerAgent(agents));
             Map<Long, LongSums> sums = encoding.count(shuffled, source.scan());
-            if (guardsIds && !header.timed()) {
+            if (isPresetFromV4 && !header.timed()) {
                 IdLeaks leaks = new IdLeaks(source, preprocessing, sums);
                 sums = leaks.kept();
-                warnings = leaks.warnings();
+                warnings.addAll(leaks.warnings());
             }
             encoding = encoding.fitted(sums, source.scan(), configuration.behaviour());
             Broadcast<TargetEncoding> sent =
                     JavaSparkContext.fromSparkContext(session.sparkContext()).broadcast(encoding.withoutCategories());
             try {
                 parts = dealer.deal(
-                        shuffled,
-                        sent,
-                        summed,
-                        configuration.value(Keys.DATA_BACKGROUND_ROWS),
-                        DealtTable.length(preprocessing, header),
-                        files,
-                        directory);
+                        shuffled, sent, summed, sample, DealtTable.length(preprocessing, header), files, directory);
             } finally {
                 sent.destroy();
             }
@@ -312,7 +337,8 @@ public final class TableData {
         DealtTable table = DealtTable.of(
                 files,
                 directory,
-                scaled(labels, moments).withDerived(encoding.preprocessing().derived()),
+                scaled(labels, moments, warnings)
+                        .withDerived(encoding.preprocessing().derived()),
                 header,
                 task().isWeighted(),
                 moments.mean(RecordHeader.WEIGHT),
@@ -321,22 +347,8 @@ public final class TableData {
         return new Dealt(
                 table,
                 AgentPart.sha256(sha256.toString().getBytes(StandardCharsets.US_ASCII)),
-                background(parts, table),
+                sample.of(parts, table, source.columns().elementNames()),
                 warnings);
-    }
-
-    private Background background(List<AgentPart> parts, DealtTable table) {
-        RecordLayout layout = table.preprocessing().layout();
-        return new Background(
-                parts.stream()
-                        .flatMap(part -> part.sample().entrySet().stream())
-                        .sorted(Map.Entry.comparingByKey())
-                        .limit(configuration.value(Keys.DATA_BACKGROUND_ROWS))
-                        .map(Map.Entry::getValue)
-                        .map(row -> layout.asNew(
-                                Arrays.copyOfRange(row, table.header().length(), row.length)))
-                        .toList(),
-                source.columns().elementNames());
     }
 
     /**
@@ -380,10 +392,14 @@ public final class TableData {
                 configuration.value(Keys.DATA_DETECTION) == Detection.FULL);
     }
 
-    private Preprocessing scaled(LabelScaling labels, Moments moments) {
+    private Preprocessing scaled(LabelScaling labels, Moments moments, List<String> warnings) {
         Preprocessing scaled = labels.scaled(preprocessing);
         if (earlier != null) {
-            scaled = new LabelMatch(earlier, scaled, configuration.behaviour()).scaled();
+            LabelMatch match = new LabelMatch(earlier, scaled, configuration.behaviour());
+            match.rescaledLabels()
+                    .forEach(label -> warnings.add("The label " + label
+                            + " has another level or spread than in the earlier model, and is scaled anew"));
+            scaled = match.scaled();
         }
         return configuration.value(Keys.DATA_STANDARDIZE)
                 ? scaled.with(StandardColumns.scaled(

@@ -74,7 +74,7 @@ record TableDealer(Broadcast<RecordCoder> coder, RowHash hash, RowSplit split, b
             JavaRDD<InternalRow> shuffled,
             Broadcast<TargetEncoding> encoding,
             int numbers,
-            int sampled,
+            PopulationSample sample,
             int length,
             HadoopFiles files,
             String directory) {
@@ -85,7 +85,8 @@ record TableDealer(Broadcast<RecordCoder> coder, RowHash hash, RowSplit split, b
                                         encoding.value().records(),
                                         numbers,
                                         coder.value().labelScaling(pieces),
-                                        Math.min(sampled, 4 + 4 * sampled / pieces),
+                                        sample,
+                                        sample.sizeOfAPiece(pieces),
                                         length,
                                         files,
                                         directory,

@@ -2,6 +2,7 @@ package org.quorumsgd.workload;
 
 import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -19,21 +20,21 @@ import org.quorumsgd.vector.Vector;
  * @param dataSha256 data file, or file of the model, to the SHA-256 of its bytes
  * @param modelFiles gives what writes each file of the model, by the file's name, from the task as it was calibrated
  * @param comparison measures what theory predicts; none where no theory is exact
- *
+ * @param warnings those that only partitioning the data has shown
  */
 public record LoadedWorkload(
         Problem problem,
         Map<String, String> dataSha256,
         Function<Optional<Task>, Map<String, ModelWriter>> modelFiles,
-        Optional<Supplier<Comparison>> comparison) {
-
+        Optional<Supplier<Comparison>> comparison,
+        List<String> warnings) {
     /** Makes a workload whose model files need no calibration. */
     LoadedWorkload(
             Problem problem,
             Map<String, String> dataSha256,
             Map<String, ModelWriter> modelFiles,
             Optional<Supplier<Comparison>> comparison) {
-        this(problem, dataSha256, task -> modelFiles, comparison);
+        this(problem, dataSha256, task -> modelFiles, comparison, List.of());
     }
 
     public LoadedWorkload {

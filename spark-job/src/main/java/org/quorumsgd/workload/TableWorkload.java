@@ -28,14 +28,18 @@ import org.quorumsgd.learning.Network;
 import org.quorumsgd.learning.VariedNetwork;
 import org.quorumsgd.model.ModelWriter;
 import org.quorumsgd.model.SavedRun;
+import org.quorumsgd.network.Architecture;
 import org.quorumsgd.network.MonotoneWeights;
 import org.quorumsgd.predict.Background;
+import org.quorumsgd.predict.Members;
+import org.quorumsgd.predict.Population;
 import org.quorumsgd.reading.TableReading;
 import org.quorumsgd.run.Manifest;
 import org.quorumsgd.run.SeenRows;
 import org.quorumsgd.run.SplitRule;
 import org.quorumsgd.run.TimeColumn;
 import org.quorumsgd.selection.SelectionFigure;
+import org.quorumsgd.table.ChangedColumns;
 import org.quorumsgd.table.TableData;
 
 /**
@@ -99,18 +103,21 @@ record TableWorkload(
                     + Keys.START_FROM.name() + ", because the two make different features of a table)");
         }
         TableData continued = table.continuing(earlier);
+        ChangedColumns changes = continued.changes();
         ChosenNetwork network = ChosenNetwork.of(configuration, continued.inputs(), continued.loss(), hadoop);
         String path = configuration.value(Keys.START_FROM).orElseThrow() + "/" + Preprocessing.FILE;
         return new TableWorkload(
                 configuration,
                 continued,
-                network.started(run, earlier, continued.preprocessing()),
+                changes.areMost()
+                        ? network
+                        : network.started(run, changes.remembered(earlier), continued.preprocessing()),
                 Map.of(path, run.sha256(Preprocessing.FILE)),
                 from.orElseThrow().leaks(table.fittedSplit(), table.seenRows()),
                 hadoop);
     }
 
-    /** A warm start that has new layers or outputs to learn is as long as a cold one. */
+    /** A warm start that has new layers, outputs or columns to learn is as long as a cold one. */
     private static Configuration sized(Configuration given, TableData scanned, Optional<EarlierRun> from) {
         TableSize size = new TableSize(
                 scanned.trainingRows(),
@@ -118,8 +125,12 @@ record TableWorkload(
                 scanned.features(),
                 scanned.classes().size() == 2,
                 scanned.minorityShare());
+        boolean hasNewColumns = from.map(earlier -> earlier.run().preparation())
+                .map(scanned::changesSince)
+                .filter(ChangedColumns::needFullTraining)
+                .isPresent();
         return from.isEmpty()
-                        || from.get().hasModelOf(given)
+                        || (from.get().hasModelOf(given) && !hasNewColumns)
                         || !given.chosenKeys().contains(Keys.EPOCHS)
                 ? given.forTable(size)
                 : given.withChoicesOf(given.startingFrom(Optional.empty()).forTable(size));
@@ -258,7 +269,11 @@ record TableWorkload(
         sha256.putAll(earlierSha256);
         Preprocessing trained = dealt.table().preprocessing();
         return new LoadedWorkload(
-                problem, sha256, task -> files(trained.with(task.orElseThrow()), dealt.background()), Optional.empty());
+                problem,
+                sha256,
+                task -> files(trained.with(task.orElseThrow()), dealt.population()),
+                Optional.empty(),
+                dealt.warnings());
     }
 
     /** A warm start's members keep the encodings that they have. */
@@ -289,7 +304,7 @@ record TableWorkload(
         return network.model().description().flatMap(layers -> MonotoneWeights.of(layers, table.preprocessing()));
     }
 
-    private Map<String, ModelWriter> files(Preprocessing preprocessing, Background background) {
+    private Map<String, ModelWriter> files(Preprocessing preprocessing, Population population) {
         byte[] preparation = preprocessing.toJson().getBytes(StandardCharsets.UTF_8);
         byte[] reading = table.reading().toJson().getBytes(StandardCharsets.UTF_8);
         Map<String, ModelWriter> files = new LinkedHashMap<>();
@@ -299,15 +314,27 @@ record TableWorkload(
         files.put(SeenRows.FILE, (out, parameters, statistics) -> out.write(seen));
         files.put(TableReading.NAME, (out, parameters, statistics) -> out.write(reading));
         files.put(Preprocessing.FILE, (out, parameters, statistics) -> out.write(preparation));
+        Optional<MonotoneWeights> constraints = constraints();
         if (TableData.isBinned(configuration)
                 && configuration.behaviour().isAtLeast(Behaviour.V3)
-                && !background.records().isEmpty()) {
-            files.put(Background.FILE, (out, parameters, statistics) -> out.write(background.toJson(preprocessing)));
+                && !population.records().isEmpty()) {
+            ModelWriter background = background(preprocessing, population);
+            files.put(Background.FILE, constraints.map(background::under).orElse(background));
         }
-        Optional<MonotoneWeights> constraints = constraints();
         network.files(preprocessing, table.reading())
                 .forEach((name, writer) ->
                         files.put(name, constraints.map(writer::under).orElse(writer)));
         return files;
+    }
+
+    private ModelWriter background(Preprocessing preprocessing, Population population) {
+        if (!configuration.behaviour().isAtLeast(Behaviour.V4)) {
+            return (out, parameters, statistics) -> out.write(population.whole().toJson(preprocessing));
+        }
+        Architecture layers = network.model().description().orElseThrow();
+        int rows = configuration.value(Keys.DATA_BACKGROUND_ROWS);
+        return (out, parameters, statistics) -> out.write(population
+                .background(preprocessing, Members.of(layers, parameters, statistics), rows)
+                .toJson(preprocessing));
     }
 }

@@ -61,11 +61,11 @@ final class TableWarmStartTest {
         assertThat(command.out())
                 .anyMatch(
                         line -> line.endsWith(
-                                "not taken over: categories of city that the run does not know: Bern; columns that the run does not know: floor"));
+                                "not taken over: categories of city that the run does not know: Bern; 1 of the categories of city, which the table no longer has; columns that the run does not know: floor"));
         SavedRun first = open(RELEASED.resolve("first"));
         SavedRun second = open(directory.resolve("second"));
         Set<Double> predictions = new HashSet<>();
-        for (String city : List.of("Bern", "Graz", "Oslo", "Riga")) {
+        for (String city : List.of("Bern", "Graz", "Oslo")) {
             for (float amount : new float[] {10, 120, Float.NaN}) {
                 Map<String, Object> row = Map.of("city", city, "amount", amount, "floor", 6);
                 double expected = predict(first, row);
@@ -87,7 +87,7 @@ final class TableWarmStartTest {
         InProcess command = train("--set", "model.preset=file", "--set", "model.file=\"" + network + "\"");
 
         assertThat(String.join("\n", command.out()))
-                .contains("categories of city that are gone: Riga", "cannot follow them");
+                .contains("1 of the categories of city, which the table no longer has", "cannot follow them");
     }
 
     @Test

@@ -136,9 +136,9 @@ final class CodesTest {
     }
 
     @Test
-    void aWarmStartKeepsTheStatisticsOfIdsThatHaveLeft() {
+    void aWarmStartOfBehaviourThreeKeepsTheStatisticsOfIdsThatHaveLeft() {
         String query = "SELECT id %% 100 + %d user, id %% 100 y, 'train' part, id x FROM range(500)";
-        String[] keys = {"data.column-kinds=[\"user=id\"]", "data.validation-fraction=0"};
+        String[] keys = {"data.column-kinds=[\"user=id\"]", "data.validation-fraction=0", "behaviour=3"};
         Preprocessing first =
                 deal(scan(session.sql(query.formatted(500)), keys)).preprocessing();
         Preprocessing second = deal(scan(session.sql(query.formatted(100)), keys)
@@ -208,7 +208,8 @@ final class CodesTest {
         assertThat(dense(fitted, 20049 + 7 * 300))
                 .isEqualTo(dense(fitted, 20049))
                 .isNotEqualTo(dense(fitted, 20050))
-                .isNotEqualTo(dense(fitted, 20042));
+                .isEqualTo(dense(fitted, 20042)) // the newest twelve days share one level
+                .isNotEqualTo(dense(fitted, 20035));
     }
 
     @Test
@@ -228,7 +229,7 @@ final class CodesTest {
         for (double unseen : new double[] {19999.9, 20100, Double.NaN}) {
             assertThat(fitted.layout().record(new double[] {unseen})).endsWith(0, 0);
         }
-        Preprocessing warm = deal(scan(erratic.limit(300), "data.validation-fraction=0")
+        Preprocessing warm = deal(scan(erratic.filter("hour(moment) < 3"), "data.validation-fraction=0")
                         .continuing(fitted))
                 .preprocessing();
         assertThat(warm.layout().record(new double[] {20099.9})).containsSequence(99, 3.434f);

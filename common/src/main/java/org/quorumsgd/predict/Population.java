@@ -1,0 +1,67 @@
+package org.quorumsgd.predict;
+
+import java.io.Serializable;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.quorumsgd.features.Preprocessing;
+
+/**
+ * A weighted sample of the training rows, from which a trained model gets its {@link Background}.
+ *
+ * @param weights how much of the training rows' weight each record stands for
+ */
+public record Population(List<float[]> records, List<Double> weights, Map<String, String> elementNames)
+        implements Serializable {
+    /** Returns how many records are worth their time, which grows with their length. */
+    public static int size(long recordBytes) {
+        return (int) Math.max(256, Math.min(4096, (1 << 21) / recordBytes));
+    }
+
+    /** Returns all records as a background of equal weights, as behaviour 3 saves it. */
+    public Background whole() {
+        return new Background(records, elementNames);
+    }
+
+    /** Returns a background of at most so many rows that gives about the contributions which all rows would give. */
+    public Background background(Preprocessing preprocessing, Members members, int rows) {
+        RowModel model = new RowModel(preprocessing, members, null);
+        double[][] values = records.stream().map(model::explained).toArray(double[][]::new);
+        int[] order = IntStream.range(0, values.length)
+                .boxed()
+                .sorted(Comparator.comparingDouble(row -> values[row][0]))
+                .mapToInt(Integer::intValue)
+                .toArray();
+        double total = weights.stream().mapToDouble(Double::doubleValue).sum();
+        double[] bases = new double[values[0].length];
+        Arrays.setAll(
+                bases,
+                output -> IntStream.of(order)
+                        .mapToDouble(row -> weights.get(row) / total * values[row][output])
+                        .sum());
+        List<float[]> chosen = drawn(order, Math.min(rows, records.size()));
+        Explainer explainer = new Explainer(model, new Background(chosen, elementNames));
+        int turns = (records.size() + explainer.walks() - 1) / explainer.walks();
+        return new Background(
+                chosen,
+                elementNames,
+                new Background.Centre(bases, explainer.meanCredits(drawn(order, turns * explainer.walks()))));
+    }
+
+    /** Cuts the ordered rows into so many parts of equal weight, and returns the row in the middle of each. */
+    private List<float[]> drawn(int[] order, int count) {
+        double part = weights.stream().mapToDouble(Double::doubleValue).sum() / count;
+        List<float[]> drawn = new ArrayList<>();
+        double passed = 0;
+        for (int row : order) {
+            passed += weights.get(row);
+            while ((drawn.size() + 0.5) * part < passed) {
+                drawn.add(records.get(row));
+            }
+        }
+        return drawn;
+    }
+}

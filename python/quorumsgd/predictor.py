@@ -5,6 +5,7 @@ from __future__ import annotations
 import importlib.util
 import json
 import os
+import re
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -52,7 +53,10 @@ def refuse_thresholds(thresholds: list[float] | None) -> None:
 
 def load_predictor(path: str | os.PathLike[str]) -> Predictor:
     """Loads a run or a saved Spark ML model from a local directory. No code in that directory is executed."""
-    run = Path(path)
+    run = _linked(Path(path))
+    if (run / "refused.txt").is_file():
+        expected = "a delivered model; refused.txt says why this one was refused"
+        raise InvalidInputError(f"Invalid run directory: {path} (expected {expected})")
     if not (run / "manifest.json").is_file() and (run / "run").is_dir():
         for metadata in run.glob("metadata/part-*"):
             refuse_thresholds(_json(metadata).get("paramMap", {}).get("thresholds"))
@@ -66,6 +70,17 @@ def load_predictor(path: str | os.PathLike[str]) -> Predictor:
             expected = "its final training on all rows, which train --resume finishes"
             raise InvalidInputError(f"Invalid run directory: {path} (expected {expected})")
     return Predictor((run / FILE).read_bytes() if (run / FILE).is_file() else None)
+
+
+def _linked(directory: Path) -> Path:
+    """Returns the run that NAME-last-good/LABEL stands for, or any other directory as it is."""
+    link = directory / "last-good.txt"
+    if not link.is_file():
+        return directory
+    target = link.read_text(errors="replace").strip()
+    if not re.fullmatch(r"[\w.-]+-\d{4}-\d\d-\d\d/(?!\.)[\w.=,-]+", target):
+        raise InvalidInputError(f"Invalid {link}: {target!r} (expected NAME-DATE/LABEL)")
+    return directory.resolve().parents[1] / target
 
 
 def _json(file: Path) -> dict[str, Any]:

@@ -69,6 +69,7 @@ final class ArchitectureTest {
                     "..quorumsgd.sharding..",
                     "..quorumsgd.table..",
                     "..quorumsgd.split..",
+                    "..quorumsgd.gate..",
                     "..quorumsgd.arrow..",
                     "..quorumsgd.python..",
                     "..quorumsgd.reading..",

@@ -16,6 +16,7 @@ import org.quorumsgd.network.Architecture;
 import org.quorumsgd.network.ArchitectureJson;
 import org.quorumsgd.run.DeliveredModel;
 import org.quorumsgd.run.ModelCard;
+import org.quorumsgd.run.NightlyFiles;
 import org.quorumsgd.task.Task;
 
 /**
@@ -39,10 +40,21 @@ public final class TableModel {
 
     /**
      * Loads the directory of a finished run or of a saved Spark ML model, from any file system of {@code java.nio}, such as a zip file.
+     * {@code NAME-last-good/LABEL} stands for the last good model of a nightly batch.
      *
      * @throws InvalidInputException if it holds no model of the table preset
      */
     public static TableModel load(Path directory) throws IOException {
+        Path link = directory.resolve(NightlyFiles.LINK);
+        if (Files.exists(link)) {
+            return load(directory
+                    .toRealPath()
+                    .resolve(NightlyFiles.target(directory.toString(), Files.readAllBytes(link)))
+                    .normalize());
+        }
+        if (Files.exists(directory.resolve(NightlyFiles.REFUSED))) {
+            throw invalid(directory, NightlyFiles.NOT_REFUSED);
+        }
         for (String inner : List.of("run", DeliveredModel.FINAL)) {
             if (Files.isDirectory(directory.resolve(inner))) {
                 return load(directory.resolve(inner));

@@ -27,7 +27,7 @@ import org.quorumsgd.report.Variance;
  * @param result the measure that says how good a run is
  * @param changes certain ones first, of these the regressions
  * @param visible of each group that was compared the smallest relative change that would have been named
- * @param broken runs that are not done tonight and were done last night, or all of their setting where the seed is another
+ * @param broken runs that lack a finite result tonight and had one last night, or all of their setting where the seed is another
  * @param otherBits runs whose quorum differs from last night's of the same configuration, seed included
  * @param sameBits whether every run that is done has the bits of last night
  */
@@ -202,6 +202,7 @@ record NightComparison(
     }
 
     private static List<BatchRun> broken(Night last, Night tonight) {
+
         Map<String, Boolean> done = new HashMap<>();
         Map<String, Boolean> doneWithAllSeeds = new HashMap<>();
         for (BatchRun run : last.runs()) {
@@ -209,9 +210,20 @@ record NightComparison(
             doneWithAllSeeds.merge(run.group(), run.isDone(), Boolean::logicalAnd);
         }
         return tonight.runs().stream()
-                .filter(run -> !run.isDone() && !run.isStopped())
+                .filter(run -> (!run.isDone() || hasLostResult(run, last)) && !run.isStopped())
                 .filter(run -> done.getOrDefault(run.run(), doneWithAllSeeds.getOrDefault(run.group(), false)))
                 .toList();
+    }
+
+    /** An error that is undefined, as that of a constant label is, may also be missing beside its loss. */
+    private static boolean hasLostResult(BatchRun run, Night last) {
+
+        return NightMeasure.RESULTS.stream()
+                .filter(measure -> run.values().containsKey(measure.column)
+                        || (measure == NightMeasure.TEST_ERROR
+                                && run.values().containsKey(NightMeasure.TEST_LOSS.column)))
+                .anyMatch(measure -> !Double.isFinite(Night.value(run, measure))
+                        && Double.isFinite(last.mean(run.group(), measure)));
     }
 
     /** A version with new keys has other cells: then runs are told by their names and manifests. */

@@ -14,7 +14,7 @@ enum NightMeasure {
     SPEED("examples/s", "images_per_second", false, 0.2);
 
     /** What a run is for; the first that is measured counts. */
-    private static final List<NightMeasure> RESULTS =
+    static final List<NightMeasure> RESULTS =
             List.of(TEST_ERROR, VALIDATION_ERROR, TEST_LOSS, VALIDATION_LOSS, TRAIN_LOSS);
 
     /** What a reader calls it. */

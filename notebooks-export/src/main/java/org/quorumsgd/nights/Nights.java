@@ -139,7 +139,10 @@ public final class Nights {
             found.broken().stream()
                     .collect(Collectors.groupingBy(BatchRun::status, LinkedHashMap::new, Collectors.toList()))
                     .forEach((status, runs) -> findings.add(new Finding(
-                            "worse", "regression: " + listed(runs) + " " + status + ", but succeeded last night")));
+                            "worse",
+                            "regression: " + listed(runs) + " "
+                                    + (status.equals("done") ? "ended without a finite result" : status)
+                                    + ", but succeeded last night")));
             found.changes().forEach(change -> findings.add(new Finding(change.kind(), change.text())));
             if (!found.otherBits().isEmpty()) {
                 findings.add(new Finding("note", otherBits(found.otherBits())));

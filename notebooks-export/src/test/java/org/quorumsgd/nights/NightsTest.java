@@ -103,6 +103,14 @@ final class NightsTest {
     }
 
     @Test
+    void aResultThatIsNoLongerFiniteIsARegression() throws IOException {
+        write(FIRST, List.of(new Result("gain=1", 1, RunStatus.DONE, 0.1, 100, "a")));
+        write(FIRST.plusDays(1), List.of(new Result("gain=1", 1, RunStatus.DONE, Double.POSITIVE_INFINITY, 100, "b")));
+        assertThat(read(FIRST.plusDays(1)).text())
+                .contains("  regression: gain=1,seed=1 ended without a finite result, but succeeded last night");
+    }
+
+    @Test
     void theBitsOfLastNightAreNoNews() throws IOException {
         List<Result> results = night(new SplittableRandom(13), 0, 1, 1);
         write(FIRST, results);

@@ -34,9 +34,11 @@ public final class BatchExecution {
 
     private final RunLauncher launcher;
     private final Optional<Integer> parallel;
+    private final Optional<Retraining> retraining;
 
     /** @param parallel runs at a time; where it is not said, as many as their placement allows */
-    public BatchExecution(RunLauncher launcher, Optional<Integer> parallel) {
+    public BatchExecution(RunLauncher launcher, Optional<Integer> parallel, Optional<Retraining> retraining) {
+        this.retraining = retraining;
         this.launcher = launcher;
         this.parallel = parallel;
     }
@@ -96,7 +98,9 @@ public final class BatchExecution {
             return BatchResult.pending(run);
         }
         try {
-            ExitCode end = launcher.launch(plan, Instant.now());
+            ExitCode end = retraining.isPresent()
+                    ? retraining.get().launch(launcher, plan)
+                    : launcher.launch(plan, Instant.now());
             if (end == ExitCode.INTERRUPTED && !plan.hasBegun()) {
                 return BatchResult.pending(run);
             }
@@ -106,7 +110,9 @@ public final class BatchExecution {
                         ? new BatchResult(run, RunStatus.INTERRUPTED, result.summary(), null)
                         : BatchResult.failed(run, "its final training has diverged");
             }
-            return result;
+            return retraining.isPresent() && retraining.get().hasDiverged(result)
+                    ? new BatchResult(run, RunStatus.FAILED, result.summary(), result.failure())
+                    : result;
         } catch (InvalidInputException e) {
             return BatchResult.failed(run, String.join("; ", e.problems()));
         } catch (Exception e) { // Spark's exceptions are checked but not declared

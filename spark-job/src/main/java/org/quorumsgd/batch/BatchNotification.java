@@ -46,7 +46,7 @@ public record BatchNotification(String target, Duration patience) {
      * @param counts number of runs by status
      * @param verdict which setting is best and what to do next, a line each
      * @param changes lines about tonight against the nights before; none for a batch without a date
-     * @param problems that kept it from its end, as they are printed; none where it got there
+     * @param problems why the batch or some of its runs failed
      * @param warnings those of all runs
      */
     public record End(

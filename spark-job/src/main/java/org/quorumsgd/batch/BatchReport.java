@@ -17,6 +17,7 @@ import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.Notice;
 import org.quorumsgd.config.PlainLine;
+import org.quorumsgd.config.Secrets;
 import org.quorumsgd.driver.ExitCode;
 import org.quorumsgd.run.BatchTable;
 import org.quorumsgd.run.DeliveredModel;
@@ -110,6 +111,14 @@ public final class BatchReport {
         Map<String, Integer> counts = new TreeMap<>();
         results.values().forEach(result -> counts.merge(result.statusText(), 1, Integer::sum));
         return counts;
+    }
+
+    /** Returns why runs have failed, one line each. */
+    public List<String> failures() {
+        return results.values().stream()
+                .filter(result -> result.is(RunStatus.FAILED))
+                .map(result -> Secrets.masked(result.run().label() + ": " + result.failure()))
+                .toList();
     }
 
     public TableSchema schema() {

@@ -8,6 +8,8 @@ import java.util.Optional;
 import org.apache.hadoop.fs.Path;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.files.HadoopDirectory;
+import org.quorumsgd.files.HeldRun;
+import org.quorumsgd.files.LastGoodLink;
 import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.nights.Nights;
 import org.quorumsgd.run.RunIds;
@@ -25,27 +27,38 @@ public record LastNight(org.apache.hadoop.conf.Configuration hadoop, String outp
         if (RunDirectory.exists(hadoop, directory(tonight), label)) {
             return PlannedRun.recorded(hadoop, directory(tonight), label).value(Keys.START_FROM);
         }
-        for (LocalDate night : earlierNights()) {
+        return deliveredBefore(tonight, label).map(run -> run.files().path());
+    }
+
+    /** Returns the newest run with this label that was delivered before a date. */
+    Optional<RunDirectory> deliveredBefore(LocalDate date, String label) throws IOException {
+        for (LocalDate night : nightsBefore(date)) {
             if (RunDirectory.exists(hadoop, directory(night), label)
                     && PlannedRun.isComplete(hadoop, directory(night), label)) {
-                return Optional.of(RunDirectory.open(hadoop, directory(night), label)
-                        .files()
-                        .path());
+                return Optional.of(RunDirectory.open(hadoop, directory(night), label));
             }
         }
         return Optional.empty();
     }
 
-    private List<LocalDate> earlierNights() throws IOException {
+    private List<LocalDate> nightsBefore(LocalDate date) throws IOException {
         HadoopDirectory nights = HadoopDirectory.of(hadoop, output);
         if (!nights.exists()) {
             return List.of();
         }
         return nights.subdirectories().stream()
                 .flatMap(night -> Nights.date(night.name(), RunIds.safe(batch)).stream())
-                .filter(tonight::isAfter)
+                .filter(date::isAfter)
                 .sorted(Comparator.reverseOrder())
                 .toList();
+    }
+
+    LastGoodLink link(String label) throws IOException {
+        return LastGoodLink.of(hadoop, output, batch, label);
+    }
+
+    HeldRun held(String label) {
+        return HeldRun.of(hadoop, directory(tonight), label);
     }
 
     private String directory(LocalDate night) {

@@ -3,6 +3,7 @@ package org.quorumsgd.cli;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,9 +21,12 @@ import org.quorumsgd.batch.ContestExecution;
 import org.quorumsgd.batch.FormerBehaviour;
 import org.quorumsgd.batch.LastNight;
 import org.quorumsgd.batch.NightsWriter;
+import org.quorumsgd.batch.Registration;
+import org.quorumsgd.batch.Retraining;
 import org.quorumsgd.config.Batch;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.config.Notice;
 import org.quorumsgd.config.PlainLine;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.config.ProblemsByRun;
@@ -59,6 +63,14 @@ final class BatchCommand implements Callable<Integer> {
             description =
                     "Number of runs that train at once and share the cores; results do not depend on it. Default: on one machine, as many as cores and memory allow; on a cluster 1, or one per core for runs that are a single task (placement).")
     private @Nullable Integer parallel;
+
+    @Option(
+            names = Retraining.ACCEPT,
+            description =
+                    "Delivers tonight's retrained models even if the gate would refuse them, because the change in the data is real.")
+    private boolean acceptsChange;
+
+    private Optional<Retraining> retraining = Optional.empty();
 
     private final PrintStream console = System.out;
     /** What the batch's page says first. */
@@ -110,8 +122,15 @@ final class BatchCommand implements Callable<Integer> {
                     .map(night -> NightsWriter.tryWrite(hadoop(), output, locked, night, console))
                     .orElse(List.of());
             HadoopDirectory directory = HadoopDirectory.of(hadoop(), output + "/" + id);
-            List<String> warnings = directory.exists() ? WarningsFile.readAll(directory.subdirectories()) : List.of();
-            return new BatchNotification.End(exitCode, report.counts(), verdict, changes, List.of(), warnings);
+            List<String> warnings = new ArrayList<>(
+                    retraining.isPresent()
+                            ? Registration.ofLastGood(retraining.get().publish(console))
+                            : Registration.ofExperiments(plans.values()));
+            warnings.forEach(warning -> console.println(Notice.warning(warning)));
+            if (directory.exists()) {
+                warnings.addAll(WarningsFile.readAll(directory.subdirectories()));
+            }
+            return new BatchNotification.End(exitCode, report.counts(), verdict, changes, report.failures(), warnings);
         }
     }
 
@@ -195,7 +214,7 @@ final class BatchCommand implements Callable<Integer> {
                 report.ended(result);
                 directory.write(report.schema(), report.rows());
             };
-            BatchExecution execution = new BatchExecution(launcher, Optional.ofNullable(parallel));
+            BatchExecution execution = new BatchExecution(launcher, Optional.ofNullable(parallel), retraining);
             Map<Batch.Run, PlannedRun> alone = new LinkedHashMap<>(toDo);
             batch.contests().forEach(contest -> contest.runs().forEach(alone::remove));
             execution.run(alone, observer);
@@ -224,6 +243,9 @@ final class BatchCommand implements Callable<Integer> {
             BatchDirectory.check(hadoop(), output, id, problems);
         }
         boolean outputIsGood = problems.isEmpty();
+        if (outputIsGood) {
+            prepareRetraining(batch, output, problems);
+        }
         String runsOutput = new org.apache.hadoop.fs.Path(output, id).toString();
         ProblemsByRun byRun = new ProblemsByRun(batch.runs().size());
         FormerBehaviour former = outputIsGood && options.resume()
@@ -257,18 +279,35 @@ final class BatchCommand implements Callable<Integer> {
         return plans;
     }
 
+    private void prepareRetraining(Batch batch, String output, Problems problems) throws IOException {
+        if (options.night().isPresent()) {
+            retraining = Retraining.of(
+                    batch,
+                    nights(batch, output),
+                    acceptsChange ? Retraining.OnChange.ACCEPT : Retraining.OnChange.REFUSE);
+        }
+        if (retraining.isPresent()) {
+            retraining.get().setAsideUndelivered(console);
+        } else if (acceptsChange) {
+            problems.invalid("option", Retraining.ACCEPT, "it only with --date and start.from = last-night");
+        }
+    }
+
     /** Resolves {@code start.from = last-night}. The batch keeps that word, so that a run has the same cell every night. */
     private Configuration started(Batch batch, Batch.Run run, String output) throws IOException {
         if (!run.configuration().startsFromLastNight() || options.night().isEmpty()) {
             return run.configuration();
         }
-        Optional<String> from = new LastNight(
-                        hadoop(), output, options.name(batch), options.night().get())
-                .of(run.label());
+        Optional<String> from = nights(batch, output).of(run.label());
         if (from.isEmpty()) {
             console.println(run.label() + " starts cold, because no earlier night has finished it");
         }
         return run.configuration().startingFrom(from);
+    }
+
+    private LastNight nights(Batch batch, String output) {
+        return new LastNight(
+                hadoop(), output, options.name(batch), options.night().orElseThrow());
     }
 
     private PlannedRun plan(String label, Configuration configuration, String output) throws IOException {

@@ -8,6 +8,7 @@ import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.FileSystem;
@@ -28,7 +29,7 @@ public final class OldNights {
     }
 
     /**
-     * Looks for them; touches nothing.
+     * Looks for them; touches nothing. A night with a last good model is never old.
      *
      * @param output directory that runs are written to
      * @param before the first night to keep
@@ -36,9 +37,13 @@ public final class OldNights {
     public static OldNights find(Configuration hadoop, String output, LocalDate before) throws IOException {
         Path directory = new Path(output);
         OldNights old = new OldNights(PlainFileSystem.of(directory, hadoop));
+        Set<String> lastGood = LastGoodLink.nights(new HadoopDirectory(old.fileSystem, directory));
         for (FileStatus file : old.fileSystem.listStatus(directory)) {
             LocalDate night = night(file.getPath().getName());
-            if (file.isDirectory() && night.isBefore(before) && BatchDirectory.isBatch(hadoop, file.getPath())) {
+            if (file.isDirectory()
+                    && night.isBefore(before)
+                    && !lastGood.contains(file.getPath().getName())
+                    && BatchDirectory.isBatch(hadoop, file.getPath())) {
                 old.add(file, night);
             }
         }

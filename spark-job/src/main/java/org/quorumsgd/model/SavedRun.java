@@ -23,6 +23,7 @@ import org.quorumsgd.data.image.Normalisation;
 import org.quorumsgd.features.Input;
 import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.files.HadoopDirectory;
+import org.quorumsgd.files.LastGoodLink;
 import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.network.Architecture;
 import org.quorumsgd.predict.Background;
@@ -32,6 +33,7 @@ import org.quorumsgd.reading.TableReading;
 import org.quorumsgd.run.DeliveredModel;
 import org.quorumsgd.run.Manifest;
 import org.quorumsgd.run.ModelCard;
+import org.quorumsgd.run.NightlyFiles;
 import org.quorumsgd.run.QuorumHash;
 import org.quorumsgd.run.RunStatus;
 import org.quorumsgd.run.SeenRows;
@@ -67,6 +69,10 @@ public record SavedRun(
     public static SavedRun open(String path, org.apache.hadoop.conf.Configuration hadoop, List<String> overrides)
             throws IOException {
         HadoopDirectory directory = HadoopDirectory.of(hadoop, path);
+        Optional<String> linked = LastGoodLink.target(directory).map(Object::toString);
+        if (linked.isPresent()) {
+            return open(linked.get(), hadoop, overrides);
+        }
         if (!directory.has(MANIFEST) && directory.has(IN_STAGE + "/" + MANIFEST)) {
             return open(directory.path() + "/" + IN_STAGE, hadoop, overrides);
         }
@@ -95,10 +101,13 @@ public record SavedRun(
     /**
      * Returns the run whose model is for new data: the final training on all rows, if this run has one.
      *
-     * @throws InvalidInputException if that training has not finished
+     * @throws InvalidInputException if that training has not finished, or if the run was refused
      */
     public SavedRun finalRun(List<String> overrides) throws IOException {
 
+        if (directory.has(NightlyFiles.REFUSED)) {
+            throw invalid(directory.path(), NightlyFiles.NOT_REFUSED);
+        }
         if (!configuration.value(Keys.SELECTION_REFIT) || directory.isInRunAs(DeliveredModel.FIRST)) {
             return this;
         }

@@ -24,7 +24,7 @@ import org.quorumsgd.table.LabelName;
  * Reads labels of any type as training does: text as it is, and everything else as a number, with booleans as 0 and 1 and dates as days
  * since 1970. A label may also arrive in another type than it had in training, such as the text "1.0" for the number 1.
  */
-final class Labels {
+public final class Labels {
     static final int UNKNOWN = -1;
 
     private final Map<UTF8String, Integer> byText = new HashMap<>();
@@ -36,7 +36,7 @@ final class Labels {
     private final int number;
 
     /** @param first the position of the {@link #columns} in a row */
-    Labels(List<String> classes, int first) {
+    public Labels(List<String> classes, int first) {
         for (int c = 0; c < classes.size(); c++) {
             byName.put(ComposedText.of(classes.get(c)), c);
             byText.put(UTF8String.fromString(classes.get(c)), c);
@@ -54,7 +54,7 @@ final class Labels {
      *
      * @param unreadable the text of those labels that are null because they could not be converted to the column's type
      */
-    static List<Column> columns(StructField label, Column unreadable) {
+    public static List<Column> columns(StructField label, Column unreadable) {
         DataType type = label.dataType();
         Column column = Names.column(label.name());
         String quoted = Names.quoted(label.name());
@@ -82,7 +82,7 @@ final class Labels {
     }
 
     /** Returns the index of the label's class, or {@link #UNKNOWN}. */
-    int index(InternalRow row) {
+    public int index(InternalRow row) {
         Integer index = byText.get(row.getUTF8String(text));
         if (index == null) {
             index = byName.get(LabelName.of(number(row)));
@@ -101,7 +101,7 @@ final class Labels {
     }
 
     /** Returns the label as a number; NaN if it is text that spells none. */
-    double number(InternalRow row) {
+    public double number(InternalRow row) {
         if (!row.isNullAt(number)) {
             return row.getDouble(number);
         }

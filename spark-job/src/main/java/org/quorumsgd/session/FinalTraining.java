@@ -17,6 +17,7 @@ import org.quorumsgd.config.TrainingLoss;
 import org.quorumsgd.driver.ExitCode;
 import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.files.FinalModelFiles;
+import org.quorumsgd.files.HeldRun;
 import org.quorumsgd.files.ReportWriter;
 import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.model.SavedRun;
@@ -66,11 +67,12 @@ final class FinalTraining {
                         : isDone(hadoop, done, DeliveredModel.FINAL));
     }
 
-    /** Returns whether the model in a directory is only a step on the way to the one that its run delivers. */
+    /** Returns whether the model in a directory is only a step on the way to the one that its run delivers, or still awaits the gate. */
     static boolean isIntermediate(RunDirectory run) throws IOException {
         Manifest manifest = run.manifest();
         return manifest.behaviour().isAtLeast(Behaviour.V3)
                 && (isInner(run)
+                        || (manifest.status() == RunStatus.DONE && new HeldRun(run).isHeld())
                         || (manifest.status() == RunStatus.DONE
                                 && ResumePoint.configuration(manifest).value(Keys.SELECTION_REFIT)
                                 && !FinalModelFiles.areDelivered(run.files())));

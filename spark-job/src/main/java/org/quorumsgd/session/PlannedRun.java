@@ -13,6 +13,7 @@ import org.quorumsgd.config.Key;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.experiment.Experiment;
+import org.quorumsgd.files.HeldRun;
 import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.files.Scratch;
 import org.quorumsgd.files.UnbegunRun;
@@ -203,7 +204,9 @@ public record PlannedRun(
     public static boolean isComplete(org.apache.hadoop.conf.Configuration hadoop, String output, String id)
             throws IOException {
         RunDirectory run = RunDirectory.open(hadoop, output, id);
-        return run.manifest().status() == RunStatus.DONE && !FinalTraining.isDue(hadoop, run);
+        return run.manifest().status() == RunStatus.DONE
+                && !FinalTraining.isDue(hadoop, run)
+                && !new HeldRun(run).isHeld();
     }
 
     /** Whether its directory is there, as the driver sees it. */

@@ -2,6 +2,7 @@ package org.quorumsgd.session;
 
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -28,6 +29,7 @@ import org.quorumsgd.engine.SparkDefaults;
 import org.quorumsgd.experiment.Experiment;
 import org.quorumsgd.files.Checkpoints;
 import org.quorumsgd.files.FinalModelFiles;
+import org.quorumsgd.files.HeldRun;
 import org.quorumsgd.files.ReportWriter;
 import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.files.Scratch;
@@ -36,6 +38,7 @@ import org.quorumsgd.preflight.GrantedMemory;
 import org.quorumsgd.preflight.MemoryPreflight;
 import org.quorumsgd.preflight.SparkSettings;
 import org.quorumsgd.run.Manifest;
+import org.quorumsgd.run.NightlyFiles;
 import org.quorumsgd.run.RunStatus;
 import org.quorumsgd.run.Summary;
 import org.quorumsgd.sharding.ShardsLostException;
@@ -128,13 +131,38 @@ public record RunLauncher(JavaSparkContext context, Interruption interruption, R
 
     /** Ends a run that waits in its checkpoint; it can still be resumed. */
     public void stop(PlannedRun plan, String why) throws IOException {
+        end(plan, RunStatus.STOPPED, why);
+    }
+
+    /** Turns a finished run into a failed one, whose model nobody loads. */
+    public void refuse(PlannedRun plan, String why) throws IOException {
+        plan.existingDirectory()
+                .write(NightlyFiles.REFUSED, out -> out.write((why + "\n").getBytes(StandardCharsets.UTF_8)));
+        end(plan, RunStatus.FAILED, why);
+    }
+
+    /** Lets a held run be delivered, with further warnings. */
+    public void release(PlannedRun plan, List<String> warnings) throws IOException {
+        RunDirectory directory = plan.existingDirectory();
+        warn(plan, warnings);
+        new HeldRun(directory).release();
+        tell(directory);
+    }
+
+    private void warn(PlannedRun plan, List<String> warnings) throws IOException {
+        RunWarnings added = new RunWarnings(plan, plan.existingDirectory(), console);
+        warnings.forEach(added::add);
+        added.write();
+    }
+
+    private void end(PlannedRun plan, RunStatus status, String why) throws IOException {
         RunDirectory directory = plan.existingDirectory();
         Instant end = Instant.now();
-        Manifest stopped = directory.manifest().ended(RunStatus.STOPPED, end, why);
+        Manifest stopped = directory.manifest().ended(status, end, why);
         directory.write(stopped);
         Optional<Summary> summary = directory.summary();
         if (summary.isPresent()) {
-            directory.write(summary.get().with(RunStatus.STOPPED));
+            directory.write(summary.get().with(status));
         }
         new RunEvents(new DriverHome(context), plan.id()).ended(stopped, end.toEpochMilli());
         tell(directory);
@@ -170,7 +198,21 @@ public record RunLauncher(JavaSparkContext context, Interruption interruption, R
 
     /** Does one run, from a look at its data to its last file, and then its final training on all rows if it has one. */
     public ExitCode launch(PlannedRun run, Instant start) throws IOException {
+        return launch(run, start, () -> true);
+    }
+
+    /** Decides whether a run that has been trained and evaluated goes on to its delivery. */
+    @FunctionalInterface
+    public interface Approval {
+        boolean isGiven() throws IOException;
+    }
+
+    /** Does the same, but fails before the final training unless the run is approved. */
+    public ExitCode launch(PlannedRun run, Instant start, Approval approval) throws IOException {
         ExitCode end = run.isDone() && FinalTraining.isDue(run) ? ExitCode.DONE : launchOne(run, start);
+        if (end == ExitCode.DONE && !approval.isGiven()) {
+            return ExitCode.FAILED;
+        }
         if (end != ExitCode.DONE || !FinalTraining.isDue(run)) {
             return end;
         }
@@ -179,12 +221,12 @@ public record RunLauncher(JavaSparkContext context, Interruption interruption, R
 
     /** The figures of an inner run say nothing about new rows, so it shows only its size and the warnings that are new. */
     private ExitCode launchInner(PlannedRun inner, PlannedRun outer) throws IOException {
-        RunWarnings added = new RunWarnings(outer, outer.existingDirectory(), console);
         List<String> known = warnings(outer.experiment());
-        warnings(inner.experiment()).stream()
-                .filter(warning -> !known.contains(warning))
-                .forEach(added::add);
-        added.write();
+        warn(
+                outer,
+                warnings(inner.experiment()).stream()
+                        .filter(warning -> !known.contains(warning))
+                        .toList());
         console.println(inner.experiment().sentence());
         ExitCode end =
                 new RunLauncher(context, interruption, console.progressOnly(), scratch).launchOne(inner, Instant.now());

@@ -191,6 +191,15 @@ public final class TableData {
         return source.reader().reading();
     }
 
+    /** Returns all rows with their own columns and those of {@link TableSplit#assigned}. */
+    public Dataset<Row> assignedRows(SparkSession session) {
+        Dataset<Row> rows = source.split().assigned(source.reader().open(session));
+        return source.reader()
+                .openTest(session)
+                .map(test -> rows.unionByName(source.split().assignedToTest(test), true))
+                .orElse(rows);
+    }
+
     public TableSplit fittedSplit() {
         return source.split();
     }

@@ -89,16 +89,31 @@ final class MlflowServer {
     }
 
     /**
-     * Adds a version to the registered model of this name, which is made where there is none.
+     * Adds a version to the registered model of this name, which is made where there is none, and returns it.
      *
      * @param source where the server keeps the directory of the {@code MLmodel}
      */
-    void register(String name, String source, String run) throws IOException {
+    String register(String name, String source, String run) throws IOException {
         String query = "registered-models/get?name=" + URLEncoder.encode(name, StandardCharsets.UTF_8);
         if (send(request("mlflow/" + query).GET(), true).isEmpty()) {
             post("registered-models/create", Map.of("name", name));
         }
-        post("model-versions/create", Map.of("name", name, "source", source, "run_id", run));
+        return post("model-versions/create", Map.of("name", name, "source", source, "run_id", run))
+                .at("/model_version/version")
+                .asText();
+    }
+
+    /** Returns the version of a registered model that a run already is. */
+    Optional<String> version(String name, String run) throws IOException {
+        String query =
+                "model-versions/search?filter=" + URLEncoder.encode("run_id='" + run + "'", StandardCharsets.UTF_8);
+        for (JsonNode version :
+                send(request("mlflow/" + query).GET(), false).orElseThrow().path("model_versions")) {
+            if (version.path("name").asText().equals(name)) {
+                return Optional.of(version.path("version").asText());
+            }
+        }
+        return Optional.empty();
     }
 
     /**

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.quorumsgd.config.PlainLine;
 import org.quorumsgd.config.Secrets;
 import org.quorumsgd.files.HadoopDirectory;
 import org.quorumsgd.run.Manifest;
@@ -89,6 +90,40 @@ public final class MlflowTracking {
         }
     }
 
+    /** Returns whether the environment names a registered model. */
+    public boolean registers() {
+        return variable("MLFLOW_REGISTERED_MODEL").isPresent();
+    }
+
+    /** Makes a delivered run of a batch a version of the registered model, unless it is one, and moves an alias to it. Returns a warning if that fails. */
+    public Optional<String> tryRegister(HadoopDirectory directory, Optional<String> alias) {
+        try {
+            MlflowRecord record = MlflowRecord.of(directory);
+            if (record.isWanted()) {
+                log(record);
+                register(directory, variable("MLFLOW_REGISTERED_MODEL").orElseThrow(), alias);
+            }
+            return Optional.empty();
+        } catch (IOException | RuntimeException e) {
+            return Optional.of(
+                    PlainLine.of(Secrets.masked("MLflow's registry was not updated with " + directory + ": " + e)));
+        }
+    }
+
+    private void register(HadoopDirectory directory, String name, Optional<String> alias) throws IOException {
+        Known known = JSON.readValue(directory.read(FILE), Known.class);
+        if (known.artifacts() == null || !directory.has("MLmodel")) {
+            throw new IOException("that needs an MLmodel file, and a server with --serve-artifacts");
+        }
+        Optional<String> existing = server.version(name, known.run());
+        String version = existing.isPresent()
+                ? existing.get()
+                : server.register(name, OWN_ARTIFACTS + known.artifacts(), known.run());
+        if (alias.isPresent()) {
+            server.post("registered-models/alias", Map.of("name", name, "alias", alias.get(), "version", version));
+        }
+    }
+
     private void log(MlflowRecord record) throws IOException {
         HadoopDirectory directory = record.directory();
         Known known = directory.has(FILE)
@@ -120,7 +155,7 @@ public final class MlflowTracking {
         }
         if (known.artifacts() != null) {
             upload(record, known.run(), known.artifacts());
-        } else if (done && variable("MLFLOW_REGISTERED_MODEL").isPresent()) {
+        } else if (done && registers()) {
             LOG.warn(
                     "{} is not registered as MLFLOW_REGISTERED_MODEL, because the server does not accept artifacts itself; start it with --serve-artifacts",
                     directory.path());
@@ -190,7 +225,7 @@ public final class MlflowTracking {
             server.upload(folder, artifact.getKey(), MlflowRecord.bytes(directory, artifact.getValue()));
         }
         Optional<String> registered = variable("MLFLOW_REGISTERED_MODEL");
-        // The user chooses among the many runs of a batch.
+        // A batch chooses which of its runs to register.
         if (registered.isPresent()
                 && record.manifest().status() == RunStatus.DONE
                 && directory.has("MLmodel")

@@ -9,6 +9,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.spark.api.java.JavaSparkContext;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 import org.quorumsgd.config.Behaviour;
 import org.quorumsgd.config.Configuration;
@@ -170,6 +172,11 @@ record TableWorkload(
     @Override
     public Optional<SplitRule> split() {
         return Optional.of(table.split());
+    }
+
+    @Override
+    public Optional<Dataset<Row>> assignedRows(SparkSession session) {
+        return Optional.of(table.assignedRows(session));
     }
 
     @Override

@@ -5,6 +5,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.spark.api.java.JavaSparkContext;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Row;
+import org.apache.spark.sql.SparkSession;
 import org.quorumsgd.agent.EvaluationSums;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.DataFormat;
@@ -58,6 +61,11 @@ public interface Workload {
 
     /** Returns the rule by which rows are held out. Images have one only if a column splits them. */
     default Optional<SplitRule> split() {
+        return Optional.empty();
+    }
+
+    /** Returns the rows of a table with the part that each is in. Images and Python models have none. */
+    default Optional<Dataset<Row>> assignedRows(SparkSession session) {
         return Optional.empty();
     }
 

@@ -1,0 +1,145 @@
+package org.quorumsgd.batch;
+
+import java.io.IOException;
+import java.io.PrintStream;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.apache.spark.sql.SparkSession;
+import org.quorumsgd.config.Batch;
+import org.quorumsgd.config.Behaviour;
+import org.quorumsgd.config.Secrets;
+import org.quorumsgd.driver.ExitCode;
+import org.quorumsgd.files.BatchLock;
+import org.quorumsgd.files.HeldRun;
+import org.quorumsgd.files.LastGoodLink;
+import org.quorumsgd.files.RunDirectory;
+import org.quorumsgd.gate.Gate;
+import org.quorumsgd.run.RunIds;
+import org.quorumsgd.run.RunStatus;
+import org.quorumsgd.session.PlannedRun;
+import org.quorumsgd.session.RunLauncher;
+import org.slf4j.LoggerFactory;
+
+/** The runs of a night that replace a model: each must pass the {@link Gate}, and the newest that has is the last good one. */
+public final class Retraining {
+    /** The option that delivers a model although the gate objects. */
+    public static final String ACCEPT = "--accept-change";
+
+    /** What follows when the gate objects. */
+    public enum OnChange {
+        REFUSE,
+        ACCEPT
+    }
+
+    private final LastNight nights;
+    private final List<String> labels;
+    private final OnChange onChange;
+
+    private Retraining(LastNight nights, List<String> labels, OnChange onChange) {
+        this.nights = nights;
+        this.labels = labels;
+        this.onChange = onChange;
+    }
+
+    /** Finds the runs that start from last night, or have done so before and start cold tonight. A batch of experiments has none. */
+    public static Optional<Retraining> of(Batch batch, LastNight nights, OnChange onChange) throws IOException {
+        List<String> labels = new ArrayList<>();
+        for (Batch.Run run : batch.runs()) {
+            if (run.configuration().startsFromLastNight()
+                    || nights.link(run.label()).exists()
+                    || nights.held(run.label()).isHeld()) {
+                labels.add(run.label());
+            }
+        }
+        return labels.isEmpty() ? Optional.empty() : Optional.of(new Retraining(nights, labels, onChange));
+    }
+
+    /** Lets a repeated night train anew what it could not deliver, because the data may have been corrected. */
+    public void setAsideUndelivered(PrintStream console) throws IOException {
+        for (String label : labels) {
+            HeldRun run = nights.held(label);
+            if (run.hasEndedUndelivered()) {
+                try (BatchLock lock =
+                        BatchLock.take(nights.hadoop(), nights.output(), RunIds.safe(nights.batch()), Instant.now())) {
+                    if (run.hasEndedUndelivered()) { // whoever had the lock may just have delivered it
+                        console.println(
+                                label + " was not delivered and starts again; its files are now in " + run.setAside());
+                    }
+                }
+            }
+        }
+    }
+
+    /** Does a run of the batch, with the gate if it is one of these. */
+    ExitCode launch(RunLauncher launcher, PlannedRun plan) throws IOException {
+        HeldRun run = nights.held(plan.id());
+        if (labels.contains(plan.id())
+                && !plan.isDone()
+                && plan.experiment().configuration().behaviour().isAtLeast(Behaviour.V4)) {
+            run.hold();
+        }
+        return launcher.launch(plan, Instant.now(), () -> !run.isHeld() || passes(launcher, plan));
+    }
+
+    private boolean passes(RunLauncher launcher, PlannedRun plan) throws IOException {
+        launcher.context().setJobDescription("quorum · comparing " + plan.id() + " with the last good night");
+        SparkSession session =
+                SparkSession.builder().sparkContext(launcher.context().sc()).getOrCreate();
+        Gate.Result result;
+        try {
+            result = Gate.check(session, plan, nights.deliveredBefore(nights.tonight(), plan.id()));
+        } catch (Exception e) { // Spark's exceptions are checked but not declared
+            LoggerFactory.getLogger(Retraining.class).error("The gate failed for {}", plan.id(), e);
+            String cause = Secrets.masked(e.toString().lines().findFirst().orElse(""));
+            result = new Gate.Result(List.of("it could not be checked (" + cause + ")"), List.of(), List.of());
+        }
+        if (!result.reasons().isEmpty() && onChange == OnChange.REFUSE) {
+            launcher.refuse(
+                    plan,
+                    "Not delivered: " + String.join("; ", result.reasons()) + ". "
+                            + (result.columns().isEmpty()
+                                    ? ""
+                                    : "Columns that changed most: " + String.join(", ", result.columns()) + ". ")
+                            + "Correct the data and repeat the command, or add " + ACCEPT + " if the change is real.");
+            return false;
+        }
+        launcher.release(
+                plan,
+                Stream.concat(
+                                result.reasons().stream().map(reason -> "Accepted by " + ACCEPT + ": " + reason),
+                                result.warnings().stream().map(warning -> "Since the last good night: " + warning))
+                        .toList());
+        return true;
+    }
+
+    /** Returns whether one of these runs has diverged. In an experiment that is a result, but here it leaves the night without a model. */
+    boolean hasDiverged(BatchResult result) throws IOException {
+        return result.is(RunStatus.DIVERGED)
+                && nights.held(result.run().label()).isHeld();
+    }
+
+    /** Points each name at its newest delivered run, which also makes up for a night that was killed before it did so. Returns the runs by alias. */
+    public Map<String, RunDirectory> publish(PrintStream console) throws IOException {
+        Map<String, RunDirectory> published = new LinkedHashMap<>();
+        for (String label : labels) {
+            Optional<RunDirectory> newest = nights.deliveredBefore(LocalDate.MAX, label);
+            if (newest.isPresent()) {
+                LastGoodLink link = nights.link(label);
+                link.pointTo(newest.get().path());
+                console.println("Last good model: " + link.directory() + ", from "
+                        + newest.get().path().getParent().getName());
+                published.put(
+                        "last-good" + (labels.size() == 1 ? "" : "-" + label.replaceAll("[^\\w-]", "_")), newest.get());
+            } else {
+                console.println("No night has delivered " + label + " yet");
+            }
+        }
+        return published;
+    }
+}

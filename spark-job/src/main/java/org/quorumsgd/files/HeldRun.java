@@ -1,0 +1,53 @@
+package org.quorumsgd.files;
+
+import java.io.IOException;
+import java.util.Set;
+import org.apache.hadoop.conf.Configuration;
+import org.apache.hadoop.fs.Path;
+import org.quorumsgd.run.NightlyFiles;
+import org.quorumsgd.run.RunStatus;
+
+/** A run is held from before its first file until it has passed the gate, so that no kill leaves an unchecked run that looks delivered. */
+public record HeldRun(RunDirectory run) {
+    /** The run need not have begun. */
+    public static HeldRun of(Configuration hadoop, String night, String label) {
+        return new HeldRun(RunDirectory.locate(hadoop, night, label));
+    }
+
+    public void hold() throws IOException {
+        AtomicFile.write(run.fileSystem(), beside("held"), out -> {});
+    }
+
+    public boolean isHeld() throws IOException {
+        return run.fileSystem().exists(beside("held"));
+    }
+
+    public void release() throws IOException {
+        if (!run.fileSystem().delete(beside("held"), false) && isHeld()) {
+            throw new IOException("cannot delete " + beside("held"));
+        }
+    }
+
+    /** Returns whether the training has come to an end without passing the gate. */
+    public boolean hasEndedUndelivered() throws IOException {
+        return isHeld()
+                && run.files().has(RunDirectory.MANIFEST)
+                && (run.files().has(NightlyFiles.REFUSED)
+                        || Set.of(RunStatus.DONE, RunStatus.DIVERGED)
+                                .contains(run.manifest().status()));
+    }
+
+    /** Makes way for another attempt, and returns where the files are now. They replace those of an earlier attempt. */
+    public Path setAside() throws IOException {
+        Path aside = beside("refused");
+        run.fileSystem().delete(aside, true);
+        if (!run.fileSystem().rename(run.path(), aside)) {
+            throw new IOException("cannot rename " + run.path() + " to " + aside);
+        }
+        return aside;
+    }
+
+    private Path beside(String ending) {
+        return new Path(run.path().getParent(), "." + run.path().getName() + "." + ending);
+    }
+}

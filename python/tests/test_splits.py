@@ -115,7 +115,7 @@ def test_a_warm_start_matches_labels_and_quantiles_by_name(spark: SparkSession) 
     first = QuorumRegressor(**keys, **SMALL, label_col=["a", "b"], epochs=30).fit(table)
     warm = QuorumRegressor(
         **keys, **(SMALL | STILL), label_col=["c", "b", "a"], model_quantiles=[0.5, 0.9], initial_model=first
-    ).fit(table.withColumn("x", table.x * 3))  # which adds bins
+    ).fit(table.union(table.where("c < 45").withColumn("x", table.x + 3)))  # which adds bins
 
     for column in ("prediction_a_q90", "prediction_b_q90"):
         before, after = (model.transform(table).toPandas()[column].to_numpy() for model in (first, warm))

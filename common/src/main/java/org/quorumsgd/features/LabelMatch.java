@@ -13,7 +13,7 @@ public record LabelMatch(Preprocessing earlier, Preprocessing later, Behaviour b
     private static final String UNNAMED = "label";
 
     /** A label keeps its scaling while its mean stays within so many scales, and its scale within this factor. */
-    private static final double FURTHEST = 2;
+    private static final double FURTHEST = 4;
 
     /** Returns whether the outputs of both networks have the same unit. */
     public boolean sharesUnit() {

@@ -3,6 +3,7 @@ package org.quorumsgd.session;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import org.apache.hadoop.fs.Path;
 import org.quorumsgd.config.PlainLine;
@@ -41,6 +42,15 @@ final class RunWarnings {
         if (warnings.add(line(warning))) {
             console.warn(id, line(warning));
         }
+    }
+
+    /** Keeps the warnings about the data, of a nested run too, because only that sees the newest rows. It shows the further ones that are new. */
+    void addOfData(List<String> shown, List<String> further) throws IOException {
+        if (nested) {
+            warnings.addAll(WarningsFile.read(directory.files()));
+        }
+        shown.forEach(warning -> warnings.add(line(warning)));
+        further.forEach(this::add);
     }
 
     void addUnlessNested(String warning) {

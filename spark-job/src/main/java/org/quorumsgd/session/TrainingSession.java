@@ -92,10 +92,11 @@ final class TrainingSession {
         try {
             if (!warnings.isNested()) {
                 keepFirstWarnings();
-                loaded.warnings().forEach(warnings::add);
+
                 loaded.task().ifPresent(this::tellPositiveClass);
-                warnings.write();
             }
+            warnings.addOfData(experiment.workload().warnings(), loaded.warnings());
+            warnings.write();
             return train(interruption);
         } catch (Throwable e) { // Spark's exceptions are checked but not declared, and no memory left is an Error
             if (!(e instanceof ShardsLostException && from.mayBeReturnedTo())) {

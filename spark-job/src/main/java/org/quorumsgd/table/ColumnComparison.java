@@ -23,6 +23,8 @@ final class ColumnComparison {
     /** The share of rows with unknown categories may grow by so much. */
     private static final double NEW_CATEGORIES = 0.25;
 
+    private static final double NEW_IDS = 0.9;
+
     /** The range of a standardized number may grow or shrink by this factor. */
     private static final double WIDER = 8;
 
@@ -58,7 +60,7 @@ final class ColumnComparison {
         }
         Column was = earlier.columns().get(index);
         String name = is.nameOf(slot.element());
-        if (!(isText(was) && isText(is)) && (was.kind() != is.kind() || was.numbers() != is.numbers())) {
+        if (!(isText(was) && isText(is)) && (was.kind() != is.kind() || length(was) != length(is))) {
             return Map.of(name, "another type or length");
         }
         if (was.transform() instanceof Transform.Standardize) {
@@ -68,8 +70,9 @@ final class ColumnComparison {
         (source.statistics().vocabularies().codes().containsKey(slot)
                         ? before.named(name + ColumnFitter.CODE)
                         : Optional.of(was))
-                .filter(column -> column.transform() instanceof Transform.Lookup && !before.isId(column.name()))
-                .filter(column -> unknownShare(column, slot) > column.pooledShare() + NEW_CATEGORIES)
+                .filter(column -> column.transform() instanceof Transform.Lookup)
+                .filter(column -> unknownShare(column, slot)
+                        > column.pooledShare() + (before.isId(column.name()) ? NEW_IDS : NEW_CATEGORIES))
                 .ifPresent(column -> changes.put(column.name(), "new categories"));
         binned(fresh, slot).ifPresent(now -> {
             SampleColumns sample = source.statistics().detection().sample();
@@ -81,6 +84,10 @@ final class ColumnComparison {
                             () -> change.sinceConstant().ifPresent(reason -> changes.put(name, reason)));
         });
         return changes;
+    }
+
+    private static int length(Column column) {
+        return column.transform() instanceof Transform.Entries entries ? entries.dimension() : column.numbers();
     }
 
     private static boolean isText(Column column) {

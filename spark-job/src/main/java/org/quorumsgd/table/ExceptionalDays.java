@@ -4,6 +4,7 @@ import java.util.Comparator;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.quorumsgd.features.CalendarPart;
@@ -15,8 +16,12 @@ import org.quorumsgd.features.CalendarPart;
 final class ExceptionalDays {
     private static final int NEWEST = 28;
 
-    /** More exceptional days than these are a new level or a pattern. */
-    private static final int MOST = 3;
+    private static final int MOST = 7;
+
+    /** So many newest days that are all exceptional are a new level. */
+    private static final int NEW_LEVEL = 4;
+
+    private static final int FEWEST_ROWS = 5;
 
     /** In median absolute deviations, which is four standard deviations of a normal distribution. */
     private static final double FAR = 6;
@@ -51,12 +56,20 @@ final class ExceptionalDays {
                 .forEach(day -> means.put(day.getKey(), day.getValue().getAverage()));
         Map<Integer, Double> distances = new TreeMap<>();
         means.forEach((day, mean) -> distances.put(day, Math.abs(mean - usual(day, means))));
-        double typical = median(distances.values().stream());
+        double typical = Math.max(0.01, median(distances.values().stream()));
+        // Few rows are chance, as with dates of birth, unless every day has just these.
+        boolean isSeries = days.values().stream()
+                        .map(DoubleSummaryStatistics::getCount)
+                        .distinct()
+                        .count()
+                == 1;
         List<Integer> far = distances.entrySet().stream()
                 .filter(day -> day.getValue() > FAR * typical)
                 .map(Map.Entry::getKey)
+                .filter(day -> Objects.requireNonNull(days.get(day)).getCount() >= FEWEST_ROWS || isSeries)
                 .toList();
-        return means.size() >= NEWEST / 4 && typical > 0 && far.size() <= MOST ? far : List.of();
+        boolean isNewLevel = days.descendingKeySet().stream().limit(NEW_LEVEL).allMatch(far::contains);
+        return means.size() >= MOST && far.size() <= means.size() / 4 && !isNewLevel ? far : List.of();
     }
 
     /** Returns the median of the same weekday in the other weeks, or of all days if there are too few. */

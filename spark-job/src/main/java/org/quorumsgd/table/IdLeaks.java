@@ -4,7 +4,10 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.PlainLine;
@@ -46,6 +49,18 @@ final class IdLeaks {
                         + forecast(name));
             }
         }
+        for (long index : new TreeSet<>(kept.keySet())) {
+            if (sources(index).size() > 1
+                    && new IdEvidence(
+                                    Objects.requireNonNull(kept.get(index)),
+                                    source.statistics().targets())
+                            .labelsExcludeEachOther()) {
+                kept.remove(index);
+                warnOfUnused(sources(index).stream()
+                        .map(column -> preprocessing.allColumns().get(column).name())
+                        .collect(Collectors.joining(" with ")));
+            }
+        }
     }
 
     /** Returns the sums without those of the ids that give labels away, and of their pairs. */
@@ -66,12 +81,16 @@ final class IdLeaks {
         String name = name(slot);
         if (id.filter(IdEvidence::labelsExcludeEachOther).isPresent()) {
             kept.keySet().removeIf(index -> sources(index).contains(column));
-            warnings.add("The label statistics of " + name
-                    + " are not used: a label hardly ever repeats among the rows of one value, so they"
-                    + " would give each other's labels away; with " + TIME + ", only earlier rows count");
+            warnOfUnused(name);
         } else if (holdsOutAtRandom()) {
             doubt(slot, id).ifPresent(warnings::add);
         }
+    }
+
+    private void warnOfUnused(String name) {
+        warnings.add("The label statistics of " + name
+                + " are not used: a label hardly ever repeats among the rows of one value, so they"
+                + " would give each other's labels away; with " + TIME + ", only earlier rows count");
     }
 
     private Optional<String> doubt(Slot slot, Optional<IdEvidence> id) {
@@ -101,7 +120,8 @@ final class IdLeaks {
 
     private boolean holdsOutAtRandom() {
         SplitRule rule = source.split().rule();
-        return rule.validationFraction() + rule.testFraction() > 0;
+        return rule.validationFraction() + rule.testFraction() > 0
+                && source.split().column().isEmpty();
     }
 
     private List<Integer> sources(long derived) {

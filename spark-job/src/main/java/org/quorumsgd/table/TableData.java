@@ -2,6 +2,7 @@ package org.quorumsgd.table;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -321,6 +322,10 @@ public final class TableData {
                 IdLeaks leaks = new IdLeaks(source, preprocessing, sums);
                 sums = leaks.kept();
                 warnings.addAll(leaks.warnings());
+            } else if (isPresetFromV4) {
+                // If no value recurs in a later period, training sees only zeros, and so must scoring.
+                sums = new HashMap<>(sums);
+                sums.values().removeIf(ofPeriods -> ofPeriods.merged(Folds.BITS).size() == ofPeriods.size());
             }
             encoding = encoding.fitted(sums, source.scan(), configuration.behaviour());
             Broadcast<TargetEncoding> sent =

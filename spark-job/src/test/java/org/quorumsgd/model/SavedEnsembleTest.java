@@ -121,7 +121,7 @@ public final class SavedEnsembleTest {
         }
     }
 
-    /** There are too few shops for an id, whose statistics would follow the new labels at once. */
+    /** There are too few shops for an id, whose statistics would follow the new labels at once. Behaviour 4 would learn such changed columns anew. */
     @Test
     void aWarmStartWithOtherCategoriesBeginsWithTheSamePredictions() throws IOException {
         train("earlier", List.of("Graz", "Oslo", "Riga"), 0, 7, "");
@@ -130,7 +130,7 @@ public final class SavedEnsembleTest {
                 List.of("Bern", "Graz", "Oslo"),
                 40,
                 7,
-                "learning-rate.initial = 1e-30, start.from = \"" + directory.resolve("earlier") + "\"");
+                "behaviour = 3, learning-rate.initial = 1e-30, start.from = \"" + directory.resolve("earlier") + "\"");
 
         SavedRun second = open(directory.resolve("second"));
         SavedRun first = open(directory.resolve("earlier"));

@@ -124,7 +124,7 @@ public final class SavedEnsembleTest {
     /** There are too few shops for an id, whose statistics would follow the new labels at once. Behaviour 4 would learn such changed columns anew. */
     @Test
     void aWarmStartWithOtherCategoriesBeginsWithTheSamePredictions() throws IOException {
-        train("earlier", List.of("Graz", "Oslo", "Riga"), 0, 7, "");
+        train("earlier", List.of("Graz", "Oslo", "Riga"), 0, 7, "behaviour = 3");
         train(
                 "second",
                 List.of("Bern", "Graz", "Oslo"),

@@ -117,7 +117,7 @@ public final class BatchTable {
                 "test_error", "misclassified fraction of the test split, delivered model; 1 - R2 for regression");
         columns.doubles("spread", "(1/p) sum_i |x^i - xbar|^2 at the end");
         columns.doubles("images_per_second", "1/s", "training examples of all agents per second of the rounds");
-        columns.doubles("overhead_fraction", "share of the rounds' wall time outside the slowest agent's compute");
+        columns.doubles("overhead_fraction", "share of the rounds' wall time outside the agents' compute");
         columns.doubles("evaluation_fraction", "share of the wall time spent evaluating models and probing gradients");
         columns.doubles("seconds", "s", "wall time of the run");
         columns.strings("quorum_sha256", "SHA-256 of the delivered model's parameters");

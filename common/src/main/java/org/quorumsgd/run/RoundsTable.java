@@ -34,7 +34,7 @@ public final class RoundsTable {
     public static final Column OVERHEAD_SECONDS = COLUMNS.doubles(
             "overhead_seconds",
             "s",
-            "the round's wall time minus the slowest agent's compute time, at least 0; not in asynchronous runs");
+            "the round's wall time minus the slowest agent's compute time, or minus that of all agents per task slot if that is more; at least 0, and not in asynchronous runs");
     public static final Column IMAGES_PER_SECOND = COLUMNS.doubles(
             "images_per_second", "1/s", "training examples processed by all agents per second of wall time");
     public static final Column SLOWEST_AGENT_SECONDS = COLUMNS.doubles(

@@ -19,7 +19,8 @@ public record Alarm(Kind kind, long from, long to, String text) {
         COLLAPSED("Collapsed"),
         DIVERGING("Diverging"),
         AGENT_STUCK("Agent stuck"),
-        SLOWER("Slower than before");
+        SLOWER("Slower than before"),
+        SLOW_EXCHANGES("Slow exchanges");
 
         private final String title;
 

@@ -54,6 +54,7 @@ public final class AlarmRules {
     private final Typical loss = new Typical();
     private final Typical gradient = new Typical();
     private final Typical throughput = new Typical();
+    private final ExchangeShare exchanges = new ExchangeShare();
     private final List<Alarm> alarms = new ArrayList<>();
     private @Nullable Round slowSince;
     private double learningRate = Double.NaN;
@@ -95,6 +96,11 @@ public final class AlarmRules {
         Round since = slowSince;
         long round = since != null && active(Alarm.Kind.SLOWER) == null ? since.round() : row.round();
         update(Alarm.Kind.SLOWER, round, slower, changes);
+        update(
+                Alarm.Kind.SLOW_EXCHANGES,
+                row.round(),
+                exchanges.after(row.round(), row.value("wall_seconds"), row.value("overhead_seconds")),
+                changes);
         return changes;
     }
 

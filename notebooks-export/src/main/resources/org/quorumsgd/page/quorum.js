@@ -47,7 +47,7 @@ const Quorum = (() => {
       measure('slowest_agent_seconds', 'compute, slowest agent'), measure('broadcast_seconds', 'broadcast'), measure('gather_seconds', 'gather'),
       measure('driver_seconds', 'driver'), measure('evaluation_seconds', 'evaluation'),
       {...measure('overhead_seconds', 'overhead'), unless: 'broadcast_seconds'}]},
-    {title: 'Throughput', unit: 'examples / s', alarms: ['Slower than before'], series: [measure('images_per_second', 'examples/s')]},
+    {title: 'Throughput', unit: 'examples / s', alarms: ['Slower than before', 'Slow exchanges'], series: [measure('images_per_second', 'examples/s')]},
     {title: 'Between hosts and devices', unit: 'bytes per round', series: [measure('device_bytes', 'all agents')]},
   ];
   const OF_EACH_AGENT = [

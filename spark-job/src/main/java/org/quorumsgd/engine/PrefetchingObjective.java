@@ -1,5 +1,7 @@
 package org.quorumsgd.engine;
 
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
@@ -7,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.AgentState;
@@ -29,6 +32,8 @@ import org.quorumsgd.vector.Vector;
  * prefetching changes no result. The objective behind works on one thread of {@code threads} at a time.
  */
 final class PrefetchingObjective implements Objective {
+    private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
+
     private final Objective objective;
     private final Executor threads;
     private CompletableFuture<?> busy = CompletableFuture.completedFuture(null);
@@ -50,8 +55,15 @@ final class PrefetchingObjective implements Objective {
         Vector gradient = point.zeros();
         Vector statistics = at.statistics().copy();
         CompletableFuture<Computed<Double>> loss =
-                begin(() -> objective.gradient(at.step(), point, statistics, gradient));
+                begin(() -> objective.gradient(at.step(), point, statistics, gradient), overlappedClock());
         prefetched = new Prefetched(at, point, statistics, gradient, loss);
+    }
+
+    /** The exchange runs beside an early gradient and may take its core, so by the wall clock that would count as compute time. */
+    private LongSupplier overlappedClock() {
+        return objective.residence() == Residence.HOST && THREADS.isCurrentThreadCpuTimeSupported()
+                ? THREADS::getCurrentThreadCpuTime
+                : System::nanoTime;
     }
 
     /**
@@ -161,17 +173,17 @@ final class PrefetchingObjective implements Objective {
             return work.get();
         }
         long begin = System.nanoTime();
-        return await(begin(work), begin);
+        return await(begin(work, System::nanoTime), begin);
     }
 
     /** Work of one objective is done in the order in which it was begun. */
-    private <T> CompletableFuture<Computed<T>> begin(Supplier<T> work) {
+    private <T> CompletableFuture<Computed<T>> begin(Supplier<T> work, LongSupplier nanos) {
         CompletableFuture<Computed<T>> next = busy.handle((done, failure) -> null)
                 .thenApplyAsync(
                         nothing -> {
-                            long begin = System.nanoTime();
+                            long begin = nanos.getAsLong();
                             T value = work.get();
-                            return new Computed<>(value, System.nanoTime() - begin);
+                            return new Computed<>(value, nanos.getAsLong() - begin);
                         },
                         threads);
         busy = next;

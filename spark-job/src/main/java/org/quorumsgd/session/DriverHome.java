@@ -10,12 +10,14 @@ import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.scheduler.SparkListenerEvent;
 import org.quorumsgd.config.Backend;
 import org.quorumsgd.config.Keys;
+import org.quorumsgd.engine.ComputeThreads;
 import org.quorumsgd.engine.Decommissioning;
 import org.quorumsgd.engine.JobLabels;
 import org.quorumsgd.experiment.Experiment;
 import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.files.WriterMark;
 import org.quorumsgd.preflight.ChosenPlacement;
+import org.quorumsgd.preflight.ClusterSize;
 import org.quorumsgd.sharding.ShardedEnsemble;
 import org.slf4j.LoggerFactory;
 
@@ -86,5 +88,12 @@ record DriverHome(JavaSparkContext context) implements Home {
     @Override
     public void track(RunDirectory ended) {
         RunLauncher.track(ended);
+    }
+
+    @Override
+    public int slots() {
+        return context.isLocal()
+                ? ComputeThreads.taskSlots(context.getConf(), 1)
+                : ClusterSize.of(context.sc()).slots();
     }
 }

@@ -31,6 +31,9 @@ interface Home {
     /** Where the tab is, for a reader; nothing where the driver says so itself. */
     Optional<String> tab();
 
+    /** Returns how many agents can compute at a time. */
+    int slots();
+
     /** Tells the driver's listeners. */
     void post(SparkListenerEvent event);
 

@@ -15,6 +15,7 @@ import org.quorumsgd.workload.RunLength;
  * @param epoch passes over the training split so far
  * @param wallSeconds since the run began
  * @param roundSeconds wall time of this round, without any evaluation
+ * @param slots how many agents can compute at a time
  * @param length of the run
  * @param pull the factor of its outer step, unless the period is fixed
  * @param detail where the round is logged, otherwise null
@@ -25,6 +26,7 @@ record MeasuredRound(
         double epoch,
         double wallSeconds,
         double roundSeconds,
+        int slots,
         RunLength length,
         int localSteps,
         OptionalDouble pull,
@@ -40,6 +42,7 @@ record MeasuredRound(
                 epoch,
                 wallSeconds,
                 roundSeconds,
+                slots,
                 length,
                 localSteps,
                 pull,
@@ -59,12 +62,11 @@ record MeasuredRound(
                         .orElse(Double.NaN);
     }
 
-    /**
-     * The round's wall time beyond the slowest agent's compute time; 0 where a gradient was computed before the round began, NaN
-     * where no agent is the slowest.
-     */
+    /** Returns the round's wall time beyond the agents' compute time, which adds up where they take turns in a slot. It is NaN in asynchronous runs. */
     double overheadSeconds() {
-        return Math.max(0, roundSeconds - slowestAgentSeconds());
+        double inTurns =
+                record.reports().stream().mapToDouble(AgentReport::seconds).sum() / slots;
+        return Math.max(0, roundSeconds - Math.max(slowestAgentSeconds(), inTurns));
     }
 
     /** eta / (b p), the mean learning rate over the images of one step of all agents. */

@@ -56,4 +56,9 @@ record TaskHome(Map<String, Object> cluster) implements Home {
     /** The driver does, which knows whom to tell. */
     @Override
     public void track(RunDirectory ended) {}
+
+    @Override
+    public int slots() {
+        return 1;
+    }
 }

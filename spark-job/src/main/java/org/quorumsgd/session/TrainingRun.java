@@ -49,7 +49,7 @@ final class TrainingRun {
      * @param validation its results on the validation split; of an interrupted run that delivers its last model, those of the last evaluation
      * @param test the same on the test split; either is zero if there was no evaluation
      * @param failure why it diverged, or null
-     * @param overheadFraction share of the rounds' wall time not spent in the slowest agent's compute; NaN where agents go in their own time
+     * @param overheadFraction share of the rounds' wall time not spent in the agents' compute; NaN where agents go in their own time
      * @param evaluationFraction share of the wall time in which models were judged and gradients probed
      * @param imagesPerSecond over all rounds, evaluation not counted
      */
@@ -82,6 +82,7 @@ final class TrainingRun {
     private final long pauseAfter;
     private final Interruption interruption;
     private final RunWarnings warnings;
+    private final int slots;
     private final long stepsBefore;
     private final double wallSecondsBefore;
     /** What the configuration says of a run that diverges. */
@@ -91,7 +92,7 @@ final class TrainingRun {
     private Selection selection;
     private boolean isAtLimit;
     private double roundSeconds;
-    private double slowestAgentSeconds;
+    private double overheadSeconds;
     private double evaluationSeconds;
     private EvaluationSums validation = EvaluationSums.ZERO;
     private EvaluationSums test = EvaluationSums.ZERO;
@@ -104,7 +105,9 @@ final class TrainingRun {
             long pauseAfter,
             Interruption interruption,
             RunWarnings warnings,
+            int slots,
             double wallSecondsBefore) {
+        this.slots = slots;
         this.configuration = experiment.configuration();
         this.task = loaded.task();
         this.exchange = exchange;
@@ -182,6 +185,7 @@ final class TrainingRun {
                 length.epochs(record.step()),
                 wallSecondsBefore + secondsSince(begin),
                 seconds,
+                slots,
                 length,
                 Math.toIntExact(record.step() - step),
                 pull,
@@ -190,7 +194,7 @@ final class TrainingRun {
                 logged ? exchange.detail(record, blocks) : null,
                 gradients);
         roundSeconds += seconds;
-        slowestAgentSeconds += round.slowestAgentSeconds();
+        overheadSeconds += round.overheadSeconds();
         return round;
     }
 
@@ -293,7 +297,7 @@ final class TrainingRun {
                 delivered.validation(),
                 delivered.test(),
                 failure,
-                Math.max(0, 1 - slowestAgentSeconds / roundSeconds),
+                overheadSeconds / roundSeconds,
                 evaluationSeconds / secondsSince(begin),
                 (loop.step() - stepsBefore) * length.imagesPerStep() / roundSeconds,
                 wallSecondsBefore + secondsSince(begin));

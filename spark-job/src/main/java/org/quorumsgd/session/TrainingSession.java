@@ -24,6 +24,7 @@ import org.quorumsgd.files.Checkpoint;
 import org.quorumsgd.files.Checkpoints;
 import org.quorumsgd.files.ReportWriter;
 import org.quorumsgd.files.RunDirectory;
+import org.quorumsgd.page.ExchangeShare;
 import org.quorumsgd.preflight.MemoryPreflight;
 import org.quorumsgd.random.RandomStreams;
 import org.quorumsgd.run.EvaluationReport;
@@ -50,6 +51,8 @@ final class TrainingSession {
     private final PlannedRun plan;
     private final ResumePoint from;
     private final RunConsole console;
+    private final ExchangeShare exchanges = new ExchangeShare();
+    private boolean hasAdvised;
     private final RunWarnings warnings;
 
     /** It follows every coordinate, so not in a sharded run. */
@@ -264,6 +267,7 @@ final class TrainingSession {
                     plan.pauseAfter(),
                     interruption,
                     warnings,
+                    home.slots(),
                     tables.wallSecondsBefore());
             TrainingRun.Outcome outcome = training.run(round -> {
                 theory.ifPresent(comparison -> comparison.completed(round.record(), loop.quorum()));
@@ -274,6 +278,7 @@ final class TrainingSession {
                     Row row = tables.append(round, detail);
                     record.events().completed(row, round.record(), detail);
                     progress.show(round);
+                    watchExchanges(round);
                 }
                 // None after the last round: a run that went on from there would have measured none.
                 if (!training.hasEnded()) {
@@ -289,6 +294,16 @@ final class TrainingSession {
             record.counted(tables.staleness());
             record.trained(outcome, exchange.store()); // before the tables end, for nothing there may cost the model
             return outcome;
+        }
+    }
+
+    /** Warns once, and only while starting over would pay. */
+    private void watchExchanges(MeasuredRound round) {
+        long done = round.record().round() + 1L;
+        String advice = exchanges.after(done, round.wallSeconds(), round.overheadSeconds());
+        if (!advice.isEmpty() && !hasAdvised && round.wallSeconds() / done * (experiment.plannedRounds() - done) > 60) {
+            hasAdvised = true;
+            warnings.addUnlessNested("The " + advice);
         }
     }
 

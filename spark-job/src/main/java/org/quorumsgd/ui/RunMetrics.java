@@ -76,7 +76,7 @@ final class RunMetrics implements RunWatcher {
 
     @Override
     public void changed(RunRow run, Alarm alarm) {
-        if (alarm.kind() == Alarm.Kind.AGENT_STUCK) {
+        if (alarm.kind() == Alarm.Kind.AGENT_STUCK || alarm.kind() == Alarm.Kind.SLOW_EXCHANGES) {
             return; // whoever waits for the agents has said so
         }
         String kind = alarm.kind().title().toLowerCase(Locale.ROOT);

@@ -3,6 +3,8 @@ package org.quorumsgd.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -84,13 +86,18 @@ final class PrefetchingObjectiveTest {
         assertThat(calls).containsExactly("gradient 3", "gradient 2", "gradient 3", "gradient 3");
     }
 
-    /** A question waits behind an early gradient: counted, its wait would make the time of the next round negative. */
+    /** A question waits behind an early gradient: counted, its wait would make the time of the next round negative. The time in which that gradient has no core is not work. */
     @Test
     void whatQuestionsTookIsNoTimeOfTheNextRound() {
         PrefetchingObjective prefetching = new PrefetchingObjective(
                 new ForwardingObjective(QUADRATIC.open(0)) {
                     @Override
                     public double gradient(long step, Vector parameters, Vector statistics, Vector gradient) {
+                        ThreadMXBean clock = ManagementFactory.getThreadMXBean();
+                        long end = clock.getCurrentThreadCpuTime() + 100_000_000;
+                        while (clock.getCurrentThreadCpuTime() < end) {
+                            Thread.onSpinWait();
+                        }
                         pause(100);
                         return super.gradient(step, parameters, statistics, gradient);
                     }
@@ -100,7 +107,7 @@ final class PrefetchingObjectiveTest {
         prefetching.probe(STATE.position(), STATE.statistics(), STATE.position().zeros());
         prefetching.beginRound();
         ask(prefetching, STATE, STATE.position().zeros());
-        assertThat(prefetching.workSeconds(1_000_000_000)).isBetween(1.09, 2.0);
+        assertThat(prefetching.workSeconds(1_000_000_000)).isBetween(1.05, 1.19);
     }
 
     private static void pause(long millis) {

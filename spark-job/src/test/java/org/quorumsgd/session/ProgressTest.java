@@ -90,6 +90,7 @@ final class ProgressTest {
                 2.5,
                 wallSeconds,
                 seconds,
+                2,
                 length,
                 2,
                 OptionalDouble.empty(),

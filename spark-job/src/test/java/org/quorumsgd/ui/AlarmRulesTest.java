@@ -237,6 +237,21 @@ final class AlarmRulesTest {
     }
 
     @Test
+    void exchangesThatTakeOverAThirdOfTheTimeAreAnAlarmWithTheCure() {
+        Change second = step -> values.put(RoundsTable.WALL_SECONDS, round + 1.0);
+        values.put(RoundsTable.OVERHEAD_SECONDS, 0.5);
+        assertThat(play(19, NO_BOUND, second)).isEmpty();
+        assertThat(play(1, NO_BOUND, second))
+                .extracting(Alarm::text)
+                .containsExactly(
+                        "exchanges take 50 % of the time; a coupling.period 9 times as long would make that a tenth");
+        values.put(RoundsTable.OVERHEAD_SECONDS, 0.1);
+        assertThat(play(5, NO_BOUND, second)).noneMatch(Alarm::lasts).hasSize(1);
+        values.put(RoundsTable.OVERHEAD_SECONDS, 0.3);
+        assertThat(play(30, NO_BOUND, second)).isEmpty();
+    }
+
+    @Test
     void alarmThatComesAndGoesDoesNotFillTheMemory() {
         for (int each = 0; each < 1_000; each++) {
             rules.late(each, "agent 0");

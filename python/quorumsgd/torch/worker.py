@@ -1,6 +1,7 @@
 """The entry point of the process that an executor starts for an agent, a trial or scoring (Worker.java)."""
 
 import gc
+import importlib
 import json
 import os
 import select
@@ -8,12 +9,16 @@ import signal
 import sys
 import threading
 import traceback
+import warnings
 from contextlib import suppress
 from typing import BinaryIO
 
 from quorumsgd.torch.rejection import RejectedError
 
 _PIPE_BYTES = 1 << 20
+_GREETING = b"quorum worker\n"
+# The exit code of a forked worker that the executor has ended in good order.
+_RELEASED = 86
 
 
 def main() -> None:
@@ -30,9 +35,8 @@ def main() -> None:
             fcntl.fcntl(pipe, fcntl.F_SETPIPE_SZ, _PIPE_BYTES)
     # Ctrl-C reaches the whole process group, and the JVM still needs its workers to end the round.
     signal.signal(signal.SIGINT, signal.SIG_IGN)
-    threading.Thread(target=_exit_on_hang_up, args=(requests,), daemon=True).start()
     sys.path.extend(path for path in os.environ["QUORUM_FALLBACK_PATH"].split(os.pathsep) if path not in sys.path)
-    answers.write(b"quorum worker\n")
+    answers.write(_GREETING)
     answers.flush()
     try:
         _serve(requests, answers)
@@ -58,11 +62,37 @@ def _serve(requests: BinaryIO, answers: BinaryIO) -> None:
             f"{sys.executable} has no module {error.name}",
             "one with torch, numpy and pyarrow on every executor; spark.pyspark.python or PYSPARK_PYTHON names it",
         ) from error
+    forks = "QUORUM_FORKS" in os.environ
+    if forks:
+        for name in ("torch._dynamo", "pandas"):  # every optimizer and pyarrow import these when they are first used
+            with suppress(Exception):
+                importlib.import_module(name)
     gc.freeze()
     gc.enable()
     _show_spark_files()
+    if forks:
+        _fork_workers(answers)
+    threading.Thread(target=_exit_on_hang_up, args=(requests,), daemon=True).start()
     threads = int(os.environ["OMP_NUM_THREADS"])
-    Channel(requests, answers).serve(Service(os.environ["QUORUM_DEVICE"], threads, os.environ["QUORUM_DETERMINISM"]))
+    service = Service(os.environ["QUORUM_DEVICE"], threads, os.environ["QUORUM_DETERMINISM"])
+    if Channel(requests, answers).serve(service):
+        os._exit(_RELEASED)
+
+
+def _fork_workers(answers: BinaryIO) -> None:
+    """Returns in one fresh copy of this process after another, and ends as the first that is not released does."""
+    while True:
+        with warnings.catch_warnings():
+            warnings.simplefilter("ignore", DeprecationWarning)  # the only other thread is that of Arrow's allocator
+            worker = os.fork()
+        if worker == 0:
+            importlib.invalidate_caches()
+            return
+        code = os.waitstatus_to_exitcode(os.waitpid(worker, 0)[1])
+        if code != _RELEASED:
+            os._exit(code if code >= 0 else 128 - code)
+        answers.write(_GREETING)
+        answers.flush()
 
 
 def _show_spark_files() -> None:

@@ -3,37 +3,44 @@ package org.quorumsgd.python;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 
-/** The scoring workers that wait in this JVM for the next partition, because starting one takes seconds. */
-final class IdleWorkers {
+/** Python processes that wait in this JVM for their next use, because starting one takes seconds. */
+final class IdleWorkers<T> {
     private static final int IDLE_SECONDS = 20;
-    private static final List<Idle> IDLE = new ArrayList<>();
+
+    private final List<Idle<T>> waiting = new ArrayList<>();
+    private final Predicate<T> isAlive;
+    private final Consumer<T> end;
 
     /** @param visit tells this wait from a later one of the same worker */
-    private record Idle(UUID model, Worker worker, Object visit) {}
+    private record Idle<T>(Object purpose, T worker, Object visit) {}
 
-    private IdleWorkers() {}
+    IdleWorkers(Predicate<T> isAlive, Consumer<T> end) {
+        this.isAlive = isAlive;
+        this.end = end;
+    }
 
-    static synchronized Optional<Worker> take(UUID model) {
-        Optional<Idle> found = IDLE.stream()
-                .filter(idle -> idle.model.equals(model) && idle.worker.isAlive())
+    synchronized Optional<T> take(Object purpose) {
+        Optional<Idle<T>> found = waiting.stream()
+                .filter(idle -> idle.purpose.equals(purpose) && isAlive.test(idle.worker))
                 .findFirst();
-        found.ifPresent(IDLE::remove);
+        found.ifPresent(waiting::remove);
         return found.map(Idle::worker);
     }
 
-    static synchronized void giveBack(UUID model, Worker worker) {
-        Idle idle = new Idle(model, worker, new Object());
-        IDLE.add(idle);
+    synchronized void giveBack(Object purpose, T worker) {
+        Idle<T> idle = new Idle<>(purpose, worker, new Object());
+        waiting.add(idle);
         CompletableFuture.delayedExecutor(IDLE_SECONDS, TimeUnit.SECONDS).execute(() -> expire(idle));
     }
 
-    private static synchronized void expire(Idle idle) {
-        if (IDLE.remove(idle)) {
-            idle.worker.close();
+    private synchronized void expire(Idle<T> idle) {
+        if (waiting.remove(idle)) {
+            end.accept(idle.worker);
         }
     }
 }

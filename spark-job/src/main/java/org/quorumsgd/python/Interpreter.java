@@ -21,7 +21,6 @@ import org.apache.spark.SparkFiles;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.Behaviour;
 import org.quorumsgd.config.Configuration;
-import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.engine.AssignedGpu;
 import org.quorumsgd.engine.SparkDefaults;
@@ -48,6 +47,9 @@ public record Interpreter(
     private static final String EXECUTABLE = "quorum.python.executable";
 
     private static final String PATH = "quorum.python.path";
+    /** The variable that asks a {@link WorkerProcess} to fork its workers. */
+    static final String FORKS = "QUORUM_FORKS";
+
     private static final String WORKER = "quorumsgd/torch/worker.py";
     private static final Pattern ARCHIVE = Pattern.compile(".*\\.(zip|egg|whl)");
 
@@ -111,8 +113,14 @@ public record Interpreter(
         return driverGpus.isEmpty() ? AssignedGpu.addresses() : driverGpus;
     }
 
-    /** Starts a worker in this executor's working directory, against which the executables of {@code --archives} resolve. */
-    Process start(Optional<String> gpu) {
+    /** Returns whether the workers in this JVM are forked, which the drivers of GPUs and the libraries of macOS do not allow. */
+    boolean forks() {
+        return deviceWith(gpus().stream().findFirst()).equals("cpu")
+                && System.getProperty("os.name").equals("Linux");
+    }
+
+    /** Returns what starts a worker in this executor's working directory, against which the executables of {@code --archives} resolve. */
+    ProcessBuilder command(Optional<String> gpu) {
         ProcessBuilder builder = new ProcessBuilder(executable, "-m", "quorumsgd.torch.worker");
         Map<String, String> variables = builder.environment();
         variables.putAll(environment);
@@ -137,12 +145,10 @@ public record Interpreter(
         variables.put("PYTHONHASHSEED", "0");
         variables.put("PYTHONUNBUFFERED", "1");
         variables.putIfAbsent("CUBLAS_WORKSPACE_CONFIG", ":4096:8");
-        try {
-            return builder.start();
-        } catch (IOException e) {
-            throw InvalidInputException.of("Invalid Python: " + executable
-                    + " (expected an executable on every executor; spark.pyspark.python or PYSPARK_PYTHON names it)");
+        if (forks()) {
+            variables.put(FORKS, "1");
         }
+        return builder;
     }
 
     private String deviceWith(Optional<String> gpu) {

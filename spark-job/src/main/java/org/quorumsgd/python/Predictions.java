@@ -22,6 +22,7 @@ import org.quorumsgd.engine.AssignedGpu;
  * @param values the columns that a worker gets
  */
 public record Predictions(Broadcast<Sent> sent, Interpreter interpreter, StructType values) implements Serializable {
+    private static final IdleWorkers<Worker> IDLE = new IdleWorkers<>(Worker::isAlive, Worker::close);
 
     @DefaultSerializer(JavaSerializer.class) // Kryo by itself cannot make lists that do not change
     record Sent(TrainedModule trained, UUID id) implements Serializable {
@@ -64,10 +65,10 @@ public record Predictions(Broadcast<Sent> sent, Interpreter interpreter, StructT
             this.values = of.values;
             this.predictionSchema = ArrowOutput.bytes(predictions, List.of());
             this.copyPrediction = UnsafeProjection.create(predictions);
-            this.worker = IdleWorkers.take(sent.id).orElseGet(of::start);
+            this.worker = IDLE.take(sent.id).orElseGet(of::start);
             TaskContext.get().addTaskCompletionListener((TaskCompletionListener) task -> {
                 if (sound) {
-                    IdleWorkers.giveBack(sent.id, worker);
+                    IDLE.giveBack(sent.id, worker);
                 } else {
                     worker.close();
                 }

@@ -32,17 +32,31 @@ final class Tasks {
      * @throws InvalidInputException if Python cannot be started, or the model is rejected or raises an exception
      */
     static <T> List<T> run(JavaSparkContext context, Interpreter interpreter, int tasks, String rows, Work<T> work) {
+        return run(context, interpreter, tasks, 0, rows, work);
+    }
+
+    /** Does the same, while so many other tasks let a {@link WorkerProcess} import PyTorch for the agents to come. */
+    static <T> List<T> run(
+            JavaSparkContext context, Interpreter interpreter, int tasks, int others, String rows, Work<T> work) {
         List<T> results = new ArrayList<>();
         for (Answer<T> answer : context.parallelize(
-                        IntStream.range(0, tasks).boxed().toList(), tasks)
-                .map(task -> here(interpreter, task, rows, work))
-                .collect()) {
+                        IntStream.range(0, tasks + others).boxed().toList(), tasks + others)
+                .map(task -> task < tasks ? here(interpreter, task, rows, work) : Tasks.<T>prepared(interpreter, rows))
+                .collect()
+                .subList(0, tasks)) {
             if (!answer.problems.isEmpty()) {
                 throw new InvalidInputException(answer.problems);
             }
             results.add(Objects.requireNonNull(answer.result));
         }
         return results;
+    }
+
+    private static <T> Answer<T> prepared(Interpreter interpreter, String rows) {
+        if (interpreter.forks()) {
+            here(interpreter, 0, rows, (worker, task) -> worker.ask(String.class, "device_type"));
+        }
+        return new Answer<>(null, List.of());
     }
 
     private static <T> Answer<T> here(Interpreter interpreter, int task, String rows, Work<T> work) {

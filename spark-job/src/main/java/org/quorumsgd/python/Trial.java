@@ -112,6 +112,7 @@ public record Trial(PythonModel model, Findings findings, List<Model> starts, by
                         context,
                         interpreter,
                         1,
+                        Math.min(configuration.value(Keys.AGENTS), context.defaultParallelism()) - 1,
                         "training rows",
                         (worker, task) -> here(worker, configuration, code, sample, schema, shapes))
                 .get(0);

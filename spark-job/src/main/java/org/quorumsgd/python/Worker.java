@@ -1,59 +1,45 @@
 package org.quorumsgd.python;
 
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.apache.spark.SparkEnv;
 import org.jspecify.annotations.Nullable;
-import org.quorumsgd.agent.LostObjectiveException;
 import org.quorumsgd.data.io.DataFile;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A Python process that runs {@code worker.py} and is called through its standard input and output. It ends as soon as its input is
  * closed, so also with this JVM, and after any exception. Calls are done in the order in which they are made.
  */
 final class Worker implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(Worker.class);
-    private static final String GREETING = "quorum worker";
-    private static final int KEPT_LINES = 20;
-    private static final int EXIT_SECONDS = 5;
-    private static final int KILLED = 137;
+    /** A call that fails leaves the worker {@code CALLED}. */
+    private enum State {
+        WAITING,
+        CALLED,
+        CLOSED
+    }
 
-    private final String executable;
-    private final Process process;
+    private final WorkerProcess process;
     private final Messages messages;
-    private final Thread printer = new Thread(this::print, "quorum-python-output");
-    private final Deque<String> lastLines = new ArrayDeque<>();
-    private final AtomicReference<Optional<String>> heldGpu = new AtomicReference<>(Optional.empty());
-    private volatile boolean closed;
+    private final Optional<String> gpu;
+    private final AtomicReference<State> state = new AtomicReference<>(State.WAITING);
 
     private Worker(Interpreter interpreter) {
-        executable = interpreter.executable();
-        Optional<String> gpu = WorkerGpus.take(interpreter.gpus());
+        gpu = WorkerGpus.take(interpreter.gpus());
         try {
-            process = interpreter.start(gpu);
+            process = WorkerProcess.of(interpreter.command(gpu));
         } catch (RuntimeException e) {
             gpu.ifPresent(WorkerGpus::giveBack);
             throw e;
         }
-        heldGpu.set(gpu);
-        messages = new Messages(process.getInputStream(), process.getOutputStream());
-        printer.setDaemon(true);
-        printer.start();
+        messages = process.messages();
     }
 
     /** Starts a worker and prepares it. It is closed if that fails. */
@@ -61,7 +47,7 @@ final class Worker implements AutoCloseable {
         Worker worker = new Worker(interpreter);
         boolean prepared = false;
         try {
-            worker.awaitGreeting();
+
             T result = prepare.apply(worker);
             prepared = true;
             return result;
@@ -72,26 +58,18 @@ final class Worker implements AutoCloseable {
         }
     }
 
-    /** Skips what a wrapper script or a site's start-up code has printed. */
-    private void awaitGreeting() {
-        try {
-            for (String line = messages.line(); !line.endsWith(GREETING); line = messages.line()) {
-                System.err.println(line);
-            }
-        } catch (IOException e) {
-            throw lost();
-        }
-    }
-
     /** Calls a function without waiting for it. If it fails, a later call throws. */
     synchronized void send(String function, @Nullable Object... arguments) {
         write(function, false, arguments);
+        state.compareAndSet(State.CALLED, State.WAITING);
     }
 
     /** Calls a function and returns its result. */
     synchronized <T> T ask(Class<T> type, String function, @Nullable Object... arguments) {
         write(function, true, arguments);
-        return read(type);
+        T result = read(type);
+        state.compareAndSet(State.CALLED, State.WAITING);
+        return result;
     }
 
     /** Copies files to Spark's local disk, lets the worker map them, and removes their names at once. Returns the rows in them. */
@@ -119,6 +97,9 @@ final class Worker implements AutoCloseable {
     }
 
     private void write(String function, boolean answered, @Nullable Object... arguments) {
+        if (state.compareAndExchange(State.WAITING, State.CALLED) == State.CLOSED) {
+            throw lost();
+        }
         try {
             messages.write(function, answered, arguments);
         } catch (IOException e) {
@@ -138,42 +119,9 @@ final class Worker implements AutoCloseable {
     }
 
     private RuntimeException lost() {
-        if (closed) {
-            return new CancellationException("The Python worker was stopped");
-        }
-        try {
-            process.waitFor(EXIT_SECONDS, TimeUnit.SECONDS);
-            printer.join(TimeUnit.SECONDS.toMillis(EXIT_SECONDS));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-        String message = "The Python worker " + process.pid() + " (" + executable + ") ended unexpectedly";
-        if (!process.isAlive()) {
-            message += " with exit code " + process.exitValue()
-                    + (process.exitValue() == KILLED ? "; it was killed, perhaps for lack of memory" : "");
-        }
-        LOG.warn(message);
-        synchronized (lastLines) {
-            return new LostObjectiveException(
-                    message + (lastLines.isEmpty() ? "" : ". Its last output:\n" + String.join("\n", lastLines)));
-        }
-    }
-
-    /** Passes on what the user's code prints, as pyspark does. */
-    private void print() {
-        try (BufferedReader output = process.errorReader(StandardCharsets.UTF_8)) {
-            for (String line = output.readLine(); line != null; line = output.readLine()) {
-                System.err.println(line);
-                synchronized (lastLines) {
-                    lastLines.add(line);
-                    if (lastLines.size() > KEPT_LINES) {
-                        lastLines.remove();
-                    }
-                }
-            }
-        } catch (IOException e) {
-            LOG.debug("The output of a Python worker has ended", e);
-        }
+        return state.get() == State.CLOSED
+                ? new CancellationException("The Python worker was stopped")
+                : process.lost();
     }
 
     boolean isAlive() {
@@ -183,8 +131,15 @@ final class Worker implements AutoCloseable {
     /** Ends the process, even in the middle of another thread's call. */
     @Override
     public void close() {
-        closed = true;
-        process.destroyForcibly();
-        heldGpu.getAndSet(Optional.empty()).ifPresent(WorkerGpus::giveBack);
+        State before = state.getAndSet(State.CLOSED);
+        if (before == State.CLOSED) {
+            return;
+        }
+        if (before == State.WAITING) {
+            process.release();
+        } else {
+            process.kill();
+        }
+        gpu.ifPresent(WorkerGpus::giveBack);
     }
 }

@@ -23,7 +23,7 @@ import pyspark
 import quorumsgd
 
 BATCH = """
-name = sales, agents = 2, effort = fast, selection.refit = true, start.from = last-night
+name = sales, agents = 2, effort = fast, coupling.period = 300, selection.refit = true, start.from = last-night
 model { preset = table, loss = squared }
 data { path = sales.csv, label-column = Weekly_Sales, time-column = Date }
 batch.runs = [{ label = model }]
@@ -63,7 +63,7 @@ def mlflow_server(work: Path) -> Iterator[str]:
 
 
 def submit(work: Path, jar: Path, uri: str, night: str) -> int:
-    home = Path(pyspark.__file__).parent
+    home = work / "spark"
     spark = [f"{home}/bin/spark-submit", "--master=local-cluster[2,1,1024]", "--class=org.quorumsgd.cli.Quorum"]
     for process in ("driver", "executor"):
         spark.append(f"--conf=spark.{process}.defaultJavaOptions=--add-modules=jdk.incubator.vector")
@@ -96,6 +96,9 @@ def check_names(work: Path, uri: str, delivered: Sequence[str], rows: pd.DataFra
 
 def retrain(rows: pd.DataFrame, work: Path, jar: Path, nights: Sequence[str], spoilt: Mapping[str, str]) -> None:
     (work / "sales.conf").write_text(BATCH)
+    (work / "spark").mkdir()  # Spark's workers write into its home
+    for part in ("bin", "jars"):
+        (work / "spark" / part).symlink_to(Path(pyspark.__file__).parent / part)
     delivered = []
     print("| Night | Export | Exit code | Last good | MAE of the next week | Seconds | Reason |")
     with mlflow_server(work) as uri:

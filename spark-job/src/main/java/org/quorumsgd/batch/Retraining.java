@@ -76,11 +76,10 @@ public final class Retraining {
         }
     }
 
-    /** Does a run of the batch, with the gate if it is one of these. */
+    /** Does a run of the batch, with the gate if it is one of these. A resumed final training reads the table anew, so it is checked again. */
     ExitCode launch(RunLauncher launcher, PlannedRun plan) throws IOException {
         HeldRun run = nights.held(plan.id());
         if (labels.contains(plan.id())
-                && !plan.isDone()
                 && plan.experiment().configuration().behaviour().isAtLeast(Behaviour.V4)) {
             run.hold();
         }

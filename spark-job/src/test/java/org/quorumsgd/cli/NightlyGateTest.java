@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.commons.io.FileUtils;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -98,6 +99,16 @@ final class NightlyGateTest {
         InProcess.run("clean", "--older-than=2026-04-01", "--delete", "--out=" + directory);
         assertThat(run(1)).doesNotExist();
         assertThat(score(name()).toString()).contains(run(2) + "/final", "1,020 rows scored");
+    }
+
+    @Test
+    @Tag("long")
+    void aResumedFinalTrainingDoesNotLearnFromAnExportThatWasSpoiltMeanwhile() throws IOException {
+        export(1000, SOLD);
+        night(1, 0, SALES);
+        FileUtils.deleteDirectory(run(1).resolve("final").toFile());
+        export(1000, i -> 0);
+        assertThat(night(1, 1, SALES)).contains("is the same in all rows");
     }
 
     @Test

@@ -26,7 +26,7 @@ public record BatchResult(
         return new BatchResult(run, null, null, null);
     }
 
-    static BatchResult failed(Batch.Run run, String failure) {
+    public static BatchResult failed(Batch.Run run, String failure) {
         return new BatchResult(run, RunStatus.FAILED, null, failure);
     }
 

@@ -24,7 +24,7 @@ import org.quorumsgd.session.PlannedRun;
 public record LastNight(org.apache.hadoop.conf.Configuration hadoop, String output, String batch, LocalDate tonight) {
     /** Returns the newest earlier run with this label that has delivered its model. A run that has begun keeps its start. */
     public Optional<String> of(String label) throws IOException {
-        if (RunDirectory.exists(hadoop, directory(tonight), label)) {
+        if (hasBegun(label)) {
             return PlannedRun.recorded(hadoop, directory(tonight), label).value(Keys.START_FROM);
         }
         return deliveredBefore(tonight, label).map(run -> run.files().path());
@@ -51,6 +51,10 @@ public record LastNight(org.apache.hadoop.conf.Configuration hadoop, String outp
                 .filter(date::isAfter)
                 .sorted(Comparator.reverseOrder())
                 .toList();
+    }
+
+    boolean hasBegun(String label) throws IOException {
+        return RunDirectory.exists(hadoop, directory(tonight), label);
     }
 
     LastGoodLink link(String label) throws IOException {

@@ -23,6 +23,11 @@ public final class Registration {
         return warnings;
     }
 
+    /** Warns of an alias that stays behind from tonight on. */
+    public static Optional<String> staleAlias(Retraining retraining) throws IOException {
+        return registry().isPresent() ? retraining.aliasChange() : Optional.empty();
+    }
+
     /** Registers a batch's only run. Among several, the user chooses. */
     public static List<String> ofExperiments(Collection<PlannedRun> runs) throws IOException {
         Optional<MlflowTracking> mlflow = registry();

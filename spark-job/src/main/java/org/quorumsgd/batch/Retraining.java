@@ -133,12 +133,35 @@ public final class Retraining {
                 link.pointTo(newest.get().path());
                 console.println("Last good model: " + link.directory() + ", from "
                         + newest.get().path().getParent().getName());
-                published.put(
-                        "last-good" + (labels.size() == 1 ? "" : "-" + label.replaceAll("[^\\w-]", "_")), newest.get());
+                published.put(alias(label), newest.get());
             } else {
                 console.println("No night has delivered " + label + " yet");
             }
         }
         return published;
+    }
+
+    /** Returns whether a run has yet to begin tonight and has a last good night, so that invalid data are an accident and not a wrong setup. */
+    public boolean isDueToReplace(String label) throws IOException {
+        return labels.contains(label)
+                && !nights.hasBegun(label)
+                && nights.deliveredBefore(nights.tonight(), label).isPresent();
+    }
+
+    /** Returns a warning if other runs have joined the only one that earlier nights delivered, which changes its alias. */
+    Optional<String> aliasChange() throws IOException {
+        List<String> delivered = new ArrayList<>();
+        for (String label : labels) {
+            nights.deliveredBefore(nights.tonight(), label).ifPresent(run -> delivered.add(label));
+        }
+        return labels.size() > 1 && delivered.size() == 1
+                ? Optional.of(
+                        "MLflow's alias last-good is not updated, because the batch now retrains several runs; use "
+                                + alias(delivered.get(0)))
+                : Optional.empty();
+    }
+
+    private String alias(String label) {
+        return "last-good" + (labels.size() == 1 ? "" : "-" + label.replaceAll("[^\\w-]", "_"));
     }
 }

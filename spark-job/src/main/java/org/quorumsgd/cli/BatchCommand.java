@@ -71,6 +71,8 @@ final class BatchCommand implements Callable<Integer> {
     private boolean acceptsChange;
 
     private Optional<Retraining> retraining = Optional.empty();
+    /** The retrained runs that cannot begin tonight. */
+    private final List<BatchResult> untrainable = new ArrayList<>();
 
     private final PrintStream console = System.out;
     /** What the batch's page says first. */
@@ -126,6 +128,9 @@ final class BatchCommand implements Callable<Integer> {
                     retraining.isPresent()
                             ? Registration.ofLastGood(retraining.get().publish(console))
                             : Registration.ofExperiments(plans.values()));
+            if (retraining.isPresent()) {
+                Registration.staleAlias(retraining.get()).ifPresent(warnings::add);
+            }
             warnings.forEach(warning -> console.println(Notice.warning(warning)));
             if (directory.exists()) {
                 warnings.addAll(WarningsFile.readAll(directory.subdirectories()));
@@ -147,14 +152,17 @@ final class BatchCommand implements Callable<Integer> {
             Optional<BatchResult> before = result(batch, entry.getKey(), entry.getValue());
             before.ifPresentOrElse(report::alreadyDone, () -> toDo.put(entry.getKey(), entry.getValue()));
         }
-        if (toDo.isEmpty()) {
+        if (toDo.isEmpty() && untrainable.isEmpty()) {
             console.println("Batch " + id + " is done; nothing to resume");
             report.printTable();
             return ExitCode.DONE;
         }
         Optional<String> cells = options.night().map(night -> BatchDirectory.cells(options.name(batch), night));
         batch.notes().forEach(console::println);
-        RunLauncher.announce(toDo.values().stream().map(PlannedRun::experiment).toList(), console);
+        if (!toDo.isEmpty()) {
+            RunLauncher.announce(
+                    toDo.values().stream().map(PlannedRun::experiment).toList(), console);
+        }
         Set<String> noted = ConcurrentHashMap.newKeySet();
         RunConsole notes = RunConsole.brief(line -> {
             if (noted.add(line)) {
@@ -174,8 +182,7 @@ final class BatchCommand implements Callable<Integer> {
         if (!plan.resumed() || (plan.isDone() && !plan.isComplete())) {
             return Optional.empty();
         }
-        boolean competes =
-                batch.contests().stream().anyMatch(contest -> contest.runs().contains(run));
+
         BatchResult before = BatchResult.read(run, plan.existingDirectory());
         if (before.is(RunStatus.DONE)) {
             RunLauncher.finish(plan);
@@ -183,7 +190,11 @@ final class BatchCommand implements Callable<Integer> {
         return Optional.of(before)
                 .filter(result -> result.is(RunStatus.DONE)
                         || result.is(RunStatus.DIVERGED)
-                        || competes && result.is(RunStatus.STOPPED));
+                        || competes(batch, run) && result.is(RunStatus.STOPPED));
+    }
+
+    private static boolean competes(Batch batch, Batch.Run run) {
+        return batch.contests().stream().anyMatch(contest -> contest.runs().contains(run));
     }
 
     private ExitCode run(
@@ -207,13 +218,16 @@ final class BatchCommand implements Callable<Integer> {
         }
         byte[] commands = options.commands(batch, id, context.master()).toJson();
         directory.files().write(BatchCommands.FILE, out -> out.write(commands));
-        report.begin(toDo.size());
+        report.begin(toDo.size() + untrainable.size());
         try {
 
             BatchExecution.Observer observer = result -> {
                 report.ended(result);
                 directory.write(report.schema(), report.rows());
             };
+            for (BatchResult failed : untrainable) {
+                observer.ended(failed);
+            }
             BatchExecution execution = new BatchExecution(launcher, Optional.ofNullable(parallel), retraining);
             Map<Batch.Run, PlannedRun> alone = new LinkedHashMap<>(toDo);
             batch.contests().forEach(contest -> contest.runs().forEach(alone::remove));
@@ -260,7 +274,11 @@ final class BatchCommand implements Callable<Integer> {
                     Experiment.prepare(started(batch, run, output), hadoop());
                 }
             } catch (InvalidInputException e) {
-                byRun.addAll(run.label(), e);
+                if (retraining.isPresent() && retraining.get().isDueToReplace(run.label()) && !competes(batch, run)) {
+                    untrainable.add(BatchResult.failed(run, "Not trained: " + String.join("; ", e.problems())));
+                } else {
+                    byRun.addAll(run.label(), e);
+                }
             }
         }
         for (Batch.Contest contest : batch.contests()) {

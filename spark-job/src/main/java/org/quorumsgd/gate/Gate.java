@@ -68,7 +68,9 @@ public final class Gate {
                 .map(name -> ProfilePass.value(all.schema().apply(name)).isNotNull())
                 .reduce(functions.lit(true), Column::and));
         SplitRule rule = tonight.split().orElseThrow();
-        Column time = rule.by() == SplitBy.TIME ? TableSplit.time(rows) : functions.lit(Double.NaN);
+        Column time = rule.by() == SplitBy.TIME
+                ? ProfilePass.plausibleTime(rows, TableSplit.time(rows))
+                : functions.lit(Double.NaN);
         TableProfile table = ProfilePass.of(
                 rows,
                 time,
@@ -79,13 +81,15 @@ public final class Gate {
                         .distinct()
                         .toList());
         Timeline timeline = last.isPresent() ? last.get().timeline(rule, table) : Timeline.NONE;
+        boolean hasUnseenRows = !timeline.equals(Timeline.NONE)
+                || (last.isPresent() && last.get().heldOutTheRowsOf(tonight));
         for (LabelRows sample : new SamplePass(tonight).over(rows, time, timeline, last.map(LastGood::first))) {
             LabelRows heldOut = sample.where(LabelRows.Example::heldOut);
             if (heldOut.size() > 0) {
                 labels.add(LabelProfile.of(heldOut));
             }
             if (table.column(sample.name()).orElseThrow().varies()) {
-                last.ifPresent(night -> findings.addAll(night.findingsIn(sample, table, timeline)));
+                last.ifPresent(night -> findings.addAll(night.findingsIn(sample, table, timeline, hasUnseenRows)));
             } else {
                 findings.add(Finding.refusal(
                                 "constant " + sample.name(), "the label %s is the same in all rows", sample.name())
@@ -108,12 +112,14 @@ public final class Gate {
                         night.profile().table(),
                         features(night.first()).distinct().toList(),
                         night.unimportant())));
-        List<String> failed = findings.stream()
+        List<Finding.Failure> accepted =
+                last.map(night -> night.profile().failed()).orElse(List.of());
+        List<Finding.Failure> failed = findings.stream()
                 .filter(finding -> finding.refuses(List.of()))
-                .map(Finding::check)
+                .map(finding -> finding.remembered(accepted))
                 .toList();
         new NightProfile(NightProfile.FORMAT, table, labels, failed).write(run);
-        List<String> accepted = last.map(night -> night.profile().failed()).orElse(List.of());
+
         return new Result(
                 findings.stream()
                         .filter(finding -> finding.refuses(accepted))

@@ -78,7 +78,21 @@ record LabelRows(String name, Task task, List<Example> rows) {
         IntStream.range(0, task.classes().size())
                 .forEach(index -> addProducts(
                         sums, values(row -> row.label == index ? 1 : 0), values(row -> model.apply(row)[index])));
-        return new Skill(size(), sums[1] * sums[2] > 0 ? sums[0] / Math.sqrt(sums[1] * sums[2]) : 0);
+        return new Skill(size(), correlation(sums));
+    }
+
+    /** Returns the correlation for one class, which is 0 if the class is gone. */
+    double correlation(Function<Example, double[]> model, String ofClass) {
+        int index = task.classes().indexOf(ofClass);
+        double[] sums = new double[3];
+        if (index >= 0) {
+            addProducts(sums, values(row -> row.label == index ? 1 : 0), values(row -> model.apply(row)[index]));
+        }
+        return correlation(sums);
+    }
+
+    private static double correlation(double[] sums) {
+        return sums[1] * sums[2] > 0 ? sums[0] / Math.sqrt(sums[1] * sums[2]) : 0;
     }
 
     private static void addProducts(double[] sums, double[] x, double[] y) {

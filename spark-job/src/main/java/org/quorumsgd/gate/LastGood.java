@@ -22,6 +22,8 @@ record LastGood(SavedRun first, NightProfile profile, Set<String> unimportant) {
     /** Of a table's period, if its times have no known unit. */
     private static final double HOLIDAY_SHARE = 0.05;
 
+    private static final double MOST_CHANGED_ROWS = 0.25;
+
     static LastGood of(SavedRun run) throws IOException {
         Optional<EvaluationReport> evaluation = run.directory().has(EvaluationReport.FILE)
                 ? Optional.of(EvaluationReport.fromJson(
@@ -36,11 +38,11 @@ record LastGood(SavedRun first, NightProfile profile, Set<String> unimportant) {
     }
 
     /** Checks one of tonight's labels: on the sample and, if that shows no accident, in the whole table. */
-    List<Finding> findingsIn(LabelRows sample, TableProfile table, Timeline timeline) {
+    List<Finding> findingsIn(LabelRows sample, TableProfile table, Timeline timeline, boolean hasUnseenRows) {
         List<Finding> findings = new ArrayList<>();
         profile.labels().stream()
                 .filter(before -> before.name().equals(sample.name()))
-                .forEach(before -> findings.addAll(new LabelChecks(before, sample, timeline).findings()));
+                .forEach(before -> findings.addAll(new LabelChecks(before, sample, timeline).findings(hasUnseenRows)));
         if (findings.stream().allMatch(finding -> finding.severity() == Finding.Severity.WARNING)) {
             table.labelSince(profile.table(), sample.name()).ifPresent(findings::add);
         }
@@ -62,5 +64,22 @@ record LastGood(SavedRun first, NightProfile profile, Set<String> unimportant) {
                         table.newest(),
                         rule.dates() ? HOLIDAY_DAYS : HOLIDAY_SHARE * (table.newest() - table.oldest())))
                 .orElse(Timeline.NONE);
+    }
+
+    /** Returns whether this night held out what a later one does. Rows that are split by a hash of their values change sides with them. */
+    boolean heldOutTheRowsOf(SavedRun tonight) throws IOException {
+        SplitRule later = tonight.split().orElseThrow();
+        return first.split().filter(rule -> covers(rule, later)).isPresent()
+                && !(first.seenRows().shareMissingIn(tonight.seenRows()) > MOST_CHANGED_ROWS);
+    }
+
+    static boolean covers(SplitRule earlier, SplitRule later) {
+        return earlier.by() == later.by()
+                && earlier.columns().equals(later.columns())
+                && earlier.numbered() == later.numbered()
+                && (earlier.by() == SplitBy.FEATURES
+                        ? later.testFraction() <= earlier.testFraction()
+                                && later.validationFraction() <= earlier.validationFraction()
+                        : later.trainingEnd() >= earlier.trainingEnd());
     }
 }

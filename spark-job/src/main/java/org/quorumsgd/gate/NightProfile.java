@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.config.SplitBy;
 import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.model.SavedRun;
@@ -17,7 +18,7 @@ import org.quorumsgd.run.SplitRule;
  *
  * @param failed the checks that the night failed
  */
-record NightProfile(int format, TableProfile table, List<LabelProfile> labels, List<String> failed) {
+record NightProfile(int format, TableProfile table, List<LabelProfile> labels, List<Finding.Failure> failed) {
     static final int FORMAT = 1;
     private static final String FILE = "gate.json";
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -46,12 +47,19 @@ record NightProfile(int format, TableProfile table, List<LabelProfile> labels, L
             return new NightProfile(FORMAT, TableProfile.ofSize(0), List.of(), List.of());
         }
         SplitRule rule = run.split().orElseThrow();
-        long rows = rule.testFraction() > 0 ? Math.round(evaluation.get().examples() / rule.testFraction()) : 0;
+        long rows = estimatedRows(rule, evaluation.get().examples());
         List<String> names = preprocessing.labelNames();
         return new NightProfile(
                 FORMAT,
                 TableProfile.ofSize(rows),
                 names.size() == 1 ? List.of(LabelProfile.estimated(names.get(0), evaluation.get())) : List.of(),
                 List.of());
+    }
+
+    /** Returns 0 if the number is unknown: only many rows that are drawn one by one come close to the requested fraction. */
+    static long estimatedRows(SplitRule rule, long testRows) {
+        return rule.by() == SplitBy.RANDOM && rule.testFraction() > 0 && testRows >= 100
+                ? Math.round(testRows / rule.testFraction())
+                : 0;
     }
 }

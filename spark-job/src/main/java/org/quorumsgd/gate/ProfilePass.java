@@ -17,6 +17,14 @@ import org.quorumsgd.reading.TableReading;
 final class ProfilePass {
     private ProfilePass() {}
 
+    /** Returns the time, or null where it is blank or far ahead of nearly all rows, as a placeholder in 2099 is. This takes a scan of its own. */
+    static Column plausibleTime(Dataset<Row> table, Column time) {
+        double[] bulk = table.select(time.as("time")).stat().approxQuantile("time", new double[] {0.01, 0.99}, 1e-4);
+        // Spark ranks NaN above all numbers.
+        return functions.when(
+                time.leq(bulk.length == 0 ? Double.MAX_VALUE : bulk[1] + 0.1 * (bulk[1] - bulk[0])), time);
+    }
+
     /** @param names the columns to describe, which the table need not have */
     static TableProfile of(Dataset<Row> table, Column time, List<String> names) {
         Set<String> present = Set.of(table.columns());

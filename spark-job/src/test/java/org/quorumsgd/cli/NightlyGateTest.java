@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntFunction;
@@ -150,5 +151,38 @@ final class NightlyGateTest {
         Files.delete(name().resolve("last-good.txt"));
         assertThat(night(4, 0, settings)).contains("nothing to resume");
         assertLastGood(4);
+    }
+
+    @Test
+    @Tag("long")
+    void aTableThatCannotBeTrainedOnFailsTheNightOnceThereIsAGoodOne() throws IOException {
+        export(0, CHURNS);
+        night(1, 2, "");
+        export(1000, CHURNS);
+        night(1, 0, "");
+        for (int rows : new int[] {1020, 0}) {
+            export(rows, i -> false);
+            assertThat(night(2, 1, "")).contains("Not trained: Invalid");
+            for (String outlet : List.of("sent.json", "n.html", "n-2026-03-02/report.html")) {
+                assertThat(directory.resolve(outlet)).content().contains("Not trained: Invalid");
+            }
+            assertLastGood(1);
+        }
+        export(1020, CHURNS);
+        night(2, 0, "");
+        assertLastGood(2);
+    }
+
+    @Test
+    @Tag("long")
+    void strayTimesDoNotHideTheNewRows() throws IOException {
+        String settings = "model.loss = poisson, data.time-column = day";
+        List<String> strays = List.of("30000,0,10");
+        export(1000, SOLD);
+        Files.write(directory.resolve("rows.csv"), strays, StandardOpenOption.APPEND);
+        night(1, 0, settings);
+        export(1020, i -> SOLD.apply(i) + (i < 1000 ? "" : "00"));
+        Files.write(directory.resolve("rows.csv"), strays, StandardOpenOption.APPEND);
+        assertThat(night(2, 1, settings)).contains("in the newest rows");
     }
 }

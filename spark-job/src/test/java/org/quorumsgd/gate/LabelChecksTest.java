@@ -40,18 +40,22 @@ final class LabelChecksTest {
     /** Returns the checks that refuse a night whose labels have changed from some day on. */
     private List<String> refusals(Task task, int newDays, int from, DoubleUnaryOperator change) {
         LabelRows good = draw(task, 30 + newDays, 300);
-        LabelRows changed = good.with(good.rows().stream()
+        LabelRows changed = changed(good, from, change);
+        return refusals(good.where(row -> row.time() < 30), changed, new Timeline(0, 29, 29 + newDays, 7));
+    }
+
+    private static LabelRows changed(LabelRows good, int from, DoubleUnaryOperator change) {
+        return good.with(good.rows().stream()
                 .map(row -> row.time() < from
                         ? row
                         : new Example(
                                 row.time(), true, 1, change.applyAsDouble(row.label()), row.tonight(), row.last()))
                 .toList());
-        return refusals(good.where(row -> row.time() < 30), changed, new Timeline(0, 29, 29 + newDays, 7));
     }
 
     private static List<String> refusals(LabelRows last, LabelRows tonight, Timeline timeline) {
         return new LabelChecks(LabelProfile.of(last), tonight, timeline)
-                .findings().stream()
+                .findings(true).stream()
                         .filter(finding -> finding.refuses(List.of()))
                         .map(Finding::check)
                         .toList();
@@ -74,12 +78,14 @@ final class LabelChecksTest {
         assertThat(refusals(SALES, 7, 30, y -> 2)).containsExactly("new rows: fall of label");
         assertThat(refusals(SALES, 1, 30, y -> random.nextDouble(11))).containsExactly("new rows: skill of label");
         assertThat(refusals(CHURN, 1, 30, y -> 1 - y)).containsExactly("new rows: skill of label");
+        assertThat(refusals(CHURN, 1, 30, y -> 0)).containsExactly("new rows: fall of label");
+        assertThat(refusals(SALES, 1, 30, y -> random.nextDouble(22))).containsExactly("new rows: skill of label");
     }
 
     @Test
     void holidaysPeaksAndTrendsPass() {
         assertThat(refusals(SALES, 4, 30, y -> 0)).isEmpty();
-        assertThat(refusals(CHURN, 1, 30, y -> 0)).isEmpty();
+        assertThat(refusals(CHURN, 1, 30, y -> random.nextBoolean() ? y : 0)).isEmpty();
         assertThat(refusals(SALES, 1, 30, y -> 5 * y)).isEmpty();
         assertThat(refusals(SALES, 28, 30, y -> y / 2)).isEmpty();
     }
@@ -105,5 +111,48 @@ final class LabelChecksTest {
                 })
                 .count();
         assertThat(refused).isLessThanOrEqualTo(14);
+    }
+
+    @Test
+    void aWeeklyTableMayCloseForOneWeekButNotForTwo() {
+        LabelRows weeks = draw(SALES, 43, 100).where(row -> row.time() % 7 == 0);
+        LabelRows last = weeks.where(row -> row.time() <= 28);
+        Timeline timeline = new Timeline(0, 28, 42, 7);
+        assertThat(refusals(last, changed(weeks, 42, y -> 0), timeline)).isEmpty();
+        assertThat(refusals(last, changed(weeks, 35, y -> 0), timeline)).containsExactly("new rows: fall of label");
+    }
+
+    @Test
+    void smallClassesMustNotBeSwappedOrMerged() {
+        LabelRows good = new LabelRows(
+                "label",
+                Classification.of("label", List.of("a", "b", "c", "d")),
+                IntStream.range(0, 1000)
+                        .mapToObj(i -> {
+                            int label = i % 20 < 2 ? 2 + i % 2 : i % 2;
+                            double[] predicted = random.doubles(4, 0, 0.2).toArray();
+                            predicted[label] += 0.6;
+                            return new Example(Double.NaN, true, 1, label, predicted, predicted);
+                        })
+                        .toList());
+        assertThat(refusals(good, good, Timeline.NONE)).isEmpty();
+        assertThat(refusals(good, changed(good, 0, y -> y < 2 ? y : 5 - y), Timeline.NONE))
+                .containsExactly("class");
+        assertThat(refusals(good, changed(good, 0, y -> Math.min(y, 2)), Timeline.NONE))
+                .containsExactly("class");
+    }
+
+    @Test
+    void anAcceptedRiseExcusesNoMuchLargerOne() {
+        List<Finding.Failure> accepted = List.of(rise(10).remembered(List.of()));
+        assertThat(rise(20).refuses(accepted)).isFalse();
+        assertThat(rise(40).refuses(List.of(rise(20).remembered(accepted)))).isTrue();
+    }
+
+    private Finding rise(double factor) {
+        LabelRows good = draw(SALES, 31, 300);
+        return new LabelChecks(LabelProfile.of(good), changed(good, 30, y -> factor * y), new Timeline(0, 29, 30, 7))
+                .findings(true)
+                .get(0);
     }
 }

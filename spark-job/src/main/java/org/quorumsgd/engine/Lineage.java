@@ -115,6 +115,10 @@ final class Lineage {
             return free;
         });
         current = computed;
+        // The newest signal stays, because the next may be a patch of it.
+        if (awaited.isEmpty() && !cutIsDue() && signalsSinceCut.size() > 1) {
+            signalsSinceCut.get(signalsSinceCut.size() - 2).retire();
+        }
         if (cutIsDue()) {
             if (computed.isCheckpointed()) {
                 cutAt(computed);

@@ -22,7 +22,7 @@ import scala.reflect.ClassTag$;
  *
  * @param base the id of the earlier broadcast, which may have been destroyed
  */
-record PatchedBroadcast(Broadcast<float[]> whole, long base, Broadcast<byte[]> patch) implements SentVector {
+record PatchedBroadcast(SentVector.Broadcasted whole, long base, Broadcast<byte[]> patch) implements SentVector {
     /** Sends the successive values of one vector. */
     static final class Sender {
         private float[] last = {};
@@ -35,9 +35,7 @@ record PatchedBroadcast(Broadcast<float[]> whole, long base, Broadcast<byte[]> p
                 Optional<Patch> patch = Patch.between(Window.of(last), Window.of(values), last.length);
                 if (patch.isPresent()) {
                     sent = new PatchedBroadcast(
-                            whole.values(),
-                            lastId,
-                            context.broadcast(patch.get().bytes()));
+                            whole, lastId, context.broadcast(patch.get().bytes()));
                 }
                 last = values;
                 lastId = whole.values().id();
@@ -55,11 +53,11 @@ record PatchedBroadcast(Broadcast<float[]> whole, long base, Broadcast<byte[]> p
         } catch (LinkageError e) { // a vendor's Spark may have another block manager
             LoggerFactory.getLogger(PatchedBroadcast.class).debug("The whole vector is fetched", e);
         }
-        return HeapVector.owning(whole.value());
+        return whole.vector();
     }
 
     private void restore(BlockManager blocks) {
-        BroadcastBlockId target = new BroadcastBlockId(whole.id(), "");
+        BroadcastBlockId target = new BroadcastBlockId(whole.values().id(), "");
         if (blocks.getStatus(target).isDefined()) {
             return;
         }
@@ -76,5 +74,10 @@ record PatchedBroadcast(Broadcast<float[]> whole, long base, Broadcast<byte[]> p
     public void destroy() {
         whole.destroy();
         patch.destroy();
+    }
+
+    @Override
+    public void retire() {
+        whole.retire();
     }
 }

@@ -19,4 +19,9 @@ record SentSignal(SentVector position, SentVector velocity) implements Serializa
         position.destroy();
         velocity.destroy();
     }
+
+    void retire() {
+        position.retire();
+        velocity.retire();
+    }
 }

@@ -14,16 +14,22 @@ interface SentVector extends Serializable {
      */
     int CLOSURE_BYTES = 10 * 1024;
 
+    /** A smaller vector is not worth the calls that retire it. */
+    int RETIRED_BYTES = 1 << 20;
+
     Vector vector();
 
     /** Frees what the vector holds on driver and executors; no task may need it any more. */
     void destroy();
 
+    /** Frees the copies of a large vector on the executors, which fetch it again if they replay its round. */
+    default void retire() {}
+
     static SentVector send(JavaSparkContext context, Vector vector) {
         float[] values = vector.hostValues();
         return values.length * (long) Float.BYTES <= CLOSURE_BYTES
                 ? new Captured(values)
-                : new Broadcasted(context.broadcast(values));
+                : new Broadcasted(context.broadcast(values), values.length);
     }
 
     record Captured(float[] values) implements SentVector {
@@ -36,7 +42,7 @@ interface SentVector extends Serializable {
         public void destroy() {}
     }
 
-    record Broadcasted(Broadcast<float[]> values) implements SentVector {
+    record Broadcasted(Broadcast<float[]> values, int length) implements SentVector {
         @Override
         public Vector vector() {
             return HeapVector.owning(values.value());
@@ -45,6 +51,13 @@ interface SentVector extends Serializable {
         @Override
         public void destroy() {
             values.destroy();
+        }
+
+        @Override
+        public void retire() {
+            if ((long) Float.BYTES * length >= RETIRED_BYTES) {
+                values.unpersist(false);
+            }
         }
     }
 }

@@ -124,6 +124,7 @@ public final class SparkEnsemble implements Ensemble {
     @Override
     public List<AgentReport> start() {
         describe("start");
+        SteadyHeap.hold(labels.runId(), problem.value().dimension());
         List<AgentReport> reports = watch.answers("start", submit(lineage.current(), all));
         placed = true;
         cutTimer.restart();
@@ -233,6 +234,7 @@ public final class SparkEnsemble implements Ensemble {
 
     @Override
     public void close() {
+        SteadyHeap.release(labels.runId());
         if (partial != null) {
             partial.forget();
         }

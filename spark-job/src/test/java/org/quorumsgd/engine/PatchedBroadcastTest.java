@@ -16,7 +16,7 @@ final class PatchedBroadcastTest {
             SentVector first = sender.send(context, ones(0));
             for (int changed = 1; changed <= 3; changed++) {
                 PatchedBroadcast sent = (PatchedBroadcast) sender.send(context, ones(changed));
-                context.env().blockManager().removeBroadcast(sent.whole().id(), true);
+                context.env().blockManager().removeBroadcast(sent.whole().values().id(), true);
                 assertThat(sent.vector().sameBits(ones(changed))).isTrue();
                 assertThat(sent.patch().value()).hasSize(16);
             }
@@ -26,7 +26,7 @@ final class PatchedBroadcastTest {
             context.env().blockManager().removeBroadcast(orphan.base(), true);
             context.env()
                     .blockManager()
-                    .removeBlock(new BroadcastBlockId(orphan.whole().id(), ""), false);
+                    .removeBlock(new BroadcastBlockId(orphan.whole().values().id(), ""), false);
             assertThat(orphan.vector().sameBits(ones(4))).isTrue();
 
             assertThat(sender.send(context, ones(9000))).isInstanceOf(SentVector.Broadcasted.class);

@@ -3,6 +3,7 @@
 import gc
 import platform
 import resource
+import time
 from collections.abc import Callable
 from contextlib import suppress
 from pathlib import Path
@@ -62,7 +63,9 @@ def run(
     start, buffers = (Flat(joined(module, layout[kind]).to(device)) for kind in ("parameters", "buffers"))
     expected = _outputs(network, batches[1], start, buffers)
     _gradient(network, network.rows(batches[1], 1), reference.start, reference.buffers)
+    began = time.perf_counter()
     repeated = [_gradient(network, network.rows(batches[0]), reference.start, reference.buffers) for _ in range(2)]
+    row_seconds = (time.perf_counter() - began) / len(repeated) / batch_size
     reproducible = all(state.same_bits(result, reference.result) for _, result in repeated)
     first = repeated[0][0]
     if definition.optimizer and behaviour > 1:
@@ -94,6 +97,7 @@ def run(
         "learningRate": stepper.first_rate if stepper else 0,
         "optimiserFloats": len(stepper.save()) if stepper else 0,
         "workerBytes": _peak_bytes(),
+        "rowSeconds": row_seconds,
         "predicts": definition.predict is not None,
         "reproducible": reproducible,
         "unsaved": state.differing(unsaved, state.unsaved(module)) if behaviour > 1 else [],

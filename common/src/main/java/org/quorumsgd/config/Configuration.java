@@ -43,7 +43,10 @@ public final class Configuration implements Serializable {
             return of(stated, PythonSettings.choose(stated, OptionalDouble.empty()), true);
         }
         boolean chooses = stated.get(Keys.MODEL_PRESET) == ModelPreset.TABLE;
-        return of(stated, chooses ? TableSettings.choose(stated, size) : new HashMap<>(stated), chooses);
+        return of(
+                stated,
+                chooses ? TableSettings.choose(stated, size) : new HashMap<>(stated),
+                chooses || (stated.get(Keys.MODEL_PRESET) == ModelPreset.RESNET && LongRounds.applies(stated)));
     }
 
     private static Configuration of(Map<Key<?>, Object> stated, Map<Key<?>, Object> given, boolean chooses) {
@@ -102,6 +105,20 @@ public final class Configuration implements Serializable {
         return chooses && PythonSettings.applies(stated)
                 ? checked(of(stated, PythonSettings.choose(stated, OptionalDouble.of(learningRate)), true))
                 : this;
+    }
+
+    /**
+     * Returns the configuration of a Python model or of the preset resnet with the coupling that suits its work. Any other stays as it is.
+     *
+     * @param ownRate the learning rate of a Python model's own optimiser, if it has one
+     */
+    public Configuration with(LongRounds rounds, OptionalDouble ownRate) {
+        if (!chooses || value(Keys.MODEL_PRESET) == ModelPreset.TABLE) {
+            return this;
+        }
+        Map<Key<?>, Object> given = rounds.choose(stated);
+        return checked(
+                of(stated, PythonSettings.applies(stated) ? PythonSettings.choose(given, ownRate) : given, true));
     }
 
     private Configuration checked(Configuration complete) {

@@ -79,7 +79,7 @@ final class PythonSettings {
     }
 
     @SuppressWarnings("unchecked") // only a Key<T> fills its entry
-    private static <T> T value(Map<Key<?>, Object> given, Key<T> key) {
+    static <T> T value(Map<Key<?>, Object> given, Key<T> key) {
         return (T) given.getOrDefault(key, key.defaultValue());
     }
 

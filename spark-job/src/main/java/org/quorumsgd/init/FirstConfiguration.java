@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.spark.SparkConf;
+import org.quorumsgd.config.Behaviour;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.Keys;
@@ -59,7 +60,7 @@ public record FirstConfiguration(
             Optional<ImageSurvey> survey =
                     ImageSurvey.ifImages(DataSettings.of(configuration(source)), HadoopFiles.of(hadoop));
             if (survey.isPresent()) {
-                ImageRecipe recipe = ImageRecipe.of(survey.get(), new SparkConf());
+                ImageRecipe recipe = ImageRecipe.of(survey.get(), new SparkConf(), Behaviour.LATEST);
                 String text = String.join(
                         "\n",
                         "# " + recipe.summary(),

@@ -3,7 +3,9 @@ package org.quorumsgd.init;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.IntStream;
 import org.apache.spark.SparkConf;
+import org.quorumsgd.config.Behaviour;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.Keys;
@@ -14,16 +16,22 @@ import org.quorumsgd.data.image.ImageSurvey;
 import org.quorumsgd.network.Architecture;
 import org.quorumsgd.network.Presets;
 import org.quorumsgd.preflight.ClusterSize;
+import org.quorumsgd.preflight.GrantedCompute;
 import org.quorumsgd.workload.ImageWorkload;
 import org.quorumsgd.workload.NoiseWorkload;
 
 /**
  * The settings that {@code init} chooses for images: the residual preset, trained for about as long as two cores need for CIFAR-10 in 25
  * minutes, or less if the data set is small. docs/images.md explains the rules.
+ *
+ * @param hasGpus whether each agent has a GPU
  */
-public record ImageRecipe(ImageSurvey survey, ImageShape shape, int agents) {
+public record ImageRecipe(ImageSurvey survey, ImageShape shape, int agents, boolean hasGpus) {
     /** The multiply-adds of the forward passes that one agent may spend on training. */
     private static final double BUDGET = 9e12;
+
+    /** A modest GPU is assumed to do so many times the work of a core. This has not been measured. */
+    private static final int CORES_OF_A_GPU = 50;
 
     private static final int FEWEST_EPOCHS = 5;
 
@@ -38,16 +46,19 @@ public record ImageRecipe(ImageSurvey survey, ImageShape shape, int agents) {
     private static final int MOST_LOCAL_AGENTS = 8;
 
     /** Chooses one agent for each core of a machine, or for each executor of a cluster, unless the data set is small. */
-    public static ImageRecipe of(ImageSurvey survey, SparkConf spark) {
+    public static ImageRecipe of(ImageSurvey survey, SparkConf spark, Behaviour behaviour) {
         boolean isLocal = spark.get("spark.master", "local").matches("local(\\[.*)?");
         int wanted = isLocal
                 ? Math.min(MOST_LOCAL_AGENTS, Runtime.getRuntime().availableProcessors())
                 : ClusterSize.askedExecutors(spark);
         int agents = survey.dataSet().train().size() < LARGE_DATA_SET ? 2 : Math.max(2, wanted);
-        ImageRecipe detailed = new ImageRecipe(survey, shape(survey, 64), agents);
-        return detailed.affordableEpochs() >= ENOUGH_EPOCHS
-                ? detailed
-                : new ImageRecipe(survey, shape(survey, 32), agents);
+        boolean hasGpus =
+                behaviour.isAtLeast(Behaviour.V4) && GrantedCompute.of(spark).gpus() > 0;
+        return (hasGpus ? IntStream.of(128, 64) : IntStream.of(64))
+                .mapToObj(side -> new ImageRecipe(survey, shape(survey, side), agents, hasGpus))
+                .filter(recipe -> recipe.affordableEpochs() >= ENOUGH_EPOCHS)
+                .findFirst()
+                .orElse(new ImageRecipe(survey, shape(survey, 32), agents, hasGpus));
     }
 
     /** Larger pictures become squares of this side, or strips of the same area if they are more than twice as wide as high. */
@@ -76,16 +87,23 @@ public record ImageRecipe(ImageSurvey survey, ImageShape shape, int agents) {
                 Keys.MODEL_WIDTH.defaultValue(),
                 0,
                 survey.dataSet().classes());
-        return agents * BUDGET / (trainingImages() * network.size().multiplyAdds());
+        return agents
+                * BUDGET
+                * (hasGpus ? CORES_OF_A_GPU : 1)
+                / (trainingImages() * network.size().multiplyAdds());
     }
 
     private int batchSize() {
-        int most = Math.max(32, USUAL_BATCH / agents);
+        int most = hasGpus ? USUAL_BATCH : Math.max(32, USUAL_BATCH / agents);
         return Math.min(most, Math.max(8, Integer.highestOneBit((int) (trainingImages() / (10 * agents)))));
     }
 
     private int epochs() {
-        double wanted = Math.min(100, Math.max(ENOUGH_EPOCHS, FEWEST_STEPS * agents * batchSize() / trainingImages()));
+        double wanted = Math.min(
+                100,
+                Math.max(
+                        hasGpus ? 2 * ENOUGH_EPOCHS : ENOUGH_EPOCHS,
+                        FEWEST_STEPS * agents * batchSize() / trainingImages()));
         return (int) Math.max(FEWEST_EPOCHS, Math.min(wanted, affordableEpochs()));
     }
 
@@ -133,11 +151,22 @@ public record ImageRecipe(ImageSurvey survey, ImageShape shape, int agents) {
         return remarks;
     }
 
-    /** Returns the keys of agents, network and optimiser. */
+    /** Returns the keys of agents, network and optimiser. They leave the coupling to {@link LongRounds}. */
     public String training() {
-        double rate = 0.1 * Math.min(4, Math.max(0.5, (double) agents * batchSize() / USUAL_BATCH));
-        return String.format(
-                Locale.ROOT, """
+        return training(Math.min(0.1, jointRate()));
+    }
+
+    /** Returns the same keys for QSGD at every step, where at the highest rate an agent goes half of the way to the agents' mean. */
+    public String trainingInStep() {
+        return training(jointRate()) + String.format(Locale.ROOT, "coupling.gain = %.2f\n", 0.5 / jointRate());
+    }
+
+    private double jointRate() {
+        return 0.1 * Math.min(4, Math.max(0.5, (double) agents * batchSize() / USUAL_BATCH));
+    }
+
+    private String training(double rate) {
+        return String.format(Locale.ROOT, """
                 agents = %d
                 batch-size = %d
                 epochs = %d
@@ -147,13 +176,12 @@ public record ImageRecipe(ImageSurvey survey, ImageShape shape, int agents) {
                 optimiser { name = nesterov, momentum = 0.9 }
                 learning-rate.initial = %.3f
                 learning-rate { warm-up-epochs = 1, schedule = cosine, over-epochs = ${epochs} }
-                # At the highest learning rate, each step takes an agent half of the way to the agents' mean.
-                coupling.gain = %.2f
+                # How often the agents exchange follows from the length of the run; quorum check shows it.
                 # The run delivers the epoch with the lowest validation loss, and skips the measurements for research.
                 selection.keep = best
                 probe.every-epochs = 0
                 theory.lanczos-steps = 0
-                """, agents, batchSize(), epochs(), Keys.MODEL_WIDTH.defaultValue(), rate, 0.5 / rate);
+                """, agents, batchSize(), epochs(), Keys.MODEL_WIDTH.defaultValue(), rate);
     }
 
     /** Returns the keys of the images' size, splits and augmentation. */

@@ -14,12 +14,15 @@ import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.functions;
 import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
+import org.quorumsgd.config.Behaviour;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.DataFormat;
+import org.quorumsgd.config.EstimatorKeys;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Key;
 import org.quorumsgd.config.Keys;
+import org.quorumsgd.config.LongRounds;
 import org.quorumsgd.config.ModelPreset;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.data.image.DataSettings;
@@ -97,9 +100,14 @@ record ImageFit(PredictorParams estimator, FitColumns columns, String image) {
                 .forEach(data::add);
         ImageSurvey survey = ImageSurvey.of(
                 DataSettings.of(ConfigurationLoader.fromText("", estimator.uid(), data)), HadoopFiles.of(hadoop));
-        ImageRecipe recipe = ImageRecipe.of(survey, session.sparkContext().getConf());
+        given.stream()
+                .filter(key -> key.startsWith(Keys.BEHAVIOUR.name() + "="))
+                .forEach(data::add);
+        Behaviour behaviour =
+                ConfigurationLoader.fromText("", estimator.uid(), data).behaviour();
+        ImageRecipe recipe = ImageRecipe.of(survey, session.sparkContext().getConf(), behaviour);
         return ConfigurationLoader.fromText(
-                training(recipe) + "\n" + recipe.data(),
+                training(recipe, behaviour) + "\n" + recipe.data(),
                 estimator.uid(),
                 Stream.of(data, more, given).flatMap(List::stream).toList());
     }
@@ -133,11 +141,13 @@ record ImageFit(PredictorParams estimator, FitColumns columns, String image) {
     }
 
     /** The chosen settings suit only the residual preset; another network starts from the ordinary defaults. */
-    private String training(ImageRecipe recipe) {
+    private String training(ImageRecipe recipe, Behaviour behaviour) {
         boolean isResidual = KeyParams.text(estimator, Keys.MODEL_PRESET.name())
                 .map(ModelPreset.RESNET.label()::equals)
                 .orElse(!isSet(Keys.MODEL_FILE) && !isSet(Keys.MODEL_HIDDEN));
-        return recipe.training()
+        boolean hasLongRounds = behaviour.isAtLeast(Behaviour.V4)
+                && EstimatorKeys.all().stream().filter(LongRounds::yieldsTo).noneMatch(this::isSet);
+        return (hasLongRounds ? recipe.training() : recipe.trainingInStep())
                 .lines()
                 .filter(line -> isResidual)
                 .filter(line -> YIELDS_TO.entrySet().stream()

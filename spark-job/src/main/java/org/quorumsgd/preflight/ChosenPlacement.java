@@ -12,6 +12,7 @@ import org.quorumsgd.config.DataFormat;
 import org.quorumsgd.config.DeadlineAction;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.ModelPreset;
+import org.quorumsgd.config.ProblemName;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.experiment.Experiment;
 import org.quorumsgd.workload.ByteSizes;
@@ -66,8 +67,20 @@ public record ChosenPlacement(Place place, String reason, boolean possible) impl
      * output directory, which only a run on a table is sure to have.
      */
     public static boolean mayShardForSpeed(Configuration configuration, SparkConf conf) {
+        return configuration.value(Keys.DATA_FORMAT) == DataFormat.TABLE && allowsShards(configuration, conf);
+    }
+
+    /** Returns whether auto shards a run without a table, provided that the executors turn out to share its directory. */
+    public static boolean wantsShardsIfShared(Experiment experiment, SparkConf conf) {
+        return experiment.configuration().behaviour().isAtLeast(Behaviour.V4)
+                && experiment.configuration().value(Keys.PROBLEM) == ProblemName.IMAGES
+                && of(experiment, conf).place == Place.TASKS
+                && allowsShards(experiment.configuration(), conf)
+                && RoundCost.of(experiment).favoursShards();
+    }
+
+    private static boolean allowsShards(Configuration configuration, SparkConf conf) {
         return configuration.value(Keys.PLACEMENT) == AgentPlacement.AUTO
-                && configuration.value(Keys.DATA_FORMAT) == DataFormat.TABLE
                 && configuration.behaviour().isAtLeast(Behaviour.V3)
                 && obstacleToShards(configuration).isEmpty()
                 && !conf.get("spark.master", "local[*]").startsWith("local[")

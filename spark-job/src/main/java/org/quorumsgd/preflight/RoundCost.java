@@ -1,6 +1,7 @@
 package org.quorumsgd.preflight;
 
 import org.quorumsgd.experiment.Experiment;
+import org.quorumsgd.workload.Workload;
 
 /**
  * The estimated cost of a round, from the measurements in benchmarks/README.md. It counts whole vectors, so the bytes are an upper bound
@@ -14,9 +15,6 @@ record RoundCost(double driverSeconds, double computeSeconds) {
     private static final double TASK_SECONDS = 0.008;
     private static final double BYTE_SECONDS = 3.5e-9;
 
-    /** Those of the forward pass that one core trains on in a second. */
-    private static final double MULTIPLY_ADDS_PER_SECOND = 6e9;
-
     /** A smaller gain is not worth a restart of all agents whenever an executor is lost. */
     private static final double LEAST_SECONDS = 0.1;
 
@@ -26,7 +24,7 @@ record RoundCost(double driverSeconds, double computeSeconds) {
         int agents = experiment.agents();
         return new RoundCost(
                 JOB_SECONDS + agents * (TASK_SECONDS + BYTE_SECONDS * experiment.bytesOfAnAgent()),
-                experiment.multiplyAddsOfRound() / agents / MULTIPLY_ADDS_PER_SECOND);
+                experiment.multiplyAddsOfRound() / agents / Workload.MULTIPLY_ADDS_PER_SECOND);
     }
 
     boolean favoursShards() {

@@ -43,6 +43,7 @@ public record Trial(PythonModel model, Findings findings, List<Model> starts, by
      * @param learningRate of that optimiser's first parameter group
      * @param optimiserFloats the length of its state after a step
      * @param workerBytes the peak resident memory of the worker
+     * @param rowSeconds the time of a gradient for each row of the minibatch
      * @param reproducible whether the same minibatch gave the same results twice
      * @param unsaved the plain attributes and other things that the trial has changed, but that no run saves
      * @param schedulerInterval {@code step} or {@code epoch} if the model has a scheduler
@@ -57,6 +58,7 @@ public record Trial(PythonModel model, Findings findings, List<Model> starts, by
             double learningRate,
             long optimiserFloats,
             double workerBytes,
+            double rowSeconds,
             boolean predicts,
             boolean reproducible,
             List<String> unsaved,

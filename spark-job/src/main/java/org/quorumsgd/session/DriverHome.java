@@ -9,6 +9,7 @@ import org.apache.hadoop.fs.Path;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.scheduler.SparkListenerEvent;
 import org.quorumsgd.config.Backend;
+import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.engine.ComputeThreads;
 import org.quorumsgd.engine.Decommissioning;
@@ -45,9 +46,21 @@ record DriverHome(JavaSparkContext context) implements Home {
                             labels.runId());
             return new ShardedEnsembles(context, labels, experiment);
         }
+        if (ChosenPlacement.wantsShardsIfShared(experiment, context.getConf()) && isShared(lineage.getParent())) {
+            return new ShardedEnsembles(context, labels, experiment);
+        }
         // A directory of its own for each attempt: the numbers of RDDs begin anew in each application.
         String own = new Path(lineage, UUID.randomUUID().toString()).toString();
         return Ensembles.of(context, labels, experiment, context.isLocal() ? Optional.empty() : Optional.of(own));
+    }
+
+    private boolean isShared(Path directory) {
+        try {
+            SharedDirectory.require(context, "output directory", directory, context.hadoopConfiguration());
+            return true;
+        } catch (InvalidInputException | IOException e) {
+            return false;
+        }
     }
 
     @Override

@@ -83,6 +83,7 @@ final class TrainingRun {
     private final Interruption interruption;
     private final RunWarnings warnings;
     private final int slots;
+    private final boolean hasTestData;
     private final long stepsBefore;
     private final double wallSecondsBefore;
     /** What the configuration says of a run that diverges. */
@@ -108,6 +109,7 @@ final class TrainingRun {
             int slots,
             double wallSecondsBefore) {
         this.slots = slots;
+        this.hasTestData = experiment.workload().hasTestData();
         this.configuration = experiment.configuration();
         this.task = loaded.task();
         this.exchange = exchange;
@@ -210,7 +212,7 @@ final class TrainingRun {
     /** A run that keeps its best model evaluates the test split only once, at its end. */
     private void judge() {
         validation = asEvaluation(() -> loop.evaluate(Split.VALIDATION));
-        test = rules.keepsBest() ? EvaluationSums.ZERO : asEvaluation(() -> loop.evaluate(Split.TEST));
+        test = rules.keepsBest() || !hasTestData ? EvaluationSums.ZERO : asEvaluation(() -> loop.evaluate(Split.TEST));
         SelectionMetric metric = configuration.value(Keys.SELECTION_METRIC);
         double figure = SelectionFigure.of(metric, task, validation);
         if (rules.isActive() && Double.isNaN(figure) && Double.isInfinite(selection.lowestLoss())) {
@@ -227,7 +229,7 @@ final class TrainingRun {
     private void evaluateSelected(Model model, RunStatus status) {
         boolean hurry = status == RunStatus.INTERRUPTED && interruption.requested();
         validation = hurry ? EvaluationSums.ZERO : evaluate(Split.VALIDATION, model);
-        test = hurry ? EvaluationSums.ZERO : evaluate(Split.TEST, model);
+        test = hurry || !hasTestData ? EvaluationSums.ZERO : evaluate(Split.TEST, model);
     }
 
     private EvaluationSums evaluate(Split split, Model model) {

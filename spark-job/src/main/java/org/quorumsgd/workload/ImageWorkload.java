@@ -8,10 +8,12 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalDouble;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
+import org.quorumsgd.config.LongRounds;
 import org.quorumsgd.config.Notice;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.data.image.AgentImages;
@@ -47,7 +49,12 @@ public record ImageWorkload(Configuration configuration, AgentImages images, Dat
         ImageDataSet opened = ImageDataSets.openOnce(DataSettings.of(configuration), hadoop);
         Optional<SplitRule> earlier = EarlierRun.of(configuration, hadoop).flatMap(EarlierRun::split);
         ImageDataSet dataSet = new ImageSplit(configuration, earlier, HadoopFiles.of(hadoop)).applied(opened);
-        return of(configuration, AgentImages.of(dataSet, configuration), hadoop);
+        int used = Math.min(
+                dataSet.train().size(),
+                configuration.value(Keys.DATA_TRAIN_LIMIT).orElse(Integer.MAX_VALUE));
+        long training = Math.round(used * (1 - configuration.value(Keys.DATA_VALIDATION_FRACTION)));
+        Configuration coupled = configuration.with(new LongRounds(training, true), OptionalDouble.empty());
+        return of(coupled, AgentImages.of(dataSet, coupled), hadoop);
     }
 
     /** @throws InvalidInputException with every problem of the model and of the dealing of images to agents */
@@ -101,6 +108,11 @@ public record ImageWorkload(Configuration configuration, AgentImages images, Dat
     @Override
     public boolean hasValidationData() {
         return plan.validationSize() > 0;
+    }
+
+    @Override
+    public boolean hasTestData() {
+        return plan.testSize() > 0;
     }
 
     @Override

@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalDouble;
 import org.apache.spark.SparkContext;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.sql.SparkSession;
@@ -19,6 +20,7 @@ import org.quorumsgd.config.Algorithm;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
+import org.quorumsgd.config.LongRounds;
 import org.quorumsgd.config.Notice;
 import org.quorumsgd.config.OptimiserName;
 import org.quorumsgd.config.Problems;
@@ -83,9 +85,14 @@ record PythonWorkload(
                     hadoop,
                     List.of(look, Trial.keyOf(given)),
                     keys -> Trial.run(context, given, interpreter, code, table));
-            Configuration configuration = trial.findings().optimiser() == null
-                    ? given
-                    : given.forOptimiser(trial.findings().learningRate());
+            Configuration configuration = given.with(
+                    new LongRounds(
+                            table.trainingRows(),
+                            trial.findings().layout().buffers().stream()
+                                    .anyMatch(buffer -> buffer.name().endsWith("running_var"))),
+                    trial.findings().optimiser() == null
+                            ? OptionalDouble.empty()
+                            : OptionalDouble.of(trial.findings().learningRate()));
             check(configuration, table, trial.findings());
             RunLength length = RunLength.of(configuration, table.trainingRows());
             long steps = length.period().steps(length.planned(configuration));
@@ -171,6 +178,11 @@ record PythonWorkload(
     }
 
     @Override
+    public boolean hasTestData() {
+        return table.testRows() > 0;
+    }
+
+    @Override
     public String description() {
         long frozen = trial.findings().frozen();
         return String.format(
@@ -218,9 +230,10 @@ record PythonWorkload(
                 .withWorker(trial.findings().workerBytes() + vectors);
     }
 
+    /** It follows from a time, and so may decide where agents compute, but never a result. */
     @Override
     public double multiplyAdds() {
-        return Double.NaN;
+        return trial.findings().rowSeconds() * MULTIPLY_ADDS_PER_SECOND;
     }
 
     @Override

@@ -24,6 +24,9 @@ import org.quorumsgd.schedule.Schedule;
 
 /** What the agents of a run train on, as far as it is known and checked without reading the data. */
 public interface Workload {
+    /** The multiply-adds of the forward pass that one core trains on in a second. */
+    double MULTIPLY_ADDS_PER_SECOND = 6e9;
+
     /**
      * What the key {@code problem} names.
      *
@@ -152,5 +155,10 @@ public interface Workload {
     /** Returns this workload as the version that wrote a manifest set it up, to resume or replay that run. */
     default Workload asRecordedIn(Manifest manifest) {
         return this;
+    }
+
+    /** Returns false if it is known that there are no test examples, so that no model is sent to the agents for them. */
+    default boolean hasTestData() {
+        return true;
     }
 }

@@ -1,0 +1,77 @@
+package org.quorumsgd.config;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The coupling of a deep network whose configuration states none: rare exchanges, with an outer momentum that makes up for them. It depends on
+ * the number of steps and agents alone. docs/algorithms.md explains the rules.
+ *
+ * @param examples those of one epoch
+ * @param hasBatchNorm whether the model has running statistics, which would not suit a moving average of its parameters
+ */
+public record LongRounds(long examples, boolean hasBatchNorm) {
+    private static final int SHORTEST = 20;
+    private static final int LONGEST = 500;
+
+    /** A shorter run would have too few rounds for the outer momentum to settle. */
+    private static final int FEWEST_STEPS = 300;
+
+    /** Returns whether a key says how agents are coupled, or counts in rounds that must then keep their length. */
+    public static boolean yieldsTo(Key<?> key) {
+        return key.name().matches("(coupling|outer|quorum|exchange)\\..*")
+                || List.of(
+                                Keys.ALGORITHM,
+                                Keys.CLOCK,
+                                Keys.ROUNDS,
+                                Keys.GROUPS,
+                                Keys.START,
+                                Keys.BATCH_SIZES,
+                                Keys.DEADLINE_ACTION)
+                        .contains(key);
+    }
+
+    static boolean applies(Map<Key<?>, Object> stated) {
+        return Behaviour.of(value(stated, Keys.BEHAVIOUR)).isAtLeast(Behaviour.V4)
+                && stated.keySet().stream().noneMatch(LongRounds::yieldsTo);
+    }
+
+    /** Returns the stated values and the chosen ones. */
+    Map<Key<?>, Object> choose(Map<Key<?>, Object> stated) {
+        Map<Key<?>, Object> given = new HashMap<>(stated);
+        int agents = value(stated, Keys.AGENTS);
+        double ofEpoch = (double) examples / agents / value(stated, Keys.BATCH_SIZE);
+        double steps = ofEpoch * value(stated, Keys.EPOCHS);
+        boolean isPython = PythonSettings.applies(stated);
+        if (!applies(stated) || (isPython && steps < FEWEST_STEPS)) {
+            return given;
+        }
+        double period = Math.min(
+                Math.min(LONGEST, Math.sqrt(2 * steps / agents)),
+                ofEpoch * value(stated, Keys.EVALUATION_EVERY_EPOCHS));
+        given.put(Keys.COUPLING_PERIOD, (int)
+                Math.ceil(Math.min(Math.max(SHORTEST, period), Math.max(1, steps * SHORTEST / FEWEST_STEPS))));
+        given.put(Keys.ALGORITHM, agents > 1 ? Algorithm.DILOCO : Algorithm.LOCAL_SGD);
+        given.putIfAbsent(Keys.PROBE_EVERY_EPOCHS, 0.0);
+        if (agents == 1) {
+            return given;
+        }
+        given.put(Keys.OUTER_LEARNING_RATE, 1.0);
+        given.put(Keys.OUTER_MOMENTUM, agents > 2 ? 0.6 : 0.5);
+        // The quorum variable runs ahead of the agents, whose mean has the lower loss.
+        given.put(Keys.QUORUM_REPORTED, Reported.CENTRE);
+        if (!isPython) {
+            given.put(Keys.COUPLING_PERIOD_RULE, PeriodRule.SPREAD);
+        }
+        if (!hasBatchNorm) {
+            given.put(Keys.QUORUM_AVERAGE, AverageName.EXPONENTIAL);
+            given.put(Keys.QUORUM_AVERAGE_WEIGHT, 0.5);
+        }
+        return given;
+    }
+
+    private static <T> T value(Map<Key<?>, Object> stated, Key<T> key) {
+        return PythonSettings.value(stated, key);
+    }
+}

@@ -1,0 +1,60 @@
+package org.quorumsgd.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.OptionalDouble;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class LongRoundsTest {
+    private static final String RESNET = "model.preset = resnet, batch-size = 50, epochs = 20, agents = 2, ";
+    private static final String PYTHON =
+            "model.python = \"net.py:build\", data.path = rows, batch-size = 50, epochs = 20, agents = 2, ";
+
+    private static Configuration load(String text) {
+        return ConfigurationLoader.fromText(text, "test", List.of());
+    }
+
+    private static Configuration chosen(String text, long examples) {
+        return load(text).with(new LongRounds(examples, false), OptionalDouble.empty());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, 50000, 100", "8, 50000, 25", "32, 50000, 20", "2, 50000000, 500", "2, 150, 2"})
+    void thePeriodFollowsTheStepsAndTheAgents(int agents, long examples, int period) {
+        Configuration configuration = chosen(RESNET + "agents = " + agents, examples);
+
+        assertThat(configuration.value(Keys.ALGORITHM)).isEqualTo(Algorithm.DILOCO);
+        assertThat(configuration.value(Keys.COUPLING_PERIOD)).isEqualTo(period);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"coupling.gain = 5", "coupling.period = 4", "algorithm = easgd", "rounds = 9", "behaviour = 3"})
+    void aStatedCouplingKeepsItsMeaning(String key) {
+        assertThat(chosen(RESNET + key, 50_000)).isEqualTo(load(RESNET + key));
+        assertThat(chosen(PYTHON + key, 50_000)).isEqualTo(load(PYTHON + key));
+    }
+
+    @Test
+    void aShortPythonRunOnlyAveragesAndRunningStatisticsRuleOutAMovingAverage() {
+        assertThat(chosen(PYTHON, 1000).value(Keys.ALGORITHM)).isEqualTo(Algorithm.LOCAL_SGD);
+        assertThat(chosen(PYTHON, 50_000).value(Keys.QUORUM_AVERAGE)).isEqualTo(AverageName.EXPONENTIAL);
+        assertThat(load(PYTHON)
+                        .with(new LongRounds(50_000, true), OptionalDouble.empty())
+                        .value(Keys.QUORUM_AVERAGE))
+                .isEqualTo(AverageName.NONE);
+    }
+
+    @Test
+    void aResumedRunKeepsItsPeriodWithMoreEpochs() {
+        Configuration resumed = load(RESNET + "epochs = 80").withChoicesOf(chosen(RESNET, 50_000));
+
+        assertThat(resumed.with(new LongRounds(50_000, true), OptionalDouble.empty())
+                        .value(Keys.COUPLING_PERIOD))
+                .isEqualTo(100);
+    }
+}

@@ -51,7 +51,7 @@ class Table:
 
 
 def exact(table: Table) -> None:
-    """shap masks numbers only, so it gets the positions of the values in a pool of rows. Behaviour 3 does not centre."""
+    """shap masks numbers only, so it gets the positions of the values in a pool. Behaviour 3 does not centre."""
     model, rows = table.fit(behaviour=3), table.x[table.split == "test"].head(20)
     pool = pd.concat([rows, model.background], ignore_index=True)[model.feature_names]
     positions = np.arange(len(pool))[:, None].repeat(pool.shape[1], axis=1)

@@ -46,7 +46,10 @@ public final class Configuration implements Serializable {
         return of(
                 stated,
                 chooses ? TableSettings.choose(stated, size) : new HashMap<>(stated),
-                chooses || (stated.get(Keys.MODEL_PRESET) == ModelPreset.RESNET && LongRounds.applies(stated)));
+                chooses
+                        || (stated.get(Keys.MODEL_PRESET) == ModelPreset.RESNET
+                                && Behaviour.of(PythonSettings.value(stated, Keys.BEHAVIOUR))
+                                        .isAtLeast(Behaviour.V4)));
     }
 
     private static Configuration of(Map<Key<?>, Object> stated, Map<Key<?>, Object> given, boolean chooses) {
@@ -116,9 +119,13 @@ public final class Configuration implements Serializable {
         if (!chooses || value(Keys.MODEL_PRESET) == ModelPreset.TABLE) {
             return this;
         }
-        Map<Key<?>, Object> given = rounds.choose(stated);
-        return checked(
-                of(stated, PythonSettings.applies(stated) ? PythonSettings.choose(given, ownRate) : given, true));
+        Map<Key<?>, Object> coupled = rounds.choose(stated);
+        Map<Key<?>, Object> given = PythonSettings.applies(stated) ? PythonSettings.choose(coupled, ownRate) : coupled;
+        if (!states(Keys.ALGORITHM) && given.get(Keys.ALGORITHM) == Algorithm.DILOCO) {
+            // Only a stated diloco brings the inner optimiser of its paper.
+            OuterDefaults.AGENTS_OF_DILOCO.keySet().forEach(key -> given.putIfAbsent(key, value(key)));
+        }
+        return checked(of(stated, given, true));
     }
 
     private Configuration checked(Configuration complete) {

@@ -20,21 +20,15 @@ public record LongRounds(long examples, boolean hasBatchNorm) {
 
     /** Returns whether a key says how agents are coupled, or counts in rounds that must then keep their length. */
     public static boolean yieldsTo(Key<?> key) {
-        return key.name().matches("(coupling|outer|quorum|exchange)\\..*")
-                || List.of(
-                                Keys.ALGORITHM,
-                                Keys.CLOCK,
-                                Keys.ROUNDS,
-                                Keys.GROUPS,
-                                Keys.START,
-                                Keys.BATCH_SIZES,
-                                Keys.DEADLINE_ACTION)
+        return key.name().matches("(coupling|outer|quorum)\\..*")
+                || List.of(Keys.ALGORITHM, Keys.CLOCK, Keys.ROUNDS, Keys.GROUPS, Keys.START, Keys.BATCH_SIZES)
                         .contains(key);
     }
 
-    static boolean applies(Map<Key<?>, Object> stated) {
+    private static boolean applies(Map<Key<?>, Object> stated) {
         return Behaviour.of(value(stated, Keys.BEHAVIOUR)).isAtLeast(Behaviour.V4)
-                && stated.keySet().stream().noneMatch(LongRounds::yieldsTo);
+                && stated.keySet().stream().noneMatch(LongRounds::yieldsTo)
+                && value(stated, Keys.DEADLINE_ACTION) != DeadlineAction.QUORUM_FRACTION;
     }
 
     /** Returns the stated values and the chosen ones. */
@@ -47,9 +41,7 @@ public record LongRounds(long examples, boolean hasBatchNorm) {
         if (!applies(stated) || (isPython && steps < FEWEST_STEPS)) {
             return given;
         }
-        double period = Math.min(
-                Math.min(LONGEST, Math.sqrt(2 * steps / agents)),
-                ofEpoch * value(stated, Keys.EVALUATION_EVERY_EPOCHS));
+        double period = Math.min(Math.min(LONGEST, Math.sqrt(2 * steps / agents)), ofEpoch);
         given.put(Keys.COUPLING_PERIOD, (int)
                 Math.ceil(Math.min(Math.max(SHORTEST, period), Math.max(1, steps * SHORTEST / FEWEST_STEPS))));
         given.put(Keys.ALGORITHM, agents > 1 ? Algorithm.DILOCO : Algorithm.LOCAL_SGD);
@@ -61,7 +53,7 @@ public record LongRounds(long examples, boolean hasBatchNorm) {
         given.put(Keys.OUTER_MOMENTUM, agents > 2 ? 0.6 : 0.5);
         // The quorum variable runs ahead of the agents, whose mean has the lower loss.
         given.put(Keys.QUORUM_REPORTED, Reported.CENTRE);
-        if (!isPython) {
+        if (!isPython && value(stated, Keys.LEARNING_RATE_SCHEDULE) == ScheduleName.COSINE) {
             given.put(Keys.COUPLING_PERIOD_RULE, PeriodRule.SPREAD);
         }
         if (!hasBatchNorm) {

@@ -10,7 +10,7 @@ final class OuterDefaults {
             Algorithm.BMUF, of(50, OuterForm.HEAVY_BALL, 1, 0.875),
             Algorithm.DILOCO, of(500, OuterForm.NESTEROV, 0.7, 0.9));
 
-    private static final Map<Key<?>, Object> AGENTS_OF_DILOCO = Map.of(
+    static final Map<Key<?>, Object> AGENTS_OF_DILOCO = Map.of(
             Keys.OPTIMISER_NAME, OptimiserName.ADAMW,
             Keys.OPTIMISER_BETA2, 0.95,
             Keys.OPTIMISER_WEIGHT_DECAY, 0.1,

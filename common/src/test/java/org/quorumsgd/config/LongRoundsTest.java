@@ -49,6 +49,17 @@ final class LongRoundsTest {
                 .isEqualTo(AverageName.NONE);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {RESNET, PYTHON})
+    void theAgentsKeepTheirOptimiser(String model) {
+        for (Key<?> key : List.of(
+                Keys.OPTIMISER_NAME, Keys.LEARNING_RATE_INITIAL, Keys.OPTIMISER_WEIGHT_DECAY, Keys.OPTIMISER_BETA2)) {
+            assertThat(chosen(model, 50_000).text(key))
+                    .isEqualTo(load(model + "behaviour = 3").text(key));
+        }
+        assertThat(chosen(model, 50_000).warnings()).isEmpty();
+    }
+
     @Test
     void aResumedRunKeepsItsPeriodWithMoreEpochs() {
         Configuration resumed = load(RESNET + "epochs = 80").withChoicesOf(chosen(RESNET, 50_000));

@@ -98,7 +98,7 @@ public final class ExecutorObjectives {
 
     /** Frees all objectives of a run that live in this JVM; tells how many. */
     public static int close(String runId) {
-        SteadyHeap.release(runId);
+        SteadyHeap.release();
         int closed = 0;
         LAST_ROUND.keySet().removeIf(key -> key.runId.equals(runId));
         for (Key key : IDLE.keySet()) {

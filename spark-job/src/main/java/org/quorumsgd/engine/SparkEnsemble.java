@@ -124,7 +124,7 @@ public final class SparkEnsemble implements Ensemble {
     @Override
     public List<AgentReport> start() {
         describe("start");
-        SteadyHeap.hold(labels.runId(), problem.value().dimension());
+
         List<AgentReport> reports = watch.answers("start", submit(lineage.current(), all));
         placed = true;
         cutTimer.restart();
@@ -141,6 +141,7 @@ public final class SparkEnsemble implements Ensemble {
     @Override
     public List<AgentReport> round(RoundPlan plan, CommonSignal signal) {
         describe(labels.round(plan.round()));
+        SteadyHeap.hold(labels.runId(), signal.position().length());
         RoundTask task =
                 new RoundTask(labels.runId(), problem, rules, plan, send(plan, signal), nextGradientAfter(plan));
         JavaRDD<PlacedResult> next = lineage.grow(task);
@@ -234,7 +235,7 @@ public final class SparkEnsemble implements Ensemble {
 
     @Override
     public void close() {
-        SteadyHeap.release(labels.runId());
+        SteadyHeap.release();
         if (partial != null) {
             partial.forget();
         }

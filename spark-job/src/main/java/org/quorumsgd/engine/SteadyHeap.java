@@ -43,9 +43,10 @@ final class SteadyHeap {
         }
     }
 
-    /** Restores the JVM's defaults after the last run. */
-    static synchronized void release(String runId) {
-        if (RUNS.remove(runId) && RUNS.isEmpty() && changed) {
+    /** Restores the JVM's defaults when a run ends. Other runs hold the heap again in their next round, unless they have left this JVM. */
+    static synchronized void release() {
+        RUNS.clear();
+        if (changed) {
             jvm().setVMOption(LEAST_FREE, "40");
             jvm().setVMOption(MOST_FREE, "70");
             changed = false;

@@ -15,7 +15,7 @@ import org.quorumsgd.workload.RunLength;
  * @param epoch passes over the training split so far
  * @param wallSeconds since the run began
  * @param roundSeconds wall time of this round, without any evaluation
- * @param slots how many agents can compute at a time
+ * @param slots how many agents can compute at a time, unless executors have joined since
  * @param length of the run
  * @param pull the factor of its outer step, unless the period is fixed
  * @param detail where the round is logged, otherwise null
@@ -64,8 +64,12 @@ record MeasuredRound(
 
     /** Returns the round's wall time beyond the agents' compute time, which adds up where they take turns in a slot. It is NaN in asynchronous runs. */
     double overheadSeconds() {
+        long executors = record.reports().stream()
+                .map(report -> report.place().executor())
+                .distinct()
+                .count();
         double inTurns =
-                record.reports().stream().mapToDouble(AgentReport::seconds).sum() / slots;
+                record.reports().stream().mapToDouble(AgentReport::seconds).sum() / Math.max(slots, executors);
         return Math.max(0, roundSeconds - Math.max(slowestAgentSeconds(), inTurns));
     }
 

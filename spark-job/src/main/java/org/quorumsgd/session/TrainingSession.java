@@ -303,7 +303,10 @@ final class TrainingSession {
         String advice = exchanges.after(done, round.wallSeconds(), round.overheadSeconds());
         if (!advice.isEmpty() && !hasAdvised && round.wallSeconds() / done * (experiment.plannedRounds() - done) > 60) {
             hasAdvised = true;
-            warnings.addUnlessNested("The " + advice);
+            warnings.addUnlessNested("The " + advice
+                    + (configuration.chosenKeys().contains(Keys.OUTER_MOMENTUM)
+                            ? "; state the other chosen settings of the coupling with it"
+                            : ""));
         }
     }
 

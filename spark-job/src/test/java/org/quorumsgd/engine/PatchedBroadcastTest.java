@@ -16,7 +16,9 @@ final class PatchedBroadcastTest {
             SentVector first = sender.send(context, ones(0));
             for (int changed = 1; changed <= 3; changed++) {
                 PatchedBroadcast sent = (PatchedBroadcast) sender.send(context, ones(changed));
-                context.env().blockManager().removeBroadcast(sent.whole().values().id(), true);
+                context.env()
+                        .blockManager()
+                        .removeBroadcast(sent.whole().values().id(), true);
                 assertThat(sent.vector().sameBits(ones(changed))).isTrue();
                 assertThat(sent.patch().value()).hasSize(16);
             }

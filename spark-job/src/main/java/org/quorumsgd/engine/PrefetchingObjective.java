@@ -50,20 +50,23 @@ final class PrefetchingObjective implements Objective {
 
     /** Begins the gradient with which the next round of an agent in this state will begin. */
     void prefetch(AgentState state, Optimiser optimiser) {
+        prefetch(state, optimiser, System::nanoTime);
+    }
+
+    /** Does the same in a Spark task. The exchange may take the gradient's core, so by the wall clock it would count as compute time. */
+    void prefetchDuringExchange(AgentState state, Optimiser optimiser) {
+        boolean usesThisCore = objective.residence() == Residence.HOST && THREADS.isCurrentThreadCpuTimeSupported();
+        prefetch(state, optimiser, usesThisCore ? THREADS::getCurrentThreadCpuTime : System::nanoTime);
+    }
+
+    private void prefetch(AgentState state, Optimiser optimiser, LongSupplier nanos) {
         AgentState at = objective.residence().arrive(state);
         Vector point = optimiser.gradientPoint(at.position(), at.velocity());
         Vector gradient = point.zeros();
         Vector statistics = at.statistics().copy();
         CompletableFuture<Computed<Double>> loss =
-                begin(() -> objective.gradient(at.step(), point, statistics, gradient), overlappedClock());
+                begin(() -> objective.gradient(at.step(), point, statistics, gradient), nanos);
         prefetched = new Prefetched(at, point, statistics, gradient, loss);
-    }
-
-    /** The exchange runs beside an early gradient and may take its core, so by the wall clock that would count as compute time. */
-    private LongSupplier overlappedClock() {
-        return objective.residence() == Residence.HOST && THREADS.isCurrentThreadCpuTimeSupported()
-                ? THREADS::getCurrentThreadCpuTime
-                : System::nanoTime;
     }
 
     /**

@@ -35,7 +35,7 @@ record RoundTask(
             RoundResult result = plan.localSteps() > 1 ? objective.onOneThread(round) : round.get();
             double seconds = objective.workSeconds(System.nanoTime() - begin);
             if (nextGradient == NextGradient.EARLY && result.divergence() == null) {
-                objective.prefetch(result.state(), rules.optimiser());
+                objective.prefetchDuringExchange(result.state(), rules.optimiser());
             }
             return PlacedResult.here(result, seconds, problem.value());
         });

@@ -103,7 +103,7 @@ final class PrefetchingObjectiveTest {
                     }
                 },
                 threads);
-        prefetching.prefetch(STATE, NESTEROV);
+        prefetching.prefetchDuringExchange(STATE, NESTEROV);
         prefetching.probe(STATE.position(), STATE.statistics(), STATE.position().zeros());
         prefetching.beginRound();
         ask(prefetching, STATE, STATE.position().zeros());

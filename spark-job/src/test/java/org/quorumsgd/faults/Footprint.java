@@ -6,6 +6,8 @@ import java.io.IOException;
 import java.lang.management.BufferPoolMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryMXBean;
+import java.lang.management.MemoryPoolMXBean;
+import java.lang.management.MemoryType;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import javax.management.MBeanServerConnection;
@@ -22,19 +24,33 @@ import javax.management.remote.JMXServiceURL;
  */
 public record Footprint(double heap, double direct, double resident) {
     private static final double MB = 1 << 20;
+    private static final int COLLECTIONS = 3;
 
     @SuppressWarnings("BanJNDI") // the other side is a JVM that the test has started
     public static Footprint of(long pid) throws IOException {
         try (JMXConnector connector = JMXConnectorFactory.connect(new JMXServiceURL(agent(pid)))) {
             MBeanServerConnection connection = connector.getMBeanServerConnection();
             MemoryMXBean memory = ManagementFactory.getPlatformMXBean(connection, MemoryMXBean.class);
-            memory.gc();
+            // Spark frees a job's broadcast only after a collection has found it unreachable.
+            double heap = Double.POSITIVE_INFINITY;
+            for (int i = 0; i < COLLECTIONS; i++) {
+                memory.gc();
+                heap = Math.min(heap, usedAfterCollection(connection));
+            }
             double direct = ManagementFactory.getPlatformMXBeans(connection, BufferPoolMXBean.class).stream()
                     .filter(pool -> pool.getName().equals("direct"))
                     .mapToLong(BufferPoolMXBean::getMemoryUsed)
                     .sum();
-            return new Footprint(memory.getHeapMemoryUsage().getUsed() / MB, direct / MB, residentBytes(pid) / MB);
+            return new Footprint(heap / MB, direct / MB, residentBytes(pid) / MB);
         }
+    }
+
+    /** Leaves out what the running process has allocated since. */
+    private static long usedAfterCollection(MBeanServerConnection connection) throws IOException {
+        return ManagementFactory.getPlatformMXBeans(connection, MemoryPoolMXBean.class).stream()
+                .filter(pool -> pool.getType() == MemoryType.HEAP)
+                .mapToLong(pool -> pool.getCollectionUsage().getUsed())
+                .sum();
     }
 
     private static String agent(long pid) throws IOException {

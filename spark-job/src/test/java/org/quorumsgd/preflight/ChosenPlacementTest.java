@@ -135,4 +135,21 @@ final class ChosenPlacementTest {
                 .forEach((key, value) -> assertThat(place.apply("", conf("yarn").set(key, value)))
                         .isEqualTo(ChosenPlacement.Place.TASKS));
     }
+
+    @ParameterizedTest
+    @CsvSource({
+        "agents=32, true",
+        "agents=2, false",
+        "placement=spread, false",
+        "behaviour=3, false",
+        "coupling.period=5000000, false"
+    })
+    void imagesAreShardedIfTheDriverWouldSlowThemDown(String setting, boolean sharded) {
+        Experiment experiment = Experiment.prepare(
+                ConfigurationLoader.fromText("agents = 32, batch-size = 8", "test", List.of(setting)),
+                new org.apache.hadoop.conf.Configuration());
+
+        assertThat(ChosenPlacement.wantsShardsIfShared(experiment, conf("yarn")))
+                .isEqualTo(sharded);
+    }
 }

@@ -1,0 +1,42 @@
+package org.quorumsgd.init;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.apache.spark.SparkConf;
+import org.junit.jupiter.api.Test;
+import org.quorumsgd.config.Behaviour;
+import org.quorumsgd.config.Configuration;
+import org.quorumsgd.config.ConfigurationLoader;
+import org.quorumsgd.config.Keys;
+import org.quorumsgd.data.image.ImageDataSet;
+import org.quorumsgd.data.image.ImageShape;
+import org.quorumsgd.data.image.ImageSurvey;
+import org.quorumsgd.data.image.NoiseImages;
+import org.quorumsgd.random.RandomStreams;
+
+final class ImageRecipeTest {
+    private static Configuration chosen(int gpus, Behaviour behaviour) {
+        NoiseImages images = new NoiseImages(new ImageShape(3, 4, 4), 10, 50_000, new RandomStreams(1));
+        ImageSurvey photos = new ImageSurvey(new ImageDataSet("photos", images, images), 3, 224, 224, true, "");
+        SparkConf spark = new SparkConf(false)
+                .setMaster("yarn")
+                .set("spark.executor.instances", "4")
+                .set("spark.executor.resource.gpu.amount", "" + gpus);
+        ImageRecipe recipe = ImageRecipe.of(photos, spark, behaviour);
+        return ConfigurationLoader.fromText(
+                recipe.training() + recipe.data(), "test", List.of("data.format=folder", "data.path=photos"));
+    }
+
+    @Test
+    void gpusGetLargerMinibatchesLargerImagesAndMoreEpochs() {
+        Configuration cpu = chosen(0, Behaviour.V4);
+        Configuration gpu = chosen(1, Behaviour.V4);
+
+        assertThat(List.of(cpu, gpu)).map(each -> each.value(Keys.BATCH_SIZE)).containsExactly(32, 128);
+        assertThat(cpu.value(Keys.DATA_HEIGHT)).contains(32);
+        assertThat(gpu.value(Keys.DATA_HEIGHT)).contains(128);
+        assertThat(gpu.value(Keys.EPOCHS)).isGreaterThan(cpu.value(Keys.EPOCHS));
+        assertThat(chosen(1, Behaviour.V3).value(Keys.BATCH_SIZE)).isEqualTo(32);
+    }
+}

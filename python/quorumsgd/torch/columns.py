@@ -32,6 +32,8 @@ def values(column: pa.Array, device: torch.device, shape: Sequence[int] | None) 
     array = column.to_numpy(zero_copy_only=False)
     # The copy also gives the values PyTorch's alignment, on which the rounding of some kernels depends.
     dtype = {"f": torch.float32, "b": torch.bool}.get(array.dtype.kind, torch.int64)
+    if device.type == "cuda":  # A copy from pinned memory does not wait for earlier steps.
+        return torch.tensor(array, dtype=dtype, device="cpu").pin_memory().to(device, non_blocking=True)
     return torch.tensor(array, dtype=dtype, device=device)
 
 

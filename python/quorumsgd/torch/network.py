@@ -137,7 +137,7 @@ class Network:
     def _norms(self) -> Tensor:
         """Returns what shows a write through `.data`, cheaply enough for every step."""
         if self.behaviour == 1:
-            return torch.empty(0)
+            return torch.empty(0, device=self.device)
         return torch.stack(torch._foreach_norm([each.detach() for each in self.parameters])).view(torch.int32)
 
     def _require_norms(self, before: Tensor) -> None:
@@ -148,8 +148,25 @@ class Network:
         """Returns the loss, writes its gradient, and moves the buffers on."""
         self.load(parameters, buffers, training=True)
         norms = self._norms()
-        loss = self.backward(rows, key)
+        loss = self.backward(rows, key).item()
         self._require_norms(norms)
+        self._collect(rows, parameters, buffers, gradient)
+        if math.isnan(loss) and bool(gradient.values.isfinite().all()):  # A plain loop goes on then.
+            seed_all(key, self.device)
+            return sum(self.defined_loss(part) * part.size for part in self._micro_batches(rows)) / rows.size
+        return loss
+
+    def unchecked_gradient(self, rows: Rows, key: int, parameters: Flat, buffers: Flat, gradient: Flat) -> Tensor:
+        """Does the same without waiting for the device. The loss is NaN if the step must be repeated by `gradient`."""
+        self.load(parameters, buffers, training=True)
+        norms = self._norms()
+        loss = self.backward(rows, key)
+        changed = (self._norms() != norms).any()
+        self._collect(rows, parameters, buffers, gradient)
+        return loss.to(self.device).masked_fill(changed, math.nan)
+
+    def _collect(self, rows: Rows, parameters: Flat, buffers: Flat, gradient: Flat) -> None:
+        """Copies the module's gradients and buffers into their vectors."""
         for name, parameter, view in zip(self._trained, self.parameters, self.views(parameters), strict=True):
             if parameter.data_ptr() != view.data_ptr():  # as after flatten_parameters() of a recurrent layer
                 if not torch.equal(parameter, view):
@@ -185,10 +202,6 @@ class Network:
                     f"changed at step {rows.step}",
                     "a large buffer to change from the first step on or never; register a cache with persistent=False",
                 )
-        if math.isnan(loss) and bool(gradient.values.isfinite().all()):  # A plain loop goes on then.
-            seed_all(key, self.device)
-            return sum(self.defined_loss(part) * part.size for part in self._micro_batches(rows)) / rows.size
-        return loss
 
     def defined_loss(self, rows: Rows) -> float:
         """Returns the loss, in which a mean over no labels counts as 0 instead of NaN."""
@@ -200,11 +213,11 @@ class Network:
         for begin in range(0, rows.size, size):
             yield rows if size == rows.size else self.rows(rows.arrow.slice(begin, size), rows.step)
 
-    def backward(self, rows: Rows, key: int) -> float:
+    def backward(self, rows: Rows, key: int) -> Tensor:
         """Returns the loss, and leaves its gradient with the parameters. Micro-batches count by their rows."""
         versions = [parameter._version for parameter in self.parameters]
         seed_all(key, self.device)
-        total = 0.0
+        losses = []
         for part in self._micro_batches(rows):
             loss = self.loss(part)
             if not loss.requires_grad:
@@ -213,11 +226,11 @@ class Network:
                 )
             loss = loss if part is rows else loss * (part.size / rows.size)
             loss.backward()
-            total += loss.item()
+            losses.append(loss.detach().double().reshape(()))
         for name, parameter, version in zip(self._trained, self.parameters, versions, strict=True):
             if parameter._version != version:
                 raise changed_parameter(name)
-        return total
+        return sum(losses[1:], losses[0])
 
     def loss(self, rows: Rows) -> Tensor:
         loss = self.definition.loss(self.module, rows)

@@ -1,5 +1,6 @@
 """The functions that an executor calls in its worker."""
 
+import math
 from collections.abc import Callable
 from functools import cached_property, partial
 from typing import Any
@@ -41,6 +42,8 @@ class Service(Vectors):
         self._length = 1, 1
         self._spared: list[tuple[Tensor, Tensor]] = []
         self._tables: dict[str, Table] = {}
+        self._sums: list[Tensor] = []
+        self._checks_each_step = self.device.type == "cpu"
 
     def require_versions(self, expected: dict[str, str]) -> None:
         if trial.versions() != expected:
@@ -74,7 +77,30 @@ class Service(Vectors):
 
     def gradient(self, rows: list[int], step: int, key: int, parameters: Operand, buffers: int, result: int) -> float:
         batch = self._network.rows(self._tables["training"].take(rows), step)
-        return self._network.gradient(batch, key, self.flat(parameters), self.flat(buffers), self.flat(result))
+        vectors = self.flat(parameters), self.flat(buffers), self.flat(result)
+        if not self._sums:
+            return self._network.gradient(batch, key, *vectors)
+        self._sums[0] += self._network.unchecked_gradient(batch, key, *vectors)
+        return 0
+
+    def begin_sums(self) -> bool:
+        """Returns whether losses and gradient norms are now summed on the device, as StepSums.java describes."""
+        if not self._checks_each_step:
+            self._sums = [torch.zeros((), dtype=torch.float64, device=self.device) for _ in range(2)]
+        return bool(self._sums)
+
+    def add_and_clip(self, gradient: int, limit: float) -> None:
+        values = self.values(gradient)
+        norm = self._dot(values, values).sqrt()
+        self._sums[1] += norm
+        if math.isfinite(limit):
+            values.mul_((limit / norm).clamp(max=1).float())
+
+    def end_sums(self) -> list[float]:
+        totals, self._sums = [each.item() for each in self._sums], []
+        # A loss that is NaN for minibatches without labels would otherwise have most rounds repeated.
+        self._checks_each_step = not math.isfinite(sum(totals))
+        return totals
 
     def plan(self, steps: int, epoch_steps: int) -> None:
         """Tells the length of the run, which a scheduler may need."""

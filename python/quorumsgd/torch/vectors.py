@@ -70,18 +70,18 @@ class Vectors:
         values.sub_(values - self.values(target), alpha=a)
 
     def dot(self, y: int, x: Operand) -> float:
-        return self._dot(self.values(y), self.values(x))
+        return self._dot(self.values(y), self.values(x)).item()
 
     def squared_distance(self, y: int, x: Operand) -> float:
         difference = self.values(y) - self.values(x)
-        return self._dot(difference, difference)
+        return self._dot(difference, difference).item()
 
     def same_bits(self, y: int, x: Operand) -> bool:
         return torch.equal(self.values(y).view(torch.int32), self.values(x).view(torch.int32))
 
-    def _dot(self, y: Tensor, x: Tensor) -> float:
+    def _dot(self, y: Tensor, x: Tensor) -> Tensor:
         total = torch.zeros((), dtype=torch.float64, device=self.device)
         for begin in range(0, len(y), self._block):
             block = y[begin : begin + self._block].double()
             total += torch.dot(block, block if x is y else x[begin : begin + self._block].double())
-        return total.item()
+        return total

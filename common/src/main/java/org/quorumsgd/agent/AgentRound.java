@@ -1,6 +1,7 @@
 package org.quorumsgd.agent;
 
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.coupling.ElasticPull;
 import org.quorumsgd.optimise.Memory;
@@ -39,8 +40,21 @@ public final class AgentRound {
         CommonSignal signal = sent.ofAgent(state.agent(), state.position().length());
         Residence here = objective.residence();
         AgentState at = here.arrive(state);
+        Optional<StepSums> onDevice = here.beginSums();
+        if (onDevice.isPresent()) {
+            try (StepSums sums = onDevice.get()) {
+                PartialRound done = steps(
+                        state, PartialRound.before(at), plan.localSteps(), plan, signal, rules, objective, here, sums);
+                if (done.divergence() != null || Double.isFinite(done.lossSum() + done.gradientNormSum())) {
+                    return conclude(state, at.position(), done, plan, signal, rules, objective, here);
+                }
+                here.leave(done.state()); // so that its vectors are freed
+            }
+            // Some step was not finite. The round is repeated with a check after each, to find it.
+            at = here.arrive(state);
+        }
         PartialRound done =
-                steps(state, PartialRound.before(at), plan.localSteps(), plan, signal, rules, objective, here);
+                steps(state, PartialRound.before(at), plan.localSteps(), plan, signal, rules, objective, here, null);
         return conclude(state, at.position(), done, plan, signal, rules, objective, here);
     }
 
@@ -48,7 +62,7 @@ public final class AgentRound {
     public static PartialRound begin(
             AgentState state, int steps, RoundPlan plan, CommonSignal sent, AgentRules rules, Objective objective) {
         CommonSignal signal = sent.ofAgent(state.agent(), state.position().length());
-        return steps(state, PartialRound.before(state), steps, plan, signal, rules, objective, Residence.HOST);
+        return steps(state, PartialRound.before(state), steps, plan, signal, rules, objective, Residence.HOST, null);
     }
 
     /** Takes the remaining steps. The result is that of {@link #run}, bit for bit. */
@@ -61,12 +75,15 @@ public final class AgentRound {
             Objective objective) {
         CommonSignal signal = sent.ofAgent(state.agent(), state.position().length());
         PartialRound done = begun.divergence() == null
-                ? steps(state, begun, plan.localSteps(), plan, signal, rules, objective, Residence.HOST)
+                ? steps(state, begun, plan.localSteps(), plan, signal, rules, objective, Residence.HOST, null)
                 : begun;
         return conclude(state, state.position(), done, plan, signal, rules, objective, Residence.HOST);
     }
 
-    /** @param until the number of the round's steps that are done afterwards */
+    /**
+     * @param until the number of the round's steps that are done afterwards
+     * @param sums null if each step's loss and norm are read and checked
+     */
     private static PartialRound steps(
             AgentState state,
             PartialRound from,
@@ -75,7 +92,8 @@ public final class AgentRound {
             CommonSignal signal,
             AgentRules rules,
             Objective objective,
-            Residence here) {
+            Residence here,
+            @Nullable StepSums sums) {
         AgentState at = from.state();
         int first = (int) (at.step() - state.step());
         boolean fromQuorum = plan.fromQuorum() && first == 0;
@@ -100,23 +118,29 @@ public final class AgentRound {
                 point.free();
             }
             Ranges support = GradientSupport.of(gradient, objective.blocks(), found.written());
-            double gradientNorm = support.norm(gradient);
+            double gradientNorm = sums == null ? support.norm(gradient) : 0;
             Divergence early = firstNonFinite(step, "training loss", loss, "gradient norm", gradientNorm);
             if (early != null) {
                 Divergence where = early.in(NonFiniteBlocks.of(gradient, objective.blocks()));
                 return new PartialRound(state, loss, gradientNorm, where);
             }
-            rules.clip().apply(gradient, gradientNorm, support);
+            if (sums == null) {
+                rules.clip().apply(gradient, gradientNorm, support);
+            } else {
+                sums.addAndClip(gradient, rules.clip());
+            }
             double learningRate = rules.learningRate().at(step) * plan.learningRateFactor(state.agent());
             if (rules.decay().rate() != 0) {
-                here.update(
+                here.updateSparsely(
                         gradient,
+                        objective.blocks(),
                         List.of(position),
                         () -> rules.decay().apply(position, objective.blocks(), support, learningRate));
             }
             Memory memory = moments.forStep(step, support);
-            Runnable descend = () -> here.update(
+            Runnable descend = () -> here.updateSparsely(
                     gradient,
+                    rules.optimiser().isSparse() ? objective.blocks() : List.of(),
                     List.of(position, velocity, moments.squares()),
                     () -> rules.optimiser().step(position, memory, gradient, learningRate, support));
             if (local == 0) {
@@ -129,6 +153,11 @@ public final class AgentRound {
             gradientNormSum += gradientNorm;
         }
         SpareGradient.giveBack(gradient, objective.blocks());
+        if (sums != null) {
+            StepSums.Totals totals = sums.read();
+            lossSum += totals.loss();
+            gradientNormSum += totals.gradientNorm();
+        }
         return new PartialRound(
                 moments.finish(state.agent(), state.step() + until, position, statistics),
                 lossSum,

@@ -12,7 +12,7 @@ final class GradientSupport {
 
     private GradientSupport() {}
 
-    /** A gradient on a device counts as dense, because a pass over it there costs less than looking at it. */
+    /** A gradient on a device counts as dense, and {@link Residence#updateSparsely} restores the unused rows there. */
     static boolean isDense(Vector gradient, List<ParameterBlock> blocks) {
         return !(gradient instanceof HeapVector) || blocks.stream().allMatch(block -> block.sparseRow() == 0);
     }

@@ -1,6 +1,7 @@
 package org.quorumsgd.agent;
 
 import java.util.List;
+import java.util.Optional;
 import org.quorumsgd.vector.Vector;
 
 /**
@@ -42,6 +43,16 @@ public interface Residence {
     /** Updates vectors for a gradient. A residence that knows parameters without a gradient may leave those as they are. */
     default void update(Vector gradient, List<Vector> updated, Runnable update) {
         update.run();
+    }
+
+    /** Does the same for an update that must leave the unused {@link ParameterBlock#sparseRow rows of large embeddings} as they are. */
+    default void updateSparsely(Vector gradient, List<ParameterBlock> blocks, List<Vector> updated, Runnable update) {
+        update(gradient, updated, update);
+    }
+
+    /** Begins the sums of a round, if reading a number would wait for a device. */
+    default Optional<StepSums> beginSums() {
+        return Optional.empty();
     }
 
     /** Bytes that have crossed between this memory and the host's for the agent's rounds since this was last asked. */

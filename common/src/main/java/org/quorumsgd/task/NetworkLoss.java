@@ -19,6 +19,11 @@ public interface NetworkLoss extends Serializable {
         return 1;
     }
 
+    /** Returns the loss of each of several labels, or this one. */
+    default NetworkLoss ofLabel() {
+        return this;
+    }
+
     /**
      * Returns the loss of one label of one example, and writes its gradient.
      *

@@ -1,12 +1,12 @@
 package org.quorumsgd.learning;
 
 import org.quorumsgd.agent.Model;
+import org.quorumsgd.agent.Residence;
 import org.quorumsgd.network.MonotoneWeights;
 import org.quorumsgd.task.NetworkLoss;
-import org.quorumsgd.vector.HeapVector;
 import org.quorumsgd.vector.Vector;
 
-/** A network that computes with the {@link MonotoneWeights} of its parameters. Its vectors stay on the heap, whichever the backend. */
+/** A network that computes with the {@link MonotoneWeights} of its parameters.  */
 public record MonotoneNetwork(Network network, MonotoneWeights constraints) implements ForwardingNetwork {
 
     @Override
@@ -17,9 +17,12 @@ public record MonotoneNetwork(Network network, MonotoneWeights constraints) impl
     private record Computation(NetworkComputation inner, MonotoneWeights constraints) implements NetworkComputation {
         @Override
         public double gradient(ExampleBatch batch, long key, Vector parameters, Vector statistics, Vector gradient) {
-            double loss = inner.gradient(batch, key, constraints.weights(parameters), statistics, gradient);
-            constraints.chain(parameters.hostValues(), ((HeapVector) gradient).hostValues());
-            return loss;
+            return inner.monotoneGradient(constraints, batch, key, parameters, statistics, gradient);
+        }
+
+        @Override
+        public Residence residence() {
+            return inner.residence();
         }
 
         @Override

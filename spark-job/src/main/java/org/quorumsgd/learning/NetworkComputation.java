@@ -3,6 +3,8 @@ package org.quorumsgd.learning;
 import org.quorumsgd.agent.Model;
 import org.quorumsgd.agent.Residence;
 import org.quorumsgd.agent.SparseGradient;
+import org.quorumsgd.network.MonotoneWeights;
+import org.quorumsgd.vector.HeapVector;
 import org.quorumsgd.vector.Ranges;
 import org.quorumsgd.vector.Vector;
 
@@ -20,6 +22,19 @@ public interface NetworkComputation extends AutoCloseable {
             ExampleBatch batch, long key, Vector parameters, Vector statistics, Vector gradient) {
         return new SparseGradient(
                 gradient(batch, key, parameters, statistics, gradient), Ranges.whole(gradient.length()));
+    }
+
+    /** Does the same as {@link #gradient} for parameters that stand for constrained weights. */
+    default double monotoneGradient(
+            MonotoneWeights constraints,
+            ExampleBatch batch,
+            long key,
+            Vector parameters,
+            Vector statistics,
+            Vector gradient) {
+        double loss = gradient(batch, key, constraints.weights(parameters), statistics, gradient);
+        constraints.chain(parameters.hostValues(), ((HeapVector) gradient).hostValues());
+        return loss;
     }
 
     /** Takes over the model that is judged until the next call; it must not change meanwhile. */

@@ -1,10 +1,12 @@
 package org.quorumsgd.python;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.AgentState;
 import org.quorumsgd.agent.Residence;
+import org.quorumsgd.agent.StepSums;
 import org.quorumsgd.config.Behaviour;
 import org.quorumsgd.vector.HeapVector;
 import org.quorumsgd.vector.Vector;
@@ -85,6 +87,11 @@ final class WorkerResidence implements Residence {
                         .toList());
         update.run();
         worker.send("restore_spared");
+    }
+
+    @Override
+    public Optional<StepSums> beginSums() {
+        return WorkerSums.begin(worker);
     }
 
     /** Lets the model's own optimiser take one step. */

@@ -4,6 +4,7 @@ import static org.bytedeco.pytorch.global.torch.empty;
 import static org.bytedeco.pytorch.global.torch.zeros;
 
 import org.bytedeco.javacpp.FloatPointer;
+import org.bytedeco.javacpp.LongPointer;
 import org.bytedeco.javacpp.Pointer;
 import org.bytedeco.javacpp.PointerScope;
 import org.bytedeco.pytorch.BoolOptional;
@@ -17,18 +18,19 @@ import org.jspecify.annotations.Nullable;
 import org.quorumsgd.vector.Vector;
 
 /**
- * The memory of a device: the one way between it and Java's arrays, where what crosses is counted. To and from a GPU floats go through
- * host memory that is pinned, which its copy engine reads and writes by itself. The tensors that methods return belong to the caller's
+ * The memory of a device: the one way between it and Java's arrays, where what crosses is counted. To a GPU, values go through
+ * host memory that is pinned, which its copy engine reads by itself. The tensors that methods return belong to the caller's
  * {@code PointerScope}.
  */
-final class DeviceMemory implements AutoCloseable {
+final class DeviceMemory {
     // Each native object costs as much as a small layer.
     private static final TensorOptions FLOATS = kept(new TensorOptions(ScalarType.Float));
+    private static final TensorOptions LONGS = kept(new TensorOptions(ScalarType.Long));
     private static final MemoryFormatOptional ANY_FORMAT = kept(new MemoryFormatOptional());
 
     private final TorchDevice device;
     private final Crossings crossings = new Crossings();
-    private @Nullable Tensor pinned;
+    private @Nullable Tensor lossSum;
 
     DeviceMemory(TorchDevice device) {
         this.device = device;
@@ -68,12 +70,16 @@ final class DeviceMemory implements AutoCloseable {
         if (values.length == 0) {
             return zeros(shape, options(ScalarType.Float));
         }
-        return device.isCpu() ? copied(values, shape) : throughPinned(values, shape);
+        Tensor host = onHost(shape, FLOATS);
+        new FloatPointer(host.data_ptr()).put(values, 0, values.length);
+        return onDevice(host, ScalarType.Float);
     }
 
     Tensor upload(long[] values) {
         crossings.add((long) values.length * Long.BYTES);
-        return onDevice(Tensor.create(values, values.length), ScalarType.Long);
+        Tensor host = onHost(new long[] {values.length}, LONGS);
+        new LongPointer(host.data_ptr()).put(values, 0, values.length);
+        return onDevice(host, ScalarType.Long);
     }
 
     float[] download(Tensor tensor) {
@@ -84,11 +90,7 @@ final class DeviceMemory implements AutoCloseable {
 
     void download(Tensor tensor, float[] values) {
         crossings.add((long) values.length * Float.BYTES);
-        if (device.isCpu()) {
-            HostArrays.read(tensor, values);
-        } else if (values.length > 0) {
-            throughPinned(tensor, values);
-        }
+        HostArrays.read(tensor, values);
     }
 
     double[] downloadDoubles(Tensor tensor) {
@@ -103,49 +105,36 @@ final class DeviceMemory implements AutoCloseable {
         return sum.item_double();
     }
 
-    /** As one block; Tensor.create goes from number to number. */
-    private static Tensor copied(float[] values, long[] shape) {
-        Tensor tensor = empty(shape, FLOATS, ANY_FORMAT);
-        new FloatPointer(tensor.data_ptr()).put(values, 0, values.length);
-        return tensor;
+    /** Overwrites a vector of any kind. The array has its length, and is used if the vector is on the host. */
+    void assign(Vector vector, Tensor values, float[] buffer) {
+        if (vector instanceof DeviceVector here) {
+            here.assign(values);
+        } else {
+            download(values, buffer);
+            vector.assign(buffer);
+        }
     }
 
-    private synchronized Tensor throughPinned(float[] values, long[] shape) {
-        Tensor staging = pinned(values.length);
-        new FloatPointer(staging.data_ptr()).put(values, 0, values.length);
-        return onDevice(staging, ScalarType.Float).view(shape);
+    /** Returns a term of a loss, or adds it to the {@link DeviceSums} of a round and returns 0. */
+    double loss(Tensor term) {
+        if (lossSum == null) {
+            return number(term);
+        }
+        lossSum.add_(term.detach().to(ScalarType.Double));
+        return 0;
     }
 
-    private synchronized void throughPinned(Tensor tensor, float[] values) {
-        Tensor staging = pinned(values.length);
-        staging.copy_(tensor.to(ScalarType.Float).flatten());
-        new FloatPointer(staging.data_ptr()).get(values, 0, values.length);
+    void sumLossesIn(@Nullable Tensor sum) {
+        lossSum = sum;
     }
 
-    /** Waits until it is there. */
+    /** libtorch caches pinned memory, and reuses a block only after the copies from it have ended. */
+    private Tensor onHost(long[] shape, TensorOptions type) {
+        return empty(shape, device.isCuda() ? type.pinned_memory(new BoolOptional(true)) : type, ANY_FORMAT);
+    }
+
+    /** Does not wait for the copy, which precedes all later operators on the stream. */
     private Tensor onDevice(Tensor host, ScalarType type) {
-        return host.to(new Device(device.name()), type);
-    }
-
-    private Tensor pinned(int length) {
-        Tensor large = pinned;
-        if (large == null || large.numel() < length) {
-            if (large != null) {
-                large.close();
-            }
-            TensorOptions options = new TensorOptions(ScalarType.Float).pinned_memory(new BoolOptional(true));
-            large = empty(new long[] {length}, options, new MemoryFormatOptional());
-            large.retainReference();
-            pinned = large;
-        }
-        return large.narrow(0, 0, length);
-    }
-
-    @Override
-    public synchronized void close() {
-        if (pinned != null) {
-            pinned.close();
-            pinned = null;
-        }
+        return device.isCpu() ? host : host.to(new Device(device.name()), type, true, false, ANY_FORMAT);
     }
 }

@@ -1,9 +1,16 @@
 package org.quorumsgd.torch;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import org.bytedeco.javacpp.PointerScope;
+import org.bytedeco.pytorch.Scalar;
+import org.bytedeco.pytorch.Tensor;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.AgentState;
+import org.quorumsgd.agent.ParameterBlock;
 import org.quorumsgd.agent.Residence;
+import org.quorumsgd.agent.StepSums;
 import org.quorumsgd.vector.HeapVector;
 import org.quorumsgd.vector.Vector;
 
@@ -84,6 +91,37 @@ final class DeviceResidence implements Residence, AutoCloseable {
 
     private static List<Vector> vectors(AgentState state) {
         return List.of(state.position(), state.velocity(), state.squares(), state.statistics());
+    }
+
+    @Override
+    public Optional<StepSums> beginSums() {
+        return memory.device().isCpu() ? Optional.empty() : Optional.of(new DeviceSums(memory));
+    }
+
+    /** Updates everything, and then restores the rows without a gradient. The host would have to wait to learn which they are. */
+    @Override
+    public void updateSparsely(Vector gradient, List<ParameterBlock> blocks, List<Vector> updated, Runnable update) {
+        try (PointerScope passing = new PointerScope()) {
+            List<Runnable> restorations = new ArrayList<>();
+            long begin = 0;
+            for (ParameterBlock block : blocks) {
+                if (block.sparseRow() > 0) {
+                    Tensor used = rows(gradient, begin, block).ne(new Scalar(0)).any(1, true);
+                    for (Vector vector : updated) {
+                        Tensor rows = rows(vector, begin, block);
+                        Tensor before = rows.clone();
+                        restorations.add(() -> rows.copy_(rows.where(used, before)));
+                    }
+                }
+                begin += block.length();
+            }
+            update.run();
+            restorations.forEach(Runnable::run);
+        }
+    }
+
+    private Tensor rows(Vector vector, long begin, ParameterBlock block) {
+        return memory.tensor(vector).narrow(0, begin, block.length()).view(-1, block.sparseRow());
     }
 
     @Override

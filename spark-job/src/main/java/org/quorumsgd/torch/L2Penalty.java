@@ -55,6 +55,6 @@ record L2Penalty(float coefficient, List<Range> ranges) {
             g.narrow(0, range.begin(), range.end() - range.begin()).add_(weights.mul(new Scalar(coefficient)));
             squares.add_(weights.to(ScalarType.Double).square().sum());
         }
-        return coefficient * memory.number(squares) / 2;
+        return memory.loss(squares.mul(new Scalar(coefficient / 2.0)));
     }
 }

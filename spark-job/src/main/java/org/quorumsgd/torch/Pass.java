@@ -80,6 +80,12 @@ final class Pass {
                                 .to(ScalarType.Float));
     }
 
+    /** Does the same for a variance with divisor N. */
+    void found(Tensor mean, Tensor variance) {
+        moments.add(mean.to(ScalarType.Float));
+        moments.add(variance.to(ScalarType.Float));
+    }
+
     /** Means and variances with divisor N, in the order of the model's statistics, [m], m > 0. */
     Tensor moments() {
         return torch.cat(new TensorVector(moments.toArray(Tensor[]::new)));

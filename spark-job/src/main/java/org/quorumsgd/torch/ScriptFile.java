@@ -217,7 +217,7 @@ public final class ScriptFile {
         try (NoGradGuard plain = new NoGradGuard()) {
             FirstPasses.alone(
                     network.shape(FirstPasses.Direction.FORWARD, batch),
-                    () -> new ScriptPass(network, module, x.hostValues(), statistics.hostValues(), false)
+                    () -> new ScriptPass(network, module, new DeviceMemory(TorchDevice.CPU), x, statistics, false)
                             .logits(pixels, batch, 0));
         } catch (RuntimeException e) { // as above
             invalid(cause(e) + " in evaluation mode", expected);
@@ -233,7 +233,7 @@ public final class ScriptFile {
     }
 
     /** libtorch tells the cause first, its interpreter last. */
-    private static String cause(RuntimeException error) {
+    static String cause(RuntimeException error) {
         List<String> lines = String.valueOf(error.getMessage())
                 .lines()
                 .filter(line -> !line.isBlank())

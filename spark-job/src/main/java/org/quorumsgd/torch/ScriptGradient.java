@@ -20,7 +20,7 @@ final class ScriptGradient implements LossGradient {
         this.network = network;
         this.loss = loss;
         this.memory = memory;
-        this.file = ScriptModule.load(network.bytes());
+        this.file = ScriptModule.load(network.bytes(), memory.device());
         this.penalty = L2Penalty.of(network.parameterBlocks(), network.l2());
         this.mean = new float[network.dimension()];
     }
@@ -36,25 +36,18 @@ final class ScriptGradient implements LossGradient {
 
     private double step(
             ExampleBatch batch, UniformRandomProvider random, Vector parameters, Vector statistics, Vector gradient) {
-        float[] x = parameters.hostValues();
-        double value;
-        float[] running;
+
         try (PointerScope tensorsOfThisStep = new PointerScope()) {
-            ScriptPass pass = new ScriptPass(network, file, x, statistics.hostValues(), true);
+            ScriptPass pass = new ScriptPass(network, file, memory, parameters, statistics, true);
             TorchLoss at =
                     TorchLoss.of(loss, pass.logits(batch.features(), batch.size(), random.nextLong()), batch, memory);
-            value = at.mean();
-            pass.gradient(at.differentiable(), mean);
-            running = pass.statistics();
-            if (network.l2() != 0) {
-                Tensor found = memory.upload(mean, mean.length);
-                value += penalty.addTo(memory.tensor(parameters), found, memory);
-                memory.download(found, mean);
-            }
+            Tensor found = pass.gradient(at.differentiable());
+            double value =
+                    network.l2() == 0 ? at.mean() : at.mean() + penalty.addTo(memory.tensor(parameters), found, memory);
+            memory.assign(gradient, found, mean);
+            memory.assign(statistics, pass.statistics(), new float[network.statisticCount()]);
+            return value;
         }
-        gradient.assign(mean);
-        statistics.assign(running);
-        return value;
     }
 
     @Override

@@ -20,12 +20,12 @@ enum ScriptInput {
         return input.shape().size() == 1 ? List.of(values()) : List.of(IMAGES);
     }
 
-    Tensor tensor(float[] values, int batch, Input.Floats input) {
+    Tensor tensor(float[] values, int batch, Input.Floats input, DeviceMemory memory) {
         if (this == IMAGES) {
             List<Integer> image = Shapes.asImage(input);
-            return Tensor.create(values, batch, image.get(0), image.get(1), image.get(2));
+            return memory.upload(values, batch, image.get(0), image.get(1), image.get(2));
         }
-        Tensor rows = Tensor.create(values, batch, input.size());
+        Tensor rows = memory.upload(values, batch, input.size());
         return this == ROWS ? rows : rows.to(ScalarType.Long);
     }
 

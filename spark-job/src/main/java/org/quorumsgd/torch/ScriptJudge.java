@@ -10,24 +10,34 @@ import org.quorumsgd.agent.Model;
 import org.quorumsgd.learning.ExampleBatch;
 import org.quorumsgd.task.CrossEntropy;
 import org.quorumsgd.task.NetworkLoss;
-import org.quorumsgd.vector.VectorStore;
 
 /** Of TorchScripts, in evaluation mode. */
 final class ScriptJudge implements Judge {
     private final ScriptNetwork network;
     private final boolean probabilities;
     private final ScriptModule file;
+    private final DeviceMemory memory;
     private @Nullable Model judged;
 
-    ScriptJudge(ScriptNetwork network, NetworkLoss loss) {
+    ScriptJudge(ScriptNetwork network, NetworkLoss loss, TorchDevice device) {
+        this.memory = new DeviceMemory(device);
         this.network = network;
         this.probabilities = loss instanceof CrossEntropy;
-        this.file = ScriptModule.load(network.bytes());
+        this.file = ScriptModule.load(network.bytes(), device);
     }
 
     @Override
     public void load(Model model) {
-        judged = new Model(VectorStore.HEAP.hold(model.parameters()), model.statistics()); // read for each batch
+        free();
+        judged = new Model(memory.vector(model.parameters()), memory.vector(model.statistics()));
+    }
+
+    private void free() {
+        if (judged != null) {
+            judged.parameters().free();
+            judged.statistics().free();
+            judged = null;
+        }
     }
 
     @Override
@@ -44,12 +54,7 @@ final class ScriptJudge implements Judge {
     private float[] outputs(Model model, ExampleBatch batch, long key) {
         try (PointerScope tensorsOfThisBatch = new PointerScope();
                 NoGradGuard plain = new NoGradGuard()) {
-            ScriptPass pass = new ScriptPass(
-                    network,
-                    file,
-                    model.parameters().hostValues(),
-                    model.statistics().hostValues(),
-                    false);
+            ScriptPass pass = new ScriptPass(network, file, memory, model.parameters(), model.statistics(), false);
             Tensor outputs = pass.logits(batch.features(), batch.size(), key);
             return HostArrays.of(probabilities ? softmax(outputs, 1) : outputs);
         }
@@ -63,6 +68,7 @@ final class ScriptJudge implements Judge {
 
     @Override
     public void close() {
+        free();
         file.close();
     }
 }

@@ -38,8 +38,12 @@ final class ScriptModule implements AutoCloseable {
      * @param bytes of a file that {@code torch.jit.save} has written
      */
     static ScriptModule load(byte[] bytes) {
+        return load(bytes, TorchDevice.CPU);
+    }
+
+    static ScriptModule load(byte[] bytes, TorchDevice device) {
         ScriptModule[] loaded = new ScriptModule[1];
-        onFile(bytes, file -> loaded[0] = load(file));
+        onFile(bytes, file -> loaded[0] = load(file, device));
         return loaded[0];
     }
 
@@ -58,9 +62,14 @@ final class ScriptModule implements AutoCloseable {
         }
     }
 
-    private static ScriptModule load(Path file) {
+    private static ScriptModule load(Path file, TorchDevice device) {
         try (PointerScope passing = new PointerScope()) {
-            JitModule module = torch.load(file.toString(), new DeviceOptional(new Device("cpu")), false);
+            // The reader also moves the constants of a traced module, but it does not know every kind of device.
+            String first = device.isCuda() ? device.name() : "cpu";
+            JitModule module = torch.load(file.toString(), new DeviceOptional(new Device(first)), false);
+            if (!first.equals(device.name())) {
+                module = module.deepcopy(new DeviceOptional(new Device(device.name())));
+            }
             module.retainReference();
             return new ScriptModule(module);
         }
@@ -120,8 +129,9 @@ final class ScriptModule implements AutoCloseable {
         Path file = Files.createTempFile("quorum-", ".pt");
         try (PointerScope passing = new PointerScope()) {
             try (NoGradGuard plain = new NoGradGuard()) {
-                fill(parameters(module), parameters);
-                fill(floatingBuffers(module), statistics);
+                DeviceMemory host = new DeviceMemory(TorchDevice.CPU);
+                fill(parameters(module), host.upload(parameters, parameters.length));
+                fill(floatingBuffers(module), host.upload(statistics, statistics.length));
             }
             module.save(file.toString());
             Files.copy(file, out);
@@ -131,11 +141,7 @@ final class ScriptModule implements AutoCloseable {
     }
 
     /** Copies a flat vector into arrays, in their order. Outside of gradients. */
-    static void fill(List<Named> arrays, float[] values) {
-        if (values.length == 0) {
-            return;
-        }
-        Tensor flat = Tensor.create(values, values.length);
+    static void fill(List<Named> arrays, Tensor flat) {
         long offset = 0;
         for (Named array : arrays) {
             long length = array.tensor().numel();

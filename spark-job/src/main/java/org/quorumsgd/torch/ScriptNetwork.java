@@ -8,12 +8,14 @@ import org.bytedeco.javacpp.PointerScope;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.AgentState;
 import org.quorumsgd.agent.ParameterBlock;
+import org.quorumsgd.config.GpuAlgorithms;
 import org.quorumsgd.features.Input;
 import org.quorumsgd.learning.Network;
 import org.quorumsgd.learning.NetworkComputation;
 import org.quorumsgd.task.NetworkLoss;
 import org.quorumsgd.vector.HeapVector;
 import org.quorumsgd.vector.Vector;
+import org.slf4j.LoggerFactory;
 
 /** A network given as TorchScript: a function from one tensor, see {@link ScriptInput}, to the outputs [b, classes]. */
 public final class ScriptNetwork implements Network {
@@ -28,7 +30,12 @@ public final class ScriptNetwork implements Network {
     private final boolean draws;
     private final boolean embeds;
     private final double l2;
+
+    /** Null if the module leaves any GPU unused. */
+    private @Nullable GpuAlgorithms algorithms;
+
     private transient @Nullable UUID content;
+    private transient @Nullable TorchDevice place;
 
     /**
      * @param bytes of its file; kept, not copied
@@ -75,6 +82,13 @@ public final class ScriptNetwork implements Network {
     /** Returns the same module, called with another form of its input. */
     ScriptNetwork taking(ScriptInput other) {
         return new ScriptNetwork(bytes, input, other, classes, parameterBlocks, statisticBlocks, draws, embeds, l2);
+    }
+
+    /** Returns the same module, computed on a GPU where there is one. */
+    public ScriptNetwork onGpu(GpuAlgorithms chosen) {
+        ScriptNetwork copy = taking(form);
+        copy.algorithms = chosen;
+        return copy;
     }
 
     /** Returns whether the module accepts only integers. */
@@ -153,10 +167,37 @@ public final class ScriptNetwork implements Network {
         }
     }
 
-    /** The processor, whatever else there is. */
     @Override
     public String device() {
-        return TorchDevice.CPU.name();
+        return place().name();
+    }
+
+    private synchronized TorchDevice place() {
+        if (place == null) {
+            TorchDevice best = algorithms == null ? TorchDevice.CPU : TorchDevice.gpuOr(TorchDevice.CPU);
+            place = best.isCpu() || runsOn(best) ? best : TorchDevice.CPU;
+        }
+        return place;
+    }
+
+    /** A script may make tensors on the CPU, which a trace often does unnoticed. */
+    private boolean runsOn(TorchDevice device) {
+        AgentState start = start(0);
+        try (ScriptModule file = ScriptModule.load(bytes, device);
+                PointerScope passing = new PointerScope()) {
+            for (boolean training : List.of(true, false)) {
+                new ScriptPass(this, file, new DeviceMemory(device), start.position(), start.statistics(), training)
+                        .logits(new float[2 * input.size()], 2, 0);
+            }
+            return true;
+        } catch (RuntimeException e) { // libtorch's
+            LoggerFactory.getLogger(ScriptNetwork.class)
+                    .warn(
+                            "The TorchScript computes on the CPU, because it fails on {}; create its tensors with device=x.device ({})",
+                            device.name(),
+                            ScriptFile.cause(e));
+            return false;
+        }
     }
 
     @Override
@@ -167,8 +208,12 @@ public final class ScriptNetwork implements Network {
     @Override
     public NetworkComputation open(NetworkLoss loss) {
         TorchLibrary.enable();
-        DeviceMemory memory = new DeviceMemory(TorchDevice.CPU);
-        return new TorchComputation(memory, new ScriptGradient(this, loss, memory), new ScriptJudge(this, loss));
+        DeviceMemory memory = new DeviceMemory(place());
+        if (algorithms != null && !place().isCpu()) {
+            TorchLibrary.choose(algorithms);
+        }
+        return new TorchComputation(
+                memory, new ScriptGradient(this, loss, memory), new ScriptJudge(this, loss, place()));
     }
 
     /** Writes the module with these parameters and statistics, to be read back by {@code torch.jit.load}. */

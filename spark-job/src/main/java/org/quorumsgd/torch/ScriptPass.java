@@ -3,7 +3,8 @@ package org.quorumsgd.torch;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import org.bytedeco.javacpp.FloatPointer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.bytedeco.pytorch.BoolOptional;
 import org.bytedeco.pytorch.GraphOptimizerEnabledGuard;
 import org.bytedeco.pytorch.IValue;
@@ -13,6 +14,7 @@ import org.bytedeco.pytorch.NoGradGuard;
 import org.bytedeco.pytorch.Tensor;
 import org.bytedeco.pytorch.TensorVector;
 import org.bytedeco.pytorch.global.torch;
+import org.quorumsgd.vector.Vector;
 
 /**
  * One batch's way through a TorchScript. It goes through a copy of the module as its file has it, so what a pass leaves behind, such as
@@ -21,6 +23,7 @@ import org.bytedeco.pytorch.global.torch;
 final class ScriptPass {
     private final ScriptNetwork network;
     private final JitModule module;
+    private final DeviceMemory memory;
     private final List<ScriptModule.Named> parameters;
 
     /**
@@ -28,14 +31,21 @@ final class ScriptPass {
      * @param statistics shape (m,)
      * @param training whether the module is in training mode, and a gradient wanted
      */
-    ScriptPass(ScriptNetwork network, ScriptModule file, float[] values, float[] statistics, boolean training) {
+    ScriptPass(
+            ScriptNetwork network,
+            ScriptModule file,
+            DeviceMemory memory,
+            Vector values,
+            Vector statistics,
+            boolean training) {
+        this.memory = memory;
         this.network = network;
         this.module = file.copy();
         this.parameters = ScriptModule.parameters(module);
         module.train(training);
         try (NoGradGuard plain = new NoGradGuard()) {
-            ScriptModule.fill(parameters, values);
-            ScriptModule.fill(ScriptModule.floatingBuffers(module), statistics);
+            ScriptModule.fill(parameters, memory.tensor(values));
+            ScriptModule.fill(ScriptModule.floatingBuffers(module), memory.tensor(statistics));
         }
         for (int block = 0; block < parameters.size(); block++) {
             parameters.get(block).tensor().set_requires_grad(training && isTrained(block));
@@ -53,7 +63,7 @@ final class ScriptPass {
      * @param seed of what the module draws
      */
     Tensor logits(float[] pixels, int batch, long seed) {
-        Tensor images = network.form().tensor(pixels, batch, network.input());
+        Tensor images = network.form().tensor(pixels, batch, network.input(), memory);
         Tensor logits = network.draws() ? GlobalGenerator.seeded(seed, () -> forward(images)) : forward(images);
         long[] shape = logits.shape();
         if (!Arrays.equals(shape, new long[] {batch, network.classes()})) {
@@ -74,38 +84,32 @@ final class ScriptPass {
         }
     }
 
-    /**
-     * d loss / d parameters.
-     *
-     * @param result shape (n,), overwritten; 0 for what the loss does not depend on
-     */
-    void gradient(Tensor loss, float[] result) {
-        Arrays.fill(result, 0);
-        List<Integer> offsets = new ArrayList<>();
-        List<Integer> lengths = new ArrayList<>();
+    /** Returns d loss / d parameters, shape (n,), with 0 for what the loss does not depend on. */
+    Tensor gradient(Tensor loss) {
         TensorVector trained = new TensorVector();
-        int offset = 0;
-        for (int block = 0; block < parameters.size(); block++) {
-            int length = network.parameterBlocks().get(block).length();
-            if (isTrained(block)) {
-                trained.push_back(parameters.get(block).tensor());
-                offsets.add(offset);
-                lengths.add(length);
-            }
-            offset += length;
-        }
+        IntStream.range(0, parameters.size())
+                .filter(this::isTrained)
+                .forEach(block -> trained.push_back(parameters.get(block).tensor()));
         TensorVector gradients =
                 torch.grad(new TensorVector(loss), trained, new TensorVector(), new BoolOptional(), false, true);
-        for (int i = 0; i < offsets.size(); i++) {
-            Tensor gradient = gradients.get(i);
-            if (gradient.defined() && lengths.get(i) > 0) {
-                new FloatPointer(gradient.contiguous().data_ptr()).get(result, offsets.get(i), lengths.get(i));
-            }
+        List<Tensor> all = new ArrayList<>();
+        for (int block = 0, next = 0; block < parameters.size(); block++) {
+            Tensor found = isTrained(block) ? gradients.get(next++) : new Tensor();
+            all.add(
+                    found.defined()
+                            ? found
+                            : torch.zeros_like(parameters.get(block).tensor()));
         }
+        return joined(all.stream());
+    }
+
+    private Tensor joined(Stream<Tensor> arrays) {
+        Tensor[] flat = arrays.map(array -> array.detach().flatten()).toArray(Tensor[]::new);
+        return flat.length == 0 ? memory.upload(new float[0], 0) : torch.cat(new TensorVector(flat));
     }
 
     /** As the pass has left them, shape (m,). */
-    float[] statistics() {
+    Tensor statistics() {
         List<ScriptModule.Named> buffers = ScriptModule.floatingBuffers(module);
         long length =
                 buffers.stream().mapToLong(buffer -> buffer.tensor().numel()).sum();
@@ -113,6 +117,6 @@ final class ScriptPass {
             throw new IllegalStateException(
                     "buffers of " + length + " numbers after a batch, of " + network.statisticCount() + " before");
         }
-        return ScriptModule.flat(buffers, network.statisticCount());
+        return joined(buffers.stream().map(ScriptModule.Named::tensor));
     }
 }

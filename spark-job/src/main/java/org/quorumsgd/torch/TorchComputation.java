@@ -1,12 +1,19 @@
 package org.quorumsgd.torch;
 
+import java.util.Arrays;
 import java.util.function.DoubleSupplier;
 import org.apache.commons.rng.UniformRandomProvider;
+import org.bytedeco.javacpp.PointerScope;
+import org.bytedeco.pytorch.Scalar;
+import org.bytedeco.pytorch.Tensor;
+import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.Model;
 import org.quorumsgd.agent.Residence;
 import org.quorumsgd.learning.ExampleBatch;
 import org.quorumsgd.learning.NetworkComputation;
+import org.quorumsgd.network.MonotoneWeights;
 import org.quorumsgd.random.RandomStreams;
+import org.quorumsgd.vector.HeapVector;
 import org.quorumsgd.vector.Vector;
 
 /** Gradients and outputs of a network, by libtorch. */
@@ -15,6 +22,9 @@ final class TorchComputation implements NetworkComputation {
     private final DeviceResidence residence;
     private final LossGradient gradient;
     private final Judge judge;
+
+    /** The sign of each constrained weight, and NaN for the others. */
+    private @Nullable DeviceVector signs;
 
     TorchComputation(DeviceMemory memory, LossGradient gradient, Judge judge) {
         this.memory = memory;
@@ -31,6 +41,41 @@ final class TorchComputation implements NetworkComputation {
         return result instanceof DeviceVector
                 ? work.getAsDouble()
                 : memory.crossings().without(work);
+    }
+
+    @Override
+    public double monotoneGradient(
+            MonotoneWeights constraints,
+            ExampleBatch batch,
+            long key,
+            Vector parameters,
+            Vector statistics,
+            Vector result) {
+        if (!(result instanceof DeviceVector found)) {
+            return NetworkComputation.super.monotoneGradient(constraints, batch, key, parameters, statistics, result);
+        }
+        try (PointerScope passing = new PointerScope()) {
+            Tensor values = memory.tensor(parameters);
+            Tensor wanted = signs(constraints);
+            Tensor slopes = wanted.neg().where(values.signbit(), wanted).masked_fill(wanted.isnan(), new Scalar(1));
+            DeviceVector weights = new DeviceVector(memory, values.mul(slopes));
+            double loss = gradient(batch, key, weights, statistics, found);
+            weights.free();
+            found.tensor().mul_(slopes);
+            return loss;
+        }
+    }
+
+    private Tensor signs(MonotoneWeights constraints) {
+        if (signs == null) {
+            float[] all = new float[constraints.dimension()];
+            Arrays.fill(all, Float.NaN);
+            for (int i = 0; i < constraints.places().length; i++) {
+                all[constraints.places()[i]] = constraints.signs()[i];
+            }
+            signs = memory.vector(HeapVector.owning(all));
+        }
+        return signs.tensor();
     }
 
     @Override
@@ -58,6 +103,8 @@ final class TorchComputation implements NetworkComputation {
         residence.close();
         gradient.close();
         judge.close();
-        memory.close();
+        if (signs != null) {
+            signs.free();
+        }
     }
 }

@@ -23,4 +23,8 @@ record TorchDevice(String name, boolean holdsVectors) implements Serializable {
     boolean isCpu() {
         return name.equals("cpu");
     }
+
+    boolean isCuda() {
+        return name.startsWith("cuda");
+    }
 }

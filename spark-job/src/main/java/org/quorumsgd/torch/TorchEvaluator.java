@@ -95,6 +95,5 @@ final class TorchEvaluator implements Judge {
     @Override
     public void close() {
         model.close();
-        memory.close();
     }
 }

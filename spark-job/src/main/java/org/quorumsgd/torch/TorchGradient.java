@@ -67,21 +67,12 @@ final class TorchGradient implements LossGradient {
             Tensor found = model.gradient(at.differentiable(), pass);
             try (NoGradGuard plain = new NoGradGuard()) {
                 value += penalty.addTo(model.parameters(), found, memory);
-                assign(gradient, found, mean);
+                memory.assign(gradient, found, mean);
                 if (statisticCount > 0) {
-                    assign(statistics, moved(before, pass.moments()), new float[statisticCount]);
+                    memory.assign(statistics, moved(before, pass.moments()), new float[statisticCount]);
                 }
             }
             return value;
-        }
-    }
-
-    private void assign(Vector vector, Tensor values, float[] onHost) {
-        if (vector instanceof DeviceVector here) {
-            here.assign(values);
-        } else {
-            memory.download(values, onHost);
-            vector.assign(onHost);
         }
     }
 

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.commons.rng.UniformRandomProvider;
 import org.bytedeco.javacpp.Pointer;
@@ -72,6 +73,10 @@ final class TorchModel implements AutoCloseable {
                     array.set_requires_grad(true);
                     trained.add(new Backpropagation.Trained(array, view(gradient, spec)));
                 }
+            }
+            if (layer.op() instanceof Op.GatedEmbedding gated) {
+                ofLayer.add(keep(memory.upload(
+                        IntStream.of(gated.groupOfIndex()).asLongStream().toArray())));
             }
             blocks.add(ofLayer);
         }
@@ -149,8 +154,7 @@ final class TorchModel implements AutoCloseable {
             if (layer.op().takesEntries()) {
                 TorchInputs.Bags bags = Objects.requireNonNull(
                         inputs.sparse().get(layer.inputs().get(0)));
-                last = TorchOps.embedding(layer.op(), bags, blocks.get(i), memory)
-                        .to(arithmetic.activations);
+                last = TorchOps.embedding(layer.op(), bags, blocks.get(i)).to(arithmetic.activations);
             } else if (inPlace.contains(layer.name())) {
                 // Autograd does not allow a leaf to be overwritten.
                 last = last.is_leaf() && last.requires_grad() ? last.relu() : last.relu_();

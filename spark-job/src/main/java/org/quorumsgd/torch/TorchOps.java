@@ -11,7 +11,6 @@ import static org.bytedeco.pytorch.global.torch.silu;
 import static org.bytedeco.pytorch.global.torch.zeros;
 
 import java.util.List;
-import java.util.stream.IntStream;
 import org.bytedeco.pytorch.Scalar;
 import org.bytedeco.pytorch.Tensor;
 import org.bytedeco.pytorch.TensorOptional;
@@ -72,13 +71,12 @@ final class TorchOps {
         throw new IllegalArgumentException("libtorch cannot compute " + op);
     }
 
-    /** Returns the output of an operation that takes entries, in the precision of its weights. */
-    static Tensor embedding(Op op, TorchInputs.Bags bags, List<Tensor> arrays, DeviceMemory memory) {
+    /** Returns the output of an operation that takes entries, in the precision of its weights. A gated one has the group of each index as its last array. */
+    static Tensor embedding(Op op, TorchInputs.Bags bags, List<Tensor> arrays) {
         Tensor weight = arrays.get(0);
         if (op instanceof Op.GatedEmbedding gated) {
             // The gradient of embedding is deterministic on a GPU, and that of index_select is not.
-            Tensor groups = memory.upload(
-                    IntStream.of(gated.groupOfIndex()).asLongStream().toArray());
+            Tensor groups = arrays.get(2);
             weight = weight.mul(
                     torch.embedding(arrays.get(1).mul(new Scalar(gated.gain())).unsqueeze(1), groups));
         }
@@ -98,6 +96,26 @@ final class TorchOps {
         // With momentum 1, libtorch's running statistics are those of the batch.
         Tensor mean = zeros(new long[] {channels}, arrays.get(2).options());
         Tensor variance = zeros(new long[] {channels}, arrays.get(2).options());
+        if (!x.is_cpu()) { // not every device writes to them at once
+            var found = torch.native_batch_norm(
+                    x,
+                    new TensorOptional(arrays.get(0)),
+                    new TensorOptional(arrays.get(1)),
+                    new TensorOptional(mean),
+                    new TensorOptional(variance),
+                    true,
+                    1,
+                    Op.BatchNorm.EPSILON);
+            pass.found(
+                    found.get1().detach(),
+                    found.get2()
+                            .detach()
+                            .square()
+                            .reciprocal()
+                            .sub(new Scalar(Op.BatchNorm.EPSILON))
+                            .relu());
+            return found.get0();
+        }
         Tensor output = normalized(x, arrays, mean, variance, true);
         pass.found(mean, variance, x.numel() / channels);
         return output;

@@ -16,7 +16,7 @@ public record InProcess(int exitCode, List<String> out, List<String> err) {
     }
 
     /** What spark-submit would set stands in system properties while the command runs. */
-    static InProcess runOn(String master, String... arguments) {
+    public static InProcess runOn(String master, String... arguments) {
         Map<String, String> settings = Map.of(
                 "spark.master", master,
                 "spark.ui.enabled", "false",
@@ -40,7 +40,7 @@ public record InProcess(int exitCode, List<String> out, List<String> err) {
     }
 
     /** The same for a command that trains: SIGTERM comes after a round of one of its runs. */
-    static InProcess interruptedAfter(long round, RunFiles run, Supplier<InProcess> command)
+    public static InProcess interruptedAfter(long round, RunFiles run, Supplier<InProcess> command)
             throws InterruptedException {
         Thread signaller = new Thread(() -> {
             if (run.awaitRound(round)) {

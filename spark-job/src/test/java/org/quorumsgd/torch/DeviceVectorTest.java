@@ -16,7 +16,6 @@ import org.apache.commons.rng.UniformRandomProvider;
 import org.apache.spark.SparkConf;
 import org.apache.spark.serializer.KryoSerializer;
 import org.apache.spark.serializer.SerializerInstance;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -39,11 +38,6 @@ final class DeviceVectorTest {
     @BeforeAll
     static void load() {
         TorchLibrary.enable();
-    }
-
-    @AfterEach
-    void close() {
-        memory.close();
     }
 
     @ParameterizedTest

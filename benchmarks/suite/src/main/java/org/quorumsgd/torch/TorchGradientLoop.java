@@ -83,6 +83,6 @@ public final class TorchGradientLoop implements AutoCloseable {
     @Override
     public void close() {
         model.close();
-        memory.close();
+        
     }
 }

@@ -1,0 +1,52 @@
+"""QuorumTorch on a device that is not the host."""
+
+import pytest
+import torch
+from sklearn.datasets import load_digits
+from torch_models import lazy
+
+from quorumsgd import QuorumTorch, TrainingError
+
+SETTINGS = {"agents": 1, "batch_size": 8, "rounds": 3, "coupling_period": 4, "gradient_clip_norm": 1}
+
+
+@pytest.fixture(scope="module")
+def rows(spark):
+    pixels, labels = load_digits(return_X_y=True)
+    values = list(zip(pixels[:200].tolist(), labels[:200].tolist(), strict=True))
+    return spark.createDataFrame(values, "pixels array<float>, label int").cache()
+
+
+def assert_agree(found, expected):
+    for name in ("train_loss", "gradient_norm"):
+        assert found.history[name].tolist() == pytest.approx(expected.history[name].tolist(), abs=1e-4)
+    assert found.metrics["validation_loss"] == pytest.approx(expected.metrics["validation_loss"], abs=1e-4)
+
+
+def test_losses_are_those_of_the_cpu_and_no_step_reads_a_number(rows, tmp_path):
+    settings = SETTINGS | {"optimiser_name": "adamw", "learning_rate_initial": 0.01, "probe_every_epochs": 0}
+
+    fitted = QuorumTorch(**lazy.parts(reads=str(tmp_path / "reads")), **settings, device="lazy").fit(rows)
+
+    assert_agree(fitted, QuorumTorch(**lazy.parts(), **settings).fit(rows))
+    reads = dict(map(int, line.split()) for line in (tmp_path / "reads").read_text().splitlines())
+    assert 0 < reads[5] == reads[6] == reads[7] < reads[9] == reads[11]
+
+
+def test_a_misplaced_tensor_ends_the_run_and_the_models_optimiser_resumes(rows, tmp_path):
+    settings = SETTINGS | {"optimizer": lambda model: torch.optim.AdamW(model.parameters(), 0.01)}
+    (tmp_path / "mistake").touch()
+    estimator = QuorumTorch(
+        **lazy.parts(mistake=str(tmp_path / "mistake")),
+        **settings,
+        device="lazy",
+        checkpoint_every_rounds=1,
+        output_dir=tmp_path / "runs",
+        resume="night",
+    )
+
+    with pytest.raises(TrainingError, match="not a lazy tensor"):
+        estimator.fit(rows)
+    (tmp_path / "mistake").unlink()
+
+    assert_agree(estimator.fit(rows), QuorumTorch(**lazy.parts(), **settings).fit(rows))

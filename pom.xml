@@ -64,7 +64,6 @@
     <openblas.version>0.3.19-1.5.7</openblas.version>
     <torch.version>2.10.0-1.5.13</torch.version>
     <native.platform>linux-x86_64</native.platform>
-    <torch.platform>${native.platform}</torch.platform>
 
     <commons-rng.version>1.6</commons-rng.version>
     <typesafe.config.version>1.4.3</typesafe.config.version>

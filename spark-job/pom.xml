@@ -197,7 +197,7 @@
       <groupId>org.bytedeco</groupId>
       <artifactId>pytorch</artifactId>
       <version>${torch.version}</version>
-      <classifier>${torch.platform}</classifier>
+      <classifier>${native.platform}</classifier>
       <exclusions>
         <exclusion>
           <groupId>*</groupId>
@@ -687,13 +687,24 @@
         </plugins>
       </build>
     </profile>
-    <!-- libtorch for GPUs from sm_75 to sm_120 (T4, A100, H100, B200, RTX 50) in place of the one for CPUs, 0.4 GB more; CUDA 13, cuDNN 9
-         and NCCL come from the machine. Without a driver it computes on the CPU, without libcudart and libcupti it does not load. -->
+    <!-- libtorch for GPUs from sm_75 to sm_120 (T4, A100, H100, B200, RTX 50) beside the one for CPUs, 0.5 GB more. A process loads it
+         only if its machine has the libraries of conf/cuda-packages.txt. -->
     <profile>
       <id>gpu</id>
-      <properties>
-        <torch.platform>${native.platform}-gpu</torch.platform>
-      </properties>
+      <dependencies>
+        <dependency>
+          <groupId>org.bytedeco</groupId>
+          <artifactId>pytorch</artifactId>
+          <version>${torch.version}</version>
+          <classifier>${native.platform}-gpu</classifier>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+      </dependencies>
     </profile>
     <!-- ND4J for GPUs from sm_37 to sm_86 (A100, A10; L4 by rule), 0.6 GB more; CUDA 11.6 and cuDNN 8.3 come from the machine. Where
          there is no GPU, as in most drivers, ND4J takes the CPU's library, which stays inside. -->

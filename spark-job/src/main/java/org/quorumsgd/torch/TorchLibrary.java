@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.StandardOpenOption;
+import java.util.Optional;
 import java.util.Properties;
 import org.bytedeco.javacpp.Loader;
 import org.bytedeco.javacpp.Pointer;
@@ -21,10 +22,10 @@ import org.quorumsgd.config.InvalidInputException;
  */
 public final class TorchLibrary {
     private static final String EXTENSION = "platform.extension";
-    private static final String GPU = "-gpu";
-    private static final String FOLDER = "/org/bytedeco/pytorch/";
+    private static final String GPU = CudaLibraries.EXTENSION;
     private static final String CLEARED = "--caffe2_cpu_allocator_do_zero_fill=1";
     private static final String LOGGER = "org.bytedeco.javacpp.logger";
+    private static final String PROCESS_LIMIT = "org.bytedeco.javacpp.maxphysicalbytes";
 
     private static volatile @Nullable TorchReport report;
     private static @Nullable GpuAlgorithms algorithms;
@@ -37,18 +38,35 @@ public final class TorchLibrary {
         return known != null ? known : enableOnce();
     }
 
+    /** Returns why libtorch computes on the CPU in this process, and the cure; nothing if it uses another device. */
+    public static Optional<String> gpuObstacle() {
+        setDefaults();
+        Optional<String> obstacle = CudaLibraries.obstacle();
+        if (report == null && obstacle.isPresent()) {
+            return obstacle; // without loading a library that the run may not use
+        }
+        return enable().device().equals("cpu")
+                ? Optional.of(obstacle.orElseGet(CudaLibraries::whyNoDevice))
+                : Optional.empty();
+    }
+
+    /** JavaCPP reads these properties once, at its first use. */
+    private static void setDefaults() {
+        // It would warn on the console that OpenBLAS is older than itself.
+        System.getProperties().putIfAbsent(LOGGER, "slf4j");
+        // It would limit the process to four times its heap, however much memory Spark grants beside that.
+        System.getProperties().putIfAbsent(PROCESS_LIMIT, "0");
+    }
+
     private static synchronized TorchReport enableOnce() {
         TorchReport known = report;
         if (known != null) {
             return known;
         }
-        if (System.getProperty(LOGGER) == null) {
-            System.setProperty(LOGGER, "slf4j"); // or it warns, on the console, of an OpenBLAS older than itself
-        }
+        setDefaults();
         String device;
         boolean oneDnn;
         try {
-            alsoForGpus(Loader.loadProperties());
             load();
             clearMemory();
             openblas.blas_set_num_threads(1);
@@ -131,13 +149,16 @@ public final class TorchLibrary {
     }
 
     /**
-     * JavaCPP finds libtorch for GPUs, where this build has it, by the extension of the platform's name. Where Deeplearning4j's library
-     * has been chosen by one of its own, it looks for that one alone; where none has been chosen, a libtorch in the system's folders
-     * comes first, and the two in one process end it.
+     * The GPU build has libtorch twice, and takes the one for GPUs only where CUDA's libraries are. JavaCPP chooses by the extension of the
+     * platform's name, which Deeplearning4j may have set too. Without any, even an empty one, it would try both and mix their files.
      */
-    private static void alsoForGpus(Properties properties) {
-        String library = FOLDER + Loader.getPlatform() + GPU + "/" + System.mapLibraryName("jnitorch");
-        if (TorchLibrary.class.getResource(library) != null) {
+    private static void chooseLibrary(Properties properties) {
+        if (!CudaLibraries.isGpuBuild()) {
+            return;
+        }
+        properties.putIfAbsent(EXTENSION, "");
+        if (CudaLibraries.obstacle().isEmpty()) {
+            CudaLibraries.unpack();
             properties.setProperty(
                     EXTENSION,
                     withGpus(properties.getProperty(EXTENSION, ""), properties.getProperty("platform.path.separator")));
@@ -172,8 +193,10 @@ public final class TorchLibrary {
                 StandardOpenOption.CREATE,
                 StandardOpenOption.WRITE)) {
             turn.lock(); // closing the channel releases it
+            chooseLibrary(Loader.loadProperties());
             Loader.load(torch.class);
         } catch (IOException | OverlappingFileLockException noLock) {
+            chooseLibrary(Loader.loadProperties());
             Loader.load(torch.class);
         }
     }

@@ -49,6 +49,21 @@ final class FirstUseIT {
         }
     }
 
+    @Test
+    void aGpuBuildIsRebuiltAsOne() throws IOException {
+        script("bin/build", "echo $1 >spark-job/target/quorum.jar");
+        script("bin/mvn", "");
+        script("spark-job/target/quorum.jar", "org/bytedeco/pytorch/linux-x86_64-gpu/libjnitorch.so");
+        String rebuild = "touch -d yesterday spark-job/target/quorum.jar; PATH=$PWD/bin:$PATH bin/quorum --version;";
+
+        try (JobProcess twice = start(rebuild + rebuild)) {
+            assertThat(twice.exitCode()).as(twice::logs).isZero();
+            assertThat(twice.out())
+                    .as("with the library in the jar, and then without")
+                    .containsExactly("-Pbenchmarks,spark4,gpu", "-Pbenchmarks,spark4");
+        }
+    }
+
     private JobProcess start(String command) {
         return JobProcess.start(
                 clone,

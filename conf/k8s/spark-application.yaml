@@ -25,6 +25,12 @@ spec:
     spark.metrics.namespace: quorum
     spark.kubernetes.driver.ownPersistentVolumeClaim: "false"
     spark.kubernetes.driver.reusePersistentVolumeClaim: "false"
+    # For GPUs (docs/gpu.md):
+    #spark.quorum.gpu.required: "true"
+    #spark.executor.resource.gpu.amount: "1"
+    #spark.executor.resource.gpu.vendor: nvidia.com
+    #spark.executor.resource.gpu.discoveryScript: /opt/quorum/bin/gpus
+    #spark.task.resource.gpu.amount: "1"
   volumes:
     - name: runs
       persistentVolumeClaim: {claimName: quorum-runs}
@@ -62,7 +68,8 @@ spec:
               topologyKey: kubernetes.io/hostname
               labelSelector:
                 matchLabels: {spark-role: executor}
-    # One GPU per executor:
+    # One GPU per executor, with the GPU lines of sparkConf:
+    #image: quorum-gpu:0.3.0
     #gpu: {name: nvidia.com/gpu, quantity: 1}
     podSecurityContext: *pod
     securityContext: *container

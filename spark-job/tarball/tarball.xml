@@ -14,6 +14,7 @@
         <include>bin/quorum</include>
         <include>bin/driver-exit-code</include>
         <include>bin/gpus</include>
+        <include>bin/cuda-archive</include>
         <include>bin/install-data</include>
       </includes>
       <fileMode>0755</fileMode>

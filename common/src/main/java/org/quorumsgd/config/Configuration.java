@@ -152,8 +152,11 @@ public final class Configuration implements Serializable {
         return 2 * stated.size() >= Keys.all().size();
     }
 
-    /** Returns the configuration in which the table preset chooses nothing anew: all keys that were not given have an earlier run's values. */
+    /** Returns the configuration in which nothing is chosen anew: an open backend, and all keys that a preset would choose, have an earlier run's values. */
     public Configuration withChoicesOf(Configuration earlier) {
+        if (leavesBackendOpen() && earlier.value(Keys.MODEL_BACKEND) == Backend.TORCH) {
+            return withBackend(Backend.TORCH);
+        }
         if (!chooses) {
             return this;
         }
@@ -171,6 +174,20 @@ public final class Configuration implements Serializable {
     /** Returns the configuration under another version, whose defaults replace those of this one. Call it before {@link #forTable}. */
     public Configuration withBehaviour(Behaviour behaviour) {
         return behaviour == behaviour() ? this : with(Keys.BEHAVIOUR, behaviour.number());
+    }
+
+    /** Returns whether both native backends have the preset and none is stated, so that a run may take the one that can use its GPUs. */
+    public boolean leavesBackendOpen() {
+        return behaviour().isAtLeast(Behaviour.V4)
+                && !states(Keys.MODEL_BACKEND)
+                && value(Keys.PROBLEM) == ProblemName.IMAGES
+                && List.of(ModelPreset.MLP, ModelPreset.LENET, ModelPreset.BOFFI_CNN)
+                        .contains(value(Keys.MODEL_PRESET));
+    }
+
+    /** Returns the configuration with another backend. Call it before {@link #forTable}. */
+    public Configuration withBackend(Backend backend) {
+        return with(Keys.MODEL_BACKEND, backend);
     }
 
     /** Returns whether {@code start.from} leaves it to a nightly batch to find the run. */

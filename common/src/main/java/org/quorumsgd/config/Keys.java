@@ -380,7 +380,7 @@ public final class Keys {
             .neededWith(MODEL_PRESET, ModelPreset.PYTHON);
     public static final Key<Backend> MODEL_BACKEND = choice("model.backend", Backend.DL4J)
             .text(
-                    "Library that computes the gradients: Deeplearning4j, libtorch or plain Java. Java supports only the preset table, whose default it is; the preset resnet needs and defaults to libtorch.");
+                    "Library that computes the gradients: Deeplearning4j, libtorch or plain Java. Java supports only the preset table, whose default it is; the preset resnet needs and defaults to libtorch. The other presets default to libtorch if it can use the GPUs that Spark grants.");
     public static final Key<Precision> MODEL_PRECISION = choice("model.precision", Precision.FLOAT32)
             .text(
                     "Precision of the layers' multiplications; bfloat16 needs a preset and model.backend = torch. Everything else is float32.");

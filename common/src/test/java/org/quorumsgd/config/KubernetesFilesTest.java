@@ -95,6 +95,7 @@ final class KubernetesFilesTest {
         "spark-application.yaml",
         "scheduled-spark-application.yaml",
         "Dockerfile",
+        "Dockerfile.gpu",
         "Dockerfile.pytorch"
     })
     void everyFileIsWhatKubernetesReads(String file) throws Exception {
@@ -130,7 +131,7 @@ final class KubernetesFilesTest {
     @Test
     void everyFileIsLookedAt() throws IOException {
         try (Stream<Path> files = Files.list(FILES)) {
-            assertThat(files).hasSize(9);
+            assertThat(files).hasSize(10);
         }
     }
 

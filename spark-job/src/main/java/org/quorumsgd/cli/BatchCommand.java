@@ -40,6 +40,7 @@ import org.quorumsgd.report.WarningsFile;
 import org.quorumsgd.run.BatchCommands;
 import org.quorumsgd.run.RunIds;
 import org.quorumsgd.run.RunStatus;
+import org.quorumsgd.session.GpuCheck;
 import org.quorumsgd.session.PlannedRun;
 import org.quorumsgd.session.RunConsole;
 import org.quorumsgd.session.RunLauncher;
@@ -114,7 +115,7 @@ final class BatchCommand implements Callable<Integer> {
     private BatchNotification.End end(
             SparkApplication application, Batch batch, String output, String id, Instant start)
             throws IOException, InterruptedException {
-        Map<Batch.Run, PlannedRun> plans = plan(batch, output, id);
+        Map<Batch.Run, PlannedRun> plans = plan(batch, output, id, application.gpuCheck(RunConsole.talking(console)));
         // All nights of a batch have one lock, other batches one each.
         String locked = options.night().isPresent() ? RunIds.safe(options.name(batch)) : id;
         try (BatchLock lock = BatchLock.take(hadoop(), output, locked, start)) {
@@ -245,7 +246,7 @@ final class BatchCommand implements Callable<Integer> {
     }
 
     /** Everything that can be wrong with any run, found before the first begins. */
-    private Map<Batch.Run, PlannedRun> plan(Batch batch, String output, String id) throws IOException {
+    private Map<Batch.Run, PlannedRun> plan(Batch batch, String output, String id, GpuCheck gpus) throws IOException {
         Problems problems = new Problems();
         options.check(problems);
         if (parallel != null && !(parallel >= 1)) {
@@ -265,13 +266,16 @@ final class BatchCommand implements Callable<Integer> {
         FormerBehaviour former = outputIsGood && options.resume()
                 ? FormerBehaviour.of(batch, hadoop(), runsOutput)
                 : FormerBehaviour.NONE;
+        Map<Batch.Run, Configuration> checked = outputIsGood ? checkGpus(batch, former, runsOutput, gpus) : Map.of();
         Map<Batch.Run, PlannedRun> plans = new LinkedHashMap<>();
         for (Batch.Run run : batch.runs()) {
             try {
+                Configuration configuration =
+                        started(batch, run.label(), checked.getOrDefault(run, run.configuration()), output);
                 if (outputIsGood) {
-                    plans.put(run, plan(run.label(), former.appliedTo(started(batch, run, output)), runsOutput));
+                    plans.put(run, plan(run.label(), configuration, runsOutput));
                 } else {
-                    Experiment.prepare(started(batch, run, output), hadoop());
+                    Experiment.prepare(configuration, hadoop());
                 }
             } catch (InvalidInputException e) {
                 if (retraining.isPresent() && retraining.get().isDueToReplace(run.label()) && !competes(batch, run)) {
@@ -297,6 +301,17 @@ final class BatchCommand implements Callable<Integer> {
         return plans;
     }
 
+    /** Checks all runs before any of them reads its data, and returns their configurations. */
+    private Map<Batch.Run, Configuration> checkGpus(Batch batch, FormerBehaviour former, String output, GpuCheck gpus)
+            throws IOException {
+        Map<Batch.Run, Configuration> checked = new LinkedHashMap<>();
+        for (Batch.Run run : batch.runs()) {
+            Configuration given = former.appliedTo(run.configuration());
+            checked.put(run, options.resume() ? gpus.forResumedRun(given, output, run.label()) : gpus.forNewRun(given));
+        }
+        return checked;
+    }
+
     private void prepareRetraining(Batch batch, String output, Problems problems) throws IOException {
         if (options.night().isPresent()) {
             retraining = Retraining.of(
@@ -312,15 +327,16 @@ final class BatchCommand implements Callable<Integer> {
     }
 
     /** Resolves {@code start.from = last-night}. The batch keeps that word, so that a run has the same cell every night. */
-    private Configuration started(Batch batch, Batch.Run run, String output) throws IOException {
-        if (!run.configuration().startsFromLastNight() || options.night().isEmpty()) {
-            return run.configuration();
+    private Configuration started(Batch batch, String label, Configuration configuration, String output)
+            throws IOException {
+        if (!configuration.startsFromLastNight() || options.night().isEmpty()) {
+            return configuration;
         }
-        Optional<String> from = nights(batch, output).of(run.label());
+        Optional<String> from = nights(batch, output).of(label);
         if (from.isEmpty()) {
-            console.println(run.label() + " starts cold, because no earlier night has finished it");
+            console.println(label + " starts cold, because no earlier night has finished it");
         }
-        return run.configuration().startingFrom(from);
+        return configuration.startingFrom(from);
     }
 
     private LastNight nights(Batch batch, String output) {

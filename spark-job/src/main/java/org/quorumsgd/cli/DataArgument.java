@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.quorumsgd.init.FirstConfiguration;
+import org.quorumsgd.init.ProcessorCheck;
 import org.quorumsgd.run.RunIds;
 import org.quorumsgd.score.Table;
 import org.quorumsgd.session.RunLauncher;
@@ -17,8 +18,8 @@ import org.quorumsgd.session.RunLauncher;
  */
 record DataArgument(String data, Optional<String> label, List<String> options) {
     /** Inspects the data. */
-    FirstConfiguration inspect() {
-        return FirstConfiguration.of(runName(), place(), isPath(), label, options, RunLauncher.hadoop());
+    FirstConfiguration inspect(ProcessorCheck processors) {
+        return FirstConfiguration.of(runName(), place(), isPath(), label, options, RunLauncher.hadoop(), processors);
     }
 
     /** Returns the lines of a configuration that name the data. */

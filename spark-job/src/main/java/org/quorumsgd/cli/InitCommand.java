@@ -13,10 +13,12 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.config.ModelPreset;
 import org.quorumsgd.config.Notice;
 import org.quorumsgd.driver.ExitCode;
 import org.quorumsgd.init.FirstConfiguration;
 import org.quorumsgd.preflight.ChosenAgents;
+import org.quorumsgd.preflight.Processor;
 import org.quorumsgd.reading.SharedSurveys;
 import org.quorumsgd.session.RunLauncher;
 import org.quorumsgd.session.SparkApplication;
@@ -72,7 +74,8 @@ final class InitCommand implements Callable<Integer> {
         if (directory == null || !Files.isDirectory(directory)) {
             throw InvalidInputException.of("Invalid --to: " + to + " (expected a file in an existing directory)");
         }
-        FirstConfiguration first = source.inspect();
+        FirstConfiguration first =
+                source.inspect(preset -> preset == ModelPreset.TABLE ? Processor.CPU : Processor.GPU);
         try {
             Files.writeString(to, first.text(), StandardCharsets.UTF_8, StandardOpenOption.CREATE_NEW);
         } catch (FileAlreadyExistsException e) {

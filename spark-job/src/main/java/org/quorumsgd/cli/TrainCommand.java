@@ -22,6 +22,7 @@ import org.quorumsgd.init.FirstConfiguration;
 import org.quorumsgd.preflight.ChosenAgents;
 import org.quorumsgd.reading.SharedSurveys;
 import org.quorumsgd.reading.TableFormats;
+import org.quorumsgd.session.GpuCheck;
 import org.quorumsgd.session.PlannedRun;
 import org.quorumsgd.session.Replay;
 import org.quorumsgd.session.RunConsole;
@@ -80,8 +81,13 @@ final class TrainCommand implements Callable<Integer> {
         String output = runOptions.output(given);
         try (SparkApplication application = SparkApplication.ofTraining(id, hadoop, output);
                 SharedSurveys surveys = new SharedSurveys()) {
-            PlannedRun run =
-                    plan(data.isPresent() ? inferred(data.get(), given, hadoop, id) : given, hadoop, output, id);
+            GpuCheck gpus = application.gpuCheck(RunConsole.talking(console));
+            Configuration whole = data.isPresent() ? inferred(data.get(), given, hadoop, id, gpus) : given;
+            PlannedRun run = plan(
+                    runOptions.resume() ? gpus.forResumedRun(whole, output, id) : gpus.forNewRun(whole),
+                    hadoop,
+                    output,
+                    id);
             if (run.isComplete()) {
                 RunLauncher.finish(run);
                 console.println("Run " + run.id() + " is done; nothing to resume");
@@ -128,15 +134,22 @@ final class TrainCommand implements Callable<Integer> {
 
     /** Returns what is known before the data are read, which includes the run's name and output directory. */
     private Configuration overrides(DataArgument data) {
-        return ConfigurationLoader.fromOverrides(Stream.concat(
-                        Stream.of(Keys.NAME.name() + "=\"" + data.runName() + "\""),
-                        configurationOptions.file().overrides().stream())
-                .toList());
+        return overridesOver(Keys.NAME.name() + "=\"" + data.runName() + "\"");
+    }
+
+    private Configuration overridesOver(String assignment) {
+        return ConfigurationLoader.fromOverrides(
+                Stream.concat(Stream.of(assignment), configurationOptions.file().overrides().stream())
+                        .toList());
     }
 
     /** Returns what {@code init} would write. A resumed run keeps what it began with, whatever the cluster is now. */
     private Configuration inferred(
-            DataArgument data, Configuration given, org.apache.hadoop.conf.Configuration hadoop, String id)
+            DataArgument data,
+            Configuration given,
+            org.apache.hadoop.conf.Configuration hadoop,
+            String id,
+            GpuCheck gpus)
             throws IOException {
         String output = runOptions.output(given);
         Problems problems = new Problems();
@@ -147,15 +160,16 @@ final class TrainCommand implements Callable<Integer> {
         problems.throwIfAny();
         String text = runOptions.resume() && RunDirectory.exists(hadoop, output, id)
                 ? PlannedRun.recorded(hadoop, output, id).render() + "\n" + data.source()
-                : inspect(data, given);
+                : inspect(data, given, gpus);
         return ConfigurationLoader.fromText(
                 text,
                 "the configuration for " + data.name(),
                 configurationOptions.file().overrides());
     }
 
-    private String inspect(DataArgument data, Configuration given) {
-        FirstConfiguration first = data.inspect();
+    private String inspect(DataArgument data, Configuration given, GpuCheck gpus) {
+        FirstConfiguration first =
+                data.inspect(preset -> gpus.processor(overridesOver(Keys.MODEL_PRESET.name() + "=" + preset.label())));
         first.remarks().forEach(console::println);
         if (!given.states(Keys.AGENTS)) {
             first.agents().map(ChosenAgents::text).ifPresent(console::println);

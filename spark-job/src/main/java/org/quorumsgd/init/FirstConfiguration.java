@@ -12,6 +12,7 @@ import org.quorumsgd.config.Behaviour;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.Keys;
+import org.quorumsgd.config.ModelPreset;
 import org.quorumsgd.config.Notice;
 import org.quorumsgd.config.PlainLine;
 import org.quorumsgd.data.image.DataSettings;
@@ -19,6 +20,7 @@ import org.quorumsgd.data.image.ImageSurvey;
 import org.quorumsgd.data.io.HadoopFiles;
 import org.quorumsgd.preflight.ChosenAgents;
 import org.quorumsgd.preflight.ClusterSize;
+import org.quorumsgd.preflight.Processor;
 import org.quorumsgd.workload.TableSession;
 
 /**
@@ -46,6 +48,7 @@ public record FirstConfiguration(
      * @param data a path, a table of Spark's catalog or a query
      * @param label the column to learn, if it is known
      * @param options of the table's files, each {@code NAME=VALUE}
+     * @param processors is asked as soon as the kind of data is known
      */
     public static FirstConfiguration of(
             String name,
@@ -53,14 +56,18 @@ public record FirstConfiguration(
             boolean isPath,
             Optional<String> label,
             List<String> options,
-            org.apache.hadoop.conf.Configuration hadoop) {
+            org.apache.hadoop.conf.Configuration hadoop,
+            ProcessorCheck processors) {
 
         if (isPath && options.isEmpty()) {
             String source = source(data, isPath, label, options);
-            Optional<ImageSurvey> survey =
-                    ImageSurvey.ifImages(DataSettings.of(configuration(source)), HadoopFiles.of(hadoop));
+            Optional<ImageSurvey> survey = ImageSurvey.ifImages(
+                    DataSettings.of(configuration(source)),
+                    HadoopFiles.of(hadoop),
+                    () -> processors.check(ModelPreset.RESNET));
             if (survey.isPresent()) {
-                ImageRecipe recipe = ImageRecipe.of(survey.get(), new SparkConf(), Behaviour.LATEST);
+                ImageRecipe recipe = ImageRecipe.of(
+                        survey.get(), new SparkConf(), Behaviour.LATEST, processors.check(ModelPreset.RESNET));
                 String text = String.join(
                         "\n",
                         "# " + recipe.summary(),
@@ -72,11 +79,12 @@ public record FirstConfiguration(
             }
         }
         String source = source(data, isPath, Optional.empty(), options).strip();
+        Processor processor = processors.check(ModelPreset.TABLE);
         return TableSession.with(session -> {
             FirstLook look = FirstLook.at(session, table(source), label);
             long trainingRows = Math.round(look.rows() * (1 - TEST_FRACTION) * (1 - validationFraction(look)));
-            ChosenAgents agents =
-                    ChosenAgents.of(ClusterSize.of(session.sparkContext()), trainingRows, look.parameters());
+            ChosenAgents agents = ChosenAgents.of(
+                    ClusterSize.of(session.sparkContext()).usedBy(processor), trainingRows, look.parameters());
             return new FirstConfiguration(
                     text(name, source, look, agents), remarks(look), Optional.of(agents), Optional.empty());
         });

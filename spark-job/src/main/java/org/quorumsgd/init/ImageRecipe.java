@@ -17,6 +17,7 @@ import org.quorumsgd.network.Architecture;
 import org.quorumsgd.network.Presets;
 import org.quorumsgd.preflight.ClusterSize;
 import org.quorumsgd.preflight.GrantedCompute;
+import org.quorumsgd.preflight.Processor;
 import org.quorumsgd.workload.ImageWorkload;
 import org.quorumsgd.workload.NoiseWorkload;
 
@@ -46,14 +47,15 @@ public record ImageRecipe(ImageSurvey survey, ImageShape shape, int agents, bool
     private static final int MOST_LOCAL_AGENTS = 8;
 
     /** Chooses one agent for each core of a machine, or for each executor of a cluster, unless the data set is small. */
-    public static ImageRecipe of(ImageSurvey survey, SparkConf spark, Behaviour behaviour) {
+    public static ImageRecipe of(ImageSurvey survey, SparkConf spark, Behaviour behaviour, Processor processor) {
         boolean isLocal = spark.get("spark.master", "local").matches("local(\\[.*)?");
         int wanted = isLocal
                 ? Math.min(MOST_LOCAL_AGENTS, Runtime.getRuntime().availableProcessors())
                 : ClusterSize.askedExecutors(spark);
         int agents = survey.dataSet().train().size() < LARGE_DATA_SET ? 2 : Math.max(2, wanted);
-        boolean hasGpus =
-                behaviour.isAtLeast(Behaviour.V4) && GrantedCompute.of(spark).gpus() > 0;
+        boolean hasGpus = behaviour.isAtLeast(Behaviour.V4)
+                && processor == Processor.GPU
+                && GrantedCompute.of(spark).gpus() > 0;
         return (hasGpus ? IntStream.of(128, 64) : IntStream.of(64))
                 .mapToObj(side -> new ImageRecipe(survey, shape(survey, side), agents, hasGpus))
                 .filter(recipe -> recipe.affordableEpochs() >= ENOUGH_EPOCHS)

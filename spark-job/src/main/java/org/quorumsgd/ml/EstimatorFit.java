@@ -30,7 +30,9 @@ import org.quorumsgd.config.TrainingLoss;
 import org.quorumsgd.driver.ExitCode;
 import org.quorumsgd.preflight.ChosenAgents;
 import org.quorumsgd.preflight.ClusterSize;
+import org.quorumsgd.preflight.Processor;
 import org.quorumsgd.reading.TaskErrors;
+import org.quorumsgd.session.GpuCheck;
 import org.quorumsgd.session.GuestTraining;
 import org.quorumsgd.session.PlannedRun;
 import org.quorumsgd.workload.Workload;
@@ -88,16 +90,21 @@ final class EstimatorFit {
         return GuestTraining.run(rows.sparkSession(), fit.notes, training -> {
             training.requireShared(
                     fit.text(Keys.OUTPUT_DIR).map(Path::new).orElse(fit.temporary.getParent()), fit.hadoop);
+            GpuCheck gpus = training.gpuCheck(fit.hadoop);
+            Processor processor = gpus.processor(images.map(ImageFit::model).orElseGet(() -> fit.configuration(false)));
             Dataset<Row> table = training.register(selected, fit.view);
             if (images.isPresent()) {
-                return fit.train(training, images.get(), table).withLabelType(fit.columns.labelType(rows.schema()));
+                return fit.train(training, images.get(), table, gpus)
+                        .withLabelType(fit.columns.labelType(rows.schema()));
             }
             boolean tiny = fit.usesTablePreset()
                     && TaskErrors.unwrapped(() -> table.select().takeAsList(FEWEST_TO_SPLIT))
                                     .size()
                             < FEWEST_TO_SPLIT;
             return fit.train(
-                    training, () -> fit.withAgents(tiny, rows.sparkSession().sparkContext()));
+                    training,
+                    () -> gpus.forNewRun(
+                            fit.withAgents(tiny, rows.sparkSession().sparkContext(), processor)));
         });
     }
 
@@ -121,7 +128,7 @@ final class EstimatorFit {
     }
 
     /** Chooses the number of agents, unless the estimator sets it, or sets something that was meant for the general default. */
-    private Configuration withAgents(boolean tiny, SparkContext context) {
+    private Configuration withAgents(boolean tiny, SparkContext context, Processor processor) {
         Configuration given = configuration(tiny);
         if (text(Keys.AGENTS).isPresent()
                 || !given.behaviour().isAtLeast(Behaviour.V3)
@@ -129,7 +136,8 @@ final class EstimatorFit {
             return given;
         }
         Workload table = Workload.prepare(given, hadoop); // the run reuses its statistics pass
-        ClusterSize cluster = ClusterSize.of(context);
+        ClusterSize cluster =
+                ClusterSize.of(context).usedBy(given.behaviour().isAtLeast(Behaviour.V4) ? processor : Processor.GPU);
         ChosenAgents agents = text(Keys.GROUPS).isPresent()
                 ? ChosenAgents.of(cluster, table.examplesPerEpoch(), table.parameters(), given.value(Keys.GROUPS))
                 : ChosenAgents.of(cluster, table.examplesPerEpoch(), table.parameters());
@@ -200,14 +208,16 @@ final class EstimatorFit {
         return new Path(temporary, "initial");
     }
 
-    private TrainedRun train(GuestTraining training, ImageFit images, Dataset<Row> rows) throws IOException {
+    private TrainedRun train(GuestTraining training, ImageFit images, Dataset<Row> rows, GpuCheck gpus)
+            throws IOException {
         Path shared = text(Keys.OUTPUT_DIR).map(Path::new).orElse(temporary.getParent());
         Path directory = new Path(shared, id + "-images");
         try {
             List<String> start = initialRun().map(run -> Keys.START_FROM.name() + "=" + initialPath()).stream()
                     .toList();
-            Configuration written = images.write(rows, directory.toString(), hadoop, start);
-            return train(training, () -> written);
+            Configuration written =
+                    images.write(rows, directory.toString(), hadoop, start, gpus.processor(images.model()));
+            return train(training, () -> gpus.forNewRun(written));
         } finally {
             directory.getFileSystem(hadoop).delete(directory, true);
         }

@@ -29,6 +29,7 @@ import org.quorumsgd.data.image.DataSettings;
 import org.quorumsgd.data.image.ImageSurvey;
 import org.quorumsgd.data.io.HadoopFiles;
 import org.quorumsgd.init.ImageRecipe;
+import org.quorumsgd.preflight.Processor;
 import org.quorumsgd.reading.TaskErrors;
 import org.quorumsgd.score.ImageColumn;
 import org.quorumsgd.score.Names;
@@ -81,7 +82,11 @@ record ImageFit(PredictorParams estimator, FitColumns columns, String image) {
      * @param more assignments of further keys
      */
     Configuration write(
-            Dataset<Row> rows, String directory, org.apache.hadoop.conf.Configuration hadoop, List<String> more) {
+            Dataset<Row> rows,
+            String directory,
+            org.apache.hadoop.conf.Configuration hadoop,
+            List<String> more,
+            Processor processor) {
         SparkSession session = rows.sparkSession();
         TaskErrors.unwrapped(() -> {
             ordered(labelled(rows)).write().parquet(directory);
@@ -105,7 +110,7 @@ record ImageFit(PredictorParams estimator, FitColumns columns, String image) {
                 .forEach(data::add);
         Behaviour behaviour =
                 ConfigurationLoader.fromText("", estimator.uid(), data).behaviour();
-        ImageRecipe recipe = ImageRecipe.of(survey, session.sparkContext().getConf(), behaviour);
+        ImageRecipe recipe = ImageRecipe.of(survey, session.sparkContext().getConf(), behaviour, processor);
         return ConfigurationLoader.fromText(
                 training(recipe, behaviour) + "\n" + recipe.data(),
                 estimator.uid(),
@@ -142,18 +147,31 @@ record ImageFit(PredictorParams estimator, FitColumns columns, String image) {
 
     /** The chosen settings suit only the residual preset; another network starts from the ordinary defaults. */
     private String training(ImageRecipe recipe, Behaviour behaviour) {
-        boolean isResidual = KeyParams.text(estimator, Keys.MODEL_PRESET.name())
-                .map(ModelPreset.RESNET.label()::equals)
-                .orElse(!isSet(Keys.MODEL_FILE) && !isSet(Keys.MODEL_HIDDEN));
+
         boolean hasLongRounds = behaviour.isAtLeast(Behaviour.V4)
                 && EstimatorKeys.all().stream().filter(LongRounds::yieldsTo).noneMatch(this::isSet);
         return (hasLongRounds ? recipe.training() : recipe.trainingInStep())
                 .lines()
-                .filter(line -> isResidual)
+                .filter(line -> isResidual())
                 .filter(line -> YIELDS_TO.entrySet().stream()
                         .noneMatch(rule -> line.startsWith(rule.getKey())
                                 && rule.getValue().stream().anyMatch(this::isSet)))
                 .collect(Collectors.joining("\n"));
+    }
+
+    /** Returns the settings that are known before the images are read, which include the model and its backend. */
+    Configuration model() {
+        List<String> keys = new ArrayList<>(KeyParams.assignments(estimator));
+        if (isResidual()) {
+            keys.add(Keys.MODEL_PRESET.name() + "=" + ModelPreset.RESNET.label());
+        }
+        return ConfigurationLoader.fromOverrides(keys);
+    }
+
+    private boolean isResidual() {
+        return KeyParams.text(estimator, Keys.MODEL_PRESET.name())
+                .map(ModelPreset.RESNET.label()::equals)
+                .orElse(!isSet(Keys.MODEL_FILE) && !isSet(Keys.MODEL_HIDDEN));
     }
 
     private boolean isSet(Key<?> key) {

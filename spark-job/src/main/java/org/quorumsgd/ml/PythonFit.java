@@ -123,13 +123,14 @@ public final class PythonFit {
     private PythonRun train(GuestTraining training) throws IOException {
         FileSystem files = output.getFileSystem(hadoop);
         training.requireShared(kept ? output : output.getParent(), hadoop);
+        Configuration checked = training.gpuCheck(hadoop).forNewRun(configuration);
         training.register(rows, TableOpener.DATA_FRAME);
         try {
             try (OutputStream out = files.create(codePath(), true)) {
                 out.write(code);
             }
-            PlannedRun run = PlannedRun.check(
-                    configuration, hadoop, output.toString(), id, resumes, Optional.empty(), new Problems());
+            PlannedRun run =
+                    PlannedRun.check(checked, hadoop, output.toString(), id, resumes, Optional.empty(), new Problems());
             if (run.isComplete()) {
                 throw InvalidInputException.of(
                         "Invalid resume: " + id + " (expected a run that has not finished; QuorumTorchModel.load opens "

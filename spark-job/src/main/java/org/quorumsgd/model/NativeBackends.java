@@ -1,15 +1,30 @@
 package org.quorumsgd.model;
 
+import java.util.Optional;
+import org.quorumsgd.config.Backend;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.ModelPreset;
+import org.quorumsgd.dl4j.Dl4jAcceleration;
+import org.quorumsgd.torch.TorchLibrary;
 
 /** Checks that Deeplearning4j and libtorch can run here. The core jar has neither, and the full jar has them for x86-64 Linux only. */
-final class NativeBackends {
+public final class NativeBackends {
     private static final String LOADER = "org/bytedeco/javacpp/Loader.class";
 
     private NativeBackends() {}
+
+    /** Returns why a native backend computes on the CPU in this process, and the cure; nothing if it uses a GPU. */
+    public static Optional<String> gpuObstacle(Backend backend) {
+        if (backend == Backend.TORCH) {
+            return TorchLibrary.gpuObstacle();
+        }
+        return Dl4jAcceleration.enable().device().equals("cpu")
+                ? Optional.of(
+                        "Deeplearning4j needs a build with -Pcuda, CUDA 11.6 and cuDNN 8.3; for a preset, set model.backend = torch")
+                : Optional.empty();
+    }
 
     /** @throws InvalidInputException if this jar or this machine cannot compute the configuration's model */
     static void require(Configuration configuration) {

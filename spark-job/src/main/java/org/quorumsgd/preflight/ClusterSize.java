@@ -28,7 +28,7 @@ public record ClusterSize(int executors, int slots, boolean hasGpus, double heap
                         .toList());
     }
 
-    /** @param running the task slots of each executor that has started */
+    /** @param running the tasks for which each executor that has started has cores */
     static ClusterSize of(SparkConf conf, List<Integer> running) {
         GrantedMemory memory =
                 GrantedMemory.of(conf, (double) Runtime.getRuntime().maxMemory(), 1);
@@ -40,14 +40,19 @@ public record ClusterSize(int executors, int slots, boolean hasGpus, double heap
         }
         int asked = Math.max(askedExecutors(conf), askedCores(conf) / compute.cpusAnAgent() / each);
         int slots = Math.max(
-                Math.max(1, asked) * each,
-                running.stream().mapToInt(Integer::intValue).sum());
+                Math.max(1, asked) * compute.slots(each),
+                running.stream().mapToInt(compute::slots).sum());
         return new ClusterSize(
                 Math.max(1, Math.max(asked, running.size())),
                 slots,
                 compute.gpus() > 0,
                 memory.heapBytes(),
                 memory.driverHeapBytes());
+    }
+
+    /** Returns the cluster as agents see it that compute on this processor. GPUs that they do not use do not count. */
+    public ClusterSize usedBy(Processor processor) {
+        return new ClusterSize(executors, slots, hasGpus && processor == Processor.GPU, heapBytes, driverHeapBytes);
     }
 
     /** Returns the number of executors that a configuration asks for at the start, or 0 if it names none. */

@@ -1,18 +1,12 @@
 package org.quorumsgd.preflight;
 
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import org.apache.spark.SparkConf;
 import org.jspecify.annotations.Nullable;
-import org.quorumsgd.agent.Place;
-import org.quorumsgd.config.Backend;
-import org.quorumsgd.config.Configuration;
-import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.Problems;
 
 /**
@@ -26,7 +20,7 @@ import org.quorumsgd.config.Problems;
  */
 public record GrantedCompute(String cores, int cpusAnAgent, int openMpThreads, int gpus, double gpusAnAgent) {
     private static final String TASK_CPUS = "spark.task.cpus";
-    private static final String GPUS = "spark.executor.resource.gpu.amount";
+    static final String GPUS = "spark.executor.resource.gpu.amount";
     private static final String GPUS_AN_AGENT = "spark.task.resource.gpu.amount";
     private static final String OPENMP_THREADS = "OMP_NUM_THREADS";
 
@@ -72,29 +66,13 @@ public record GrantedCompute(String cores, int cpusAnAgent, int openMpThreads, i
         }
     }
 
-    /** Returns what a model needs to compute on a GPU. */
-    public static String gpuRemedy(Configuration configuration) {
-        if (configuration.value(Keys.MODEL_PYTHON).isPresent()) {
-            return "a GPU needs python.device = auto, and a PyTorch with CUDA there";
+    /** Returns the task slots of an executor whose cores allow so many. Its GPUs may allow fewer. */
+    int slots(int byCores) {
+        if (gpus == 0 || gpusAnAgent == 0) {
+            return byCores;
         }
-        return configuration.value(Keys.MODEL_BACKEND) == Backend.JAVA
-                ? "plain Java uses no GPU; model.backend = torch does, with the quorum.jar of a build with -Pgpu"
-                : "a GPU needs CUDA and cuDNN there, and a build with -Pcuda, or with -Pgpu for model.backend = torch";
-    }
-
-    /** Returns the warning for executors that were granted a GPU but report the device {@code cpu}, if there are any. */
-    public Optional<String> unusedGpus(Collection<Place> places, String remedy) {
-        List<String> executors = places.stream()
-                .filter(place -> gpus > 0 && place.device().equals("cpu"))
-                .map(place -> "executor " + place.executor() + " on " + place.host())
-                .distinct()
-                .toList();
-        if (executors.isEmpty()) {
-            return Optional.empty();
-        }
-        String others = executors.size() == 1 ? "" : ", as do " + (executors.size() - 1) + " more";
-        return Optional.of(GPUS + " = " + gpus + ", but " + executors.get(0) + " computes on the CPU" + others + " ("
-                + remedy + ")");
+        double byGpus = gpusAnAgent < 1 ? gpus * Math.floor(1 / gpusAnAgent) : gpus / gpusAnAgent;
+        return (int) Math.max(1, Math.min(byCores, byGpus));
     }
 
     public List<String> warnings() {

@@ -4,30 +4,30 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.apache.spark.SparkEnv;
 import org.quorumsgd.agent.AgentReport;
 import org.quorumsgd.agent.Place;
 import org.quorumsgd.driver.Kernels;
 import org.quorumsgd.ensemble.RoundRecord;
-import org.quorumsgd.experiment.Experiment;
-import org.quorumsgd.preflight.GrantedCompute;
+import org.quorumsgd.preflight.GpuRequest;
 import org.quorumsgd.run.Manifest;
 
 /** Watches where the agents of a run compute, and warns of GPUs that stay idle and of processors that round differently. */
 final class ExecutorReports {
 
     private final boolean isNative;
-    private final String remedy;
+    private final Optional<String> shownWarning;
     private final RunWarnings warnings;
-    private final GrantedCompute granted = GrantedCompute.of(SparkEnv.get().conf());
+    private final GpuRequest gpus = GpuRequest.of(SparkEnv.get().conf());
     private final Set<Place> seen = new HashSet<>();
 
-    ExecutorReports(Experiment experiment, RunWarnings warnings) {
-
-        this.isNative = experiment.workload().agentMemory().isNative();
-        this.remedy = GrantedCompute.gpuRemedy(experiment.configuration());
+    ExecutorReports(PlannedRun plan, RunWarnings warnings) {
+        this.isNative = plan.experiment().workload().agentMemory().isNative();
+        this.shownWarning = GpuCheck.shownFor(plan);
         this.warnings = warnings;
+        shownWarning.ifPresent(warnings::keep);
     }
 
     /** Returns the kernels of the rounds before a resume. Earlier versions recorded only the settings from which they follow. */
@@ -56,7 +56,9 @@ final class ExecutorReports {
                 .map(AgentReport::place)
                 .filter(place -> !place.kernels().isEmpty() && seen.add(place))
                 .toList();
-        granted.unusedGpus(places, remedy).ifPresent(warnings::add);
+        if (shownWarning.isEmpty()) {
+            gpus.unusedGpus(places).ifPresent(warnings::add);
+        }
         if (places.isEmpty() || !isNative) {
             return manifest;
         }

@@ -132,6 +132,11 @@ public final class GuestTraining {
         SharedDirectory.require(context, "output_dir", directory, hadoop);
     }
 
+    /** Returns a check of the application's GPUs for the runs with this Hadoop configuration. */
+    public GpuCheck gpuCheck(Configuration hadoop) {
+        return GpuCheck.of(() -> context, hadoop, console);
+    }
+
     /** Does one run. */
     public ExitCode launch(PlannedRun run) throws IOException {
         if (stopping) {

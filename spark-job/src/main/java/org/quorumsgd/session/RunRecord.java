@@ -55,9 +55,9 @@ final class RunRecord {
             String id,
             ResumePoint from,
             Optional<Replay> replay,
-            RunWarnings warnings)
+            ExecutorReports executors)
             throws IOException {
-        this.executors = new ExecutorReports(experiment, warnings);
+        this.executors = executors;
         this.directory = directory;
         this.experiment = experiment;
         this.loaded = loaded;

@@ -52,6 +52,11 @@ public final class SparkApplication implements AutoCloseable {
         return new SparkApplication(command, RunLauncher.hadoop(), Optional.empty());
     }
 
+    /** Returns a check of this application's GPUs, which starts the context if it has to ask the executors. */
+    public GpuCheck gpuCheck(RunConsole console) {
+        return GpuCheck.of(this::context, hadoop, console);
+    }
+
     /** Trains in the context. From now on, a signal stops training after the current round instead of ending the process. */
     public <E extends Exception> ExitCode train(RunConsole console, Training<E> training) throws IOException, E {
         Interruption signals = new Interruption();

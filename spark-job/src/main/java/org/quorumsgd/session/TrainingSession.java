@@ -75,7 +75,15 @@ final class TrainingSession {
         this.directory = directory;
         this.checkpoints = checkpoints;
         this.warnings = new RunWarnings(plan, directory, console);
-        this.record = new RunRecord(directory, experiment, loaded, home, plan.id(), from, plan.replay(), warnings);
+        this.record = new RunRecord(
+                directory,
+                experiment,
+                loaded,
+                home,
+                plan.id(),
+                from,
+                plan.replay(),
+                new ExecutorReports(plan, warnings));
         this.from = from;
         this.console = console;
     }

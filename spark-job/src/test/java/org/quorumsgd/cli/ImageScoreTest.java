@@ -30,6 +30,7 @@ import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.init.FirstConfiguration;
 import org.quorumsgd.model.SavedRun;
 import org.quorumsgd.model.TrainedModel;
+import org.quorumsgd.preflight.Processor;
 import org.quorumsgd.reading.TaskErrors;
 import org.quorumsgd.run.ModelCard;
 import org.quorumsgd.score.RunRows;
@@ -197,7 +198,8 @@ final class ImageScoreTest {
                         true,
                         Optional.empty(),
                         List.of(),
-                        session.sparkContext().hadoopConfiguration())
+                        session.sparkContext().hadoopConfiguration(),
+                        preset -> Processor.CPU)
                 .text();
 
         assertThat(init.apply("table")).contains("preset = resnet", "data.image-column = \"content\"");

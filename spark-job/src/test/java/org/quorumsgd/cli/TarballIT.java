@@ -99,6 +99,8 @@ final class TarballIT {
                 .contains(
                         "bin/quorum",
                         "bin/gpus",
+                        "bin/cuda-archive",
+                        "conf/cuda-packages.txt",
                         "conf/digits.conf",
                         "conf/yarn/cpu.properties",
                         "docs/clusters.md",

@@ -308,6 +308,8 @@ final class YarnIT {
         List<String> options = new ArrayList<>(SECURE);
         options.addAll(List.of("--properties-file", properties("gpu")));
         options.addAll(List.of("--conf", "spark.yarn.dist.files=" + script));
+        // There is no GPU behind the address.
+        options.addAll(List.of("--conf", "spark.quorum.gpu.required=false", "--conf", "spark.yarn.dist.archives="));
         return options;
     }
 

@@ -13,6 +13,7 @@ import org.quorumsgd.data.image.ImageDataSet;
 import org.quorumsgd.data.image.ImageShape;
 import org.quorumsgd.data.image.ImageSurvey;
 import org.quorumsgd.data.image.NoiseImages;
+import org.quorumsgd.preflight.Processor;
 import org.quorumsgd.random.RandomStreams;
 
 final class ImageRecipeTest {
@@ -23,7 +24,7 @@ final class ImageRecipeTest {
                 .setMaster("yarn")
                 .set("spark.executor.instances", "4")
                 .set("spark.executor.resource.gpu.amount", "" + gpus);
-        ImageRecipe recipe = ImageRecipe.of(photos, spark, behaviour);
+        ImageRecipe recipe = ImageRecipe.of(photos, spark, behaviour, Processor.GPU);
         return ConfigurationLoader.fromText(
                 recipe.training() + recipe.data(), "test", List.of("data.format=folder", "data.path=photos"));
     }

@@ -66,6 +66,7 @@ final class FitOnExecutorsIT {
                     .anyMatch(line -> line.startsWith("Invalid spark.executor.memory: 1024.0 MiB"));
             assertThat(program.logs())
                     .containsPattern("executor \\d on \\S+ computes on the CPU, as do 1 more")
+                    .contains("has no libtorch for GPUs; build it with -Pgpu")
                     .doesNotContain("No checkpoint of the agents");
         }
     }

@@ -39,6 +39,25 @@ final class ChosenAgentsTest {
                 .isEqualTo(12);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "4, 0.125, CPU, 100000000, 32",
+        "4, 0.5, CPU, 100000000, 8",
+        "4, 0.125, GPU, 100000000, 4",
+        "1, 1, CPU, 5000, 8"
+    })
+    void gpusThatStayUnusedOnlyLimitTheTaskSlots(
+            String executors, String share, Processor processor, long rows, int agents) {
+        SparkConf conf = on("yarn")
+                .set("spark.executor.instances", executors)
+                .set("spark.executor.resource.gpu.amount", "1")
+                .set("spark.task.resource.gpu.amount", share);
+
+        assertThat(ChosenAgents.of(ClusterSize.of(conf, List.of(8)).usedBy(processor), rows, 20_000)
+                        .count())
+                .isEqualTo(agents);
+    }
+
     private static SparkConf on(String master) {
         return new SparkConf(false).setMaster(master);
     }

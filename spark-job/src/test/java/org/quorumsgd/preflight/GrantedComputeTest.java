@@ -1,13 +1,14 @@
 package org.quorumsgd.preflight;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.entry;
 
 import java.util.List;
 import org.apache.spark.SparkConf;
 import org.junit.jupiter.api.Test;
 import org.quorumsgd.agent.Place;
-import org.quorumsgd.config.ConfigurationLoader;
+import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Problems;
 
 class GrantedComputeTest {
@@ -21,16 +22,33 @@ class GrantedComputeTest {
     }
 
     @Test
-    void aGpuThatAnExecutorDoesNotUseIsAWarning() {
-        GrantedCompute compute = GrantedCompute.of(yarn().set("spark.executor.resource.gpu.amount", "1"));
+    void aGpuThatAnExecutorDoesNotUseIsAWarningOrIfRequiredAnError() {
+        SparkConf conf = yarn().set("spark.executor.resource.gpu.amount", "1");
+        GpuRequest granted = GpuRequest.of(conf);
+        GpuRequest required = GpuRequest.of(conf.set("spark.quorum.gpu.required", "true"));
         Place onGpu = new Place("a", "1", "NVIDIA L4, 22.5 GiB");
         Place onCpu = new Place("b", "2", "cpu");
-        String remedy = GrantedCompute.gpuRemedy(ConfigurationLoader.fromText("", "test", List.of()));
-        assertThat(compute.unusedGpus(List.of(onGpu, onCpu, onCpu), remedy).orElseThrow())
-                .contains("executor 2 on b computes on the CPU (", "-Pcuda");
-        assertThat(compute.unusedGpus(List.of(onGpu), remedy)).isEmpty();
-        assertThat(compute.warnings()).as("the driver needs no GPU").isEmpty();
-        assertThat(GrantedCompute.of(yarn()).unusedGpus(List.of(onCpu), remedy)).isEmpty();
+
+        assertThat(granted.unusedGpus(List.of(onGpu, onCpu, onCpu)).orElseThrow())
+                .contains("executor 2 on b computes on the CPU (", "GPU build");
+        assertThat(granted.unusedGpus(List.of(onGpu))).isEmpty();
+        assertThat(GrantedCompute.of(conf).warnings())
+                .as("the driver needs no GPU")
+                .isEmpty();
+        assertThat(GpuRequest.of(yarn()).unusedGpus(List.of(onCpu))).isEmpty();
+        assertThat(required.unusedGpus(List.of(onGpu))).isEmpty();
+        assertThatThrownBy(() -> required.unusedGpus(List.of(onGpu, onCpu)))
+                .isInstanceOf(InvalidInputException.class)
+                .hasMessageStartingWith("Invalid device: executor 2 on b computes on the CPU (expected a GPU");
+    }
+
+    @Test
+    void aClusterThatRequiresGpusMustRequestThem() {
+        assertThatThrownBy(() -> GpuRequest.of(yarn().set("spark.quorum.gpu.required", "true")))
+                .hasMessage(
+                        "Invalid spark.executor.resource.gpu.amount: 0 (expected 1 with spark.quorum.gpu.required = true)");
+        assertThatThrownBy(() -> GpuRequest.of(yarn().set("spark.quorum.gpu.required", "yes")))
+                .hasMessage("Invalid spark.quorum.gpu.required: yes (expected true or false)");
     }
 
     @Test

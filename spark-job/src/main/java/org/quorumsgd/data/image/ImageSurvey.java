@@ -31,7 +31,7 @@ public record ImageSurvey(
      *
      * @throws InvalidInputException with what is wrong with the images
      */
-    public static Optional<ImageSurvey> ifImages(DataSettings settings, HadoopFiles files) {
+    public static Optional<ImageSurvey> ifImages(DataSettings settings, HadoopFiles files, Runnable beforeReading) {
         DataFormat format;
         try {
             format = DetectedFormat.of(files, settings.path());
@@ -39,6 +39,9 @@ public record ImageSurvey(
             return Optional.empty();
         }
         Optional<String> pictures = format == DataFormat.PARQUET ? pictureColumn(settings, files) : Optional.empty();
+        if (format != DataFormat.PARQUET || pictures.isPresent()) {
+            beforeReading.run(); // any other Parquet file may be a table
+        }
         try {
             return Optional.of(of(pictures.map(settings::withImageColumn).orElse(settings), files));
         } catch (InvalidInputException e) {

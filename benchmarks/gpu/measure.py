@@ -1,6 +1,7 @@
 """Checks, trains and measures Quorum where gpu-bench has unpacked it; Python's standard library alone.
 
 smoke: eight rounds of lenet on the GPU and again with the GPU hidden, round by round the same losses and gradients up to rounding.
+defaults: the presets table and resnet and a QuorumTorch model, each on the GPU and on the CPU, whose results must agree.
 trainings: lenet and boffi-cnn on the shipped digits, p = 1, 2, 4, each twice, for the bits.
 speed: images per second of the whole Spark job with boffi-cnn on noise of 3 x 32 x 32, p = 1, 2, 4 agents on one device, of its
 gradients alone without Spark, and of this machine's PyTorch with the same network, in turn, so that what disturbs the machine hits all;
@@ -21,17 +22,19 @@ import subprocess
 import sys
 import threading
 import time
+from functools import partial
 from pathlib import Path
+
+import defaults
+from defaults import AGREEMENT
 
 HERE = Path(__file__).resolve().parent
 QUORUM = HERE / "quorum" / "bin" / "quorum"
-PARTS = ("smoke", "trainings", "speed")
+PARTS = ("smoke", "defaults", "trainings", "speed")
 PRESETS = ("lenet", "boffi-cnn")
 AGENTS = (1, 2, 4)
 SPEED = ("name=bench", "model.preset=boffi-cnn", "model.dropout=0.5", "batch-size=128", "learning-rate.initial=0.001", "data.validation-fraction=0")
 TARGET = 0.95
-# float32 on two devices agrees in the first rounds to about 1e-6, TF32 or bfloat16 to about 1e-3.
-AGREEMENT = 1e-4
 ROUNDS = 8
 BEGIN = time.monotonic()
 
@@ -77,6 +80,11 @@ def train(options, identity, agents, pairs, environment=None):
     pairs = [f"agents={agents}", *backend(options), *pairs]
     command = [str(QUORUM), "train", str(HERE / "quorum/conf/digits.conf"), "--master", f"local[{agents}]"]
     command += ["--out", str(options.work / "runs"), "--run-id", identity, *settings(pairs)]
+    return run_training(options, identity, command, environment)
+
+
+def run_training(options, identity, command, environment):
+    """Runs a command that writes the run of this name, and returns what its files say."""
     path, begin, loaded = options.work / f"{identity}.log", elapsed(), []
     subprocess.run(["rm", "-rf", str(options.work / "runs" / identity)], check=True)
     with open(path, "w", encoding="utf-8") as log:
@@ -127,8 +135,7 @@ def smoke(options, row):
     hidden = train(options, "smoke-cpu", 1, pairs, {"CUDA_VISIBLE_DEVICES": ""})
     if len(here["curve"]) != ROUNDS or len(hidden["curve"]) != ROUNDS:
         raise Failed(f"{len(here['curve'])} and {len(hidden['curve'])} rounds in rounds.csv (expected {ROUNDS})")
-    differences = [abs(a - b) / abs(b) for ours, theirs in zip(here["curve"], hidden["curve"]) for a, b in zip(ours, theirs)]
-    row["difference"] = math.nan if any(map(math.isnan, differences)) else max(differences)
+    row["difference"] = defaults.difference(here["curve"], hidden["curve"])
     if not row["difference"] < AGREEMENT:
         raise Failed(f"differs from the CPU by {row['difference']:.1e} (expected below {AGREEMENT:.0e})")
 
@@ -257,6 +264,7 @@ def plan(options):
     """All measurements: part, what identifies its row, what makes it."""
     agents = [int(p) for p in options.agents.split(",")]
     rows = [("smoke", {"preset": "lenet", "agents": 1}, smoke)]
+    rows += [("defaults", {"preset": model}, partial(defaults.compare, run_training)) for model in defaults.models(options)]
     for preset in PRESETS:
         for p in agents:
             rows += [("trainings", {"preset": preset, "agents": p, "repetition": i}, training) for i in ((1,) if options.quick else (1, 2))]
@@ -294,7 +302,7 @@ def carry_out(options, result):
         write(options, result)
         if part == "smoke" and "problem" in row:
             left += [named(*others[:2]) for others in plan(options) if not measured(result, *others[:2])]
-            say("Nothing else is measured until this is right; --only trainings,speed measures all the same")
+            say("Nothing else is measured until this is right; --only defaults,trainings,speed measures all the same")
             break
     result["left"] = left
     write(options, result)
@@ -351,7 +359,7 @@ def markdown(result):
     lines.append(f"{about['cores']} cores, Linux {about['kernel']}, PyTorch {about['pytorch'] or 'missing'}, model.backend = {about['backend']}, its GPU algorithms {about['algorithms']}.")
     if about["quick"]:
         lines.append("**Quick: two epochs, four steps. Whether everything runs; nothing of what it measures says anything about speed.**")
-    lines += smoke_lines(result) + training_lines(result) + speed_lines(result, about) + next_lines(result)
+    lines += smoke_lines(result) + defaults.lines(result.get("defaults", [])) + training_lines(result) + speed_lines(result, about) + next_lines(result)
     return "\n".join(lines) + "\n"
 
 
@@ -425,7 +433,7 @@ def arguments():
     parser = argparse.ArgumentParser(prog="gpu-bench run", description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("out", type=Path, metavar="OUT", help="directory of gpu-bench.json and gpu-bench.md; made when missing")
     parser.add_argument("--work", type=Path, metavar="DIR", help="directory of runs and logs (default: OUT)")
-    parser.add_argument("--only", default=",".join(PARTS), metavar="PARTS", help="of smoke,trainings,speed (default: all)")
+    parser.add_argument("--only", default=",".join(PARTS), metavar="PARTS", help="of smoke,defaults,trainings,speed (default: all)")
     parser.add_argument("--agents", default="1,2,4", help="numbers of agents (default: 1,2,4)")
     parser.add_argument("--repetitions", type=int, help="of the measurements of speed (default: 7, quick: 2)")
     parser.add_argument("--minutes", type=float, default=math.inf, help="no measurement begins later; one that has begun ends within --limit (default: none)")
@@ -461,7 +469,7 @@ def main():
     result = {"machine": machine(options)}
     options.pytorch = result["machine"]["pytorch"] is not None
     if not options.pytorch:
-        say(f"No PyTorch in {options.python}: the job is measured without it")
+        say(f"No PyTorch in {options.python}: the job is measured without it, and QuorumTorch is left out")
     before = options.out / "gpu-bench.json"
     if before.exists():
         known = json.loads(before.read_text(encoding="utf-8"))

@@ -87,7 +87,7 @@ final class GpuBenchTest {
                         "0",
                         out.toString()))
                 .isEqualTo(new Ended(2, """
-                        Invalid --only: smoke,x (expected some of smoke,trainings,speed)
+                        Invalid --only: smoke,x (expected some of smoke,defaults,trainings,speed)
                         Invalid --agents: 1,3 (expected some of 1,2,4)
                         Invalid --repetitions: 0 (expected at least 1)
                         """));
@@ -104,8 +104,10 @@ final class GpuBenchTest {
             with open(here / "asked", "a") as asked:
                 asked.write(what + "\\n")
             fails = here / "fails"
-            if fails.exists() and fails.read_text() == what:
+            failing = fails.exists() and fails.read_text() == what
+            if failing:
                 fails.unlink()
+            if failing and what != "resnet":  # which gives a wrong loss instead
                 print("no luck")
                 sys.exit(3)
             if words[0] == "contender":
@@ -118,14 +120,15 @@ final class GpuBenchTest {
             names = ("test_error", "test_loss", "images_per_second", "overhead_fraction", "quorum_sha256")
             (run / "summary.json").write_text(json.dumps({name: 0.5 for name in names}))
             (run / "agents.csv").write_text("device\\ncpu\\n")
-            (run / "rounds.csv").write_text("train_loss,gradient_norm,center_norm,device_bytes\\n" + "1,2,3,\\n" * 8)
+            (run / "rounds.csv").write_text("train_loss,gradient_norm,center_norm,device_bytes\\n" + f"{1.001 if failing else 1},2,3,\\n" * 8)
             """;
 
     @ParameterizedTest
-    @ValueSource(strings = {"lenet-p1-1", "BARE_LOOP", "smoke-cpu"})
+    @ValueSource(strings = {"lenet-p1-1", "BARE_LOOP", "smoke-cpu", "resnet"})
     void whatFailsIsToldAndTheSameCommandMeasuresItAndWhatIsLeft(String failing)
             throws IOException, InterruptedException {
         Path program = Files.copy(Path.of("..", "benchmarks/gpu/measure.py"), directory.resolve("measure.py"));
+        Files.copy(Path.of("..", "benchmarks/gpu/defaults.py"), directory.resolve("defaults.py"));
         Path command = directory.resolve("quorum/bin/quorum");
         Files.createDirectories(command.getParent());
         Files.writeString(command, STAND_IN);
@@ -152,10 +155,24 @@ final class GpuBenchTest {
         assertThat(told).contains("## Failed");
         assertThat(second.code()).as("%s", second).isZero();
         assertThat(Files.readString(directory.resolve("out/gpu-bench.md"))).doesNotContain("## Failed", "## Left");
-        List<String> everything = List.of("smoke", "smoke-cpu", "lenet-p1-1", "boffi-cnn-p1-1", "JOB", "BARE_LOOP");
+        List<String> everything = List.of(
+                "smoke",
+                "smoke-cpu",
+                "table",
+                "table-cpu",
+                "resnet",
+                "resnet-cpu",
+                "lenet-p1-1",
+                "boffi-cnn-p1-1",
+                "JOB",
+                "BARE_LOOP");
         List<String> again = askedInAll.subList(asked.size(), askedInAll.size());
         switch (failing) {
             case "lenet-p1-1" -> assertThat(again).containsExactly(failing);
+            case "resnet" -> {
+                assertThat(told).contains("resnet: differs from the CPU by 1.0e-03");
+                assertThat(again).containsExactly(failing, "resnet-cpu");
+            }
             case "BARE_LOOP" -> assertThat(again).containsExactly("JOB", failing);
             default -> {
                 assertThat(asked).containsExactly("smoke", failing);

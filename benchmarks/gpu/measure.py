@@ -155,7 +155,7 @@ def steady_bytes(options, preset, agents, repetition):
         n = int(re.search(rb"\((\d+),\)", array.read(128)).group(1))
     m = {"lenet": 0, "boffi-cnn": 512}[preset]
     signal_and_state = 4 * n + 4 * n + 4 * m + 4 * n
-    step = 16 * (4 * 64 + 8) + 8 * 16 + 8
+    step = 16 * (4 * 64 + 4) + 16 + 8
     return agents * (signal_and_state + step + 16 + (8 if m else 0))
 
 

@@ -1,8 +1,13 @@
 """QuorumTorch on a device that is not the host."""
 
+import json
+import shutil
+
+import pandas as pd
 import pytest
 import torch
 from sklearn.datasets import load_digits
+from test_torch_commands import CLUSTER, quorum
 from torch_models import lazy
 
 from quorumsgd import QuorumTorch, TrainingError
@@ -50,3 +55,19 @@ def test_a_misplaced_tensor_ends_the_run_and_the_models_optimiser_resumes(rows, 
     (tmp_path / "mistake").unlink()
 
     assert_agree(estimator.fit(rows), QuorumTorch(**lazy.parts(), **settings).fit(rows))
+
+
+def test_separate_executors_agree_with_the_cpu(rows, tmp_path):
+    pd.DataFrame(rows.collect(), columns=rows.columns).to_parquet(tmp_path / "rows.parquet")
+    shutil.copy(lazy.__file__, tmp_path)
+    (tmp_path / "run.conf").write_text(
+        'model.python = "lazy.py:parts", data.path = rows.parquet, optimiser.name = nesterov\n'
+        "agents = 2, batch-size = 8, rounds = 2, coupling.period = 2, probe.every-epochs = 0\n"
+    )
+
+    quorum(tmp_path, "train", "run.conf", "--run-id", "lazy", "--set", "python.device=lazy", spark=CLUSTER)
+    quorum(tmp_path, "train", "run.conf", "--run-id", "cpu")
+
+    found, expected = (json.loads((tmp_path / "runs" / run / "summary.json").read_text()) for run in ("lazy", "cpu"))
+    assert set(pd.read_csv(tmp_path / "runs/lazy/agents.csv").device) == {"lazy"}
+    assert found["validation_loss"] == pytest.approx(expected["validation_loss"], abs=1e-4)

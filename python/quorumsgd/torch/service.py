@@ -95,6 +95,7 @@ class Service(Vectors):
         self._sums[1] += norm
         if math.isfinite(limit):
             values.mul_((limit / norm).clamp(max=1).float())
+        values.nan_to_num_(0, 0, 0)  # The sum shows a divergence; the user's code might not survive NaN parameters.
 
     def end_sums(self) -> list[float]:
         totals, self._sums = [each.item() for each in self._sums], []

@@ -184,7 +184,6 @@ final class CrossChecks {
         }
     }
 
-    /** What a GPU computes with libtorch, where there is one; TorchScripts compute on the CPU. */
     static boolean isPresetOfTorch(Inspection look) {
         return look.is(Keys.MODEL_BACKEND, Backend.TORCH) && !look.is(Keys.MODEL_PRESET, ModelPreset.FILE);
     }

@@ -84,7 +84,9 @@ final class TrainCommand implements Callable<Integer> {
             GpuCheck gpus = application.gpuCheck(RunConsole.talking(console));
             Configuration whole = data.isPresent() ? inferred(data.get(), given, hadoop, id, gpus) : given;
             PlannedRun run = plan(
-                    runOptions.resume() ? gpus.forResumedRun(whole, output, id) : gpus.forNewRun(whole),
+                    runOptions.resume()
+                            ? gpus.forResumedRun(whole, output, id)
+                            : replay == null ? gpus.forNewRun(whole) : whole,
                     hadoop,
                     output,
                     id);

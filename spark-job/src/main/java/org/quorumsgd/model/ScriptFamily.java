@@ -59,9 +59,7 @@ final class ScriptFamily implements ModelFamily {
     }
 
     private static ScriptNetwork placed(ScriptNetwork network, Configuration configuration) {
-        return configuration.behaviour().isAtLeast(Behaviour.V4)
-                ? network.onGpu(configuration.value(Keys.MODEL_GPU_ALGORITHMS))
-                : network;
+        return configuration.behaviour().isAtLeast(Behaviour.V4) ? network.onGpu() : network;
     }
 
     @Override

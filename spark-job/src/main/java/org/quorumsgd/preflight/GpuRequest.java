@@ -54,8 +54,11 @@ public record GpuRequest(int granted, boolean isRequired) {
         List<Place> onCpu =
                 places.stream().filter(place -> place.device().equals("cpu")).toList();
         return expectsGpus() && !onCpu.isEmpty()
-                ? Optional.of(warning(new CpuFallback(
-                        onCpu, "it lacks the GPU build, CUDA's libraries or NVIDIA's driver; see docs/gpu.md")))
+                ? Optional.of(
+                        warning(
+                                new CpuFallback(
+                                        onCpu,
+                                        "it lacks the GPU build, CUDA's libraries or NVIDIA's driver, or a TorchScript makes tensors on the CPU; see docs/gpu.md")))
                 : Optional.empty();
     }
 }

@@ -8,7 +8,6 @@ import org.bytedeco.javacpp.PointerScope;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.AgentState;
 import org.quorumsgd.agent.ParameterBlock;
-import org.quorumsgd.config.GpuAlgorithms;
 import org.quorumsgd.features.Input;
 import org.quorumsgd.learning.Network;
 import org.quorumsgd.learning.NetworkComputation;
@@ -31,8 +30,7 @@ public final class ScriptNetwork implements Network {
     private final boolean embeds;
     private final double l2;
 
-    /** Null if the module leaves any GPU unused. */
-    private @Nullable GpuAlgorithms algorithms;
+    private boolean usesGpu;
 
     private transient @Nullable UUID content;
     private transient @Nullable TorchDevice place;
@@ -85,9 +83,9 @@ public final class ScriptNetwork implements Network {
     }
 
     /** Returns the same module, computed on a GPU where there is one. */
-    public ScriptNetwork onGpu(GpuAlgorithms chosen) {
+    public ScriptNetwork onGpu() {
         ScriptNetwork copy = taking(form);
-        copy.algorithms = chosen;
+        copy.usesGpu = true;
         return copy;
     }
 
@@ -174,7 +172,7 @@ public final class ScriptNetwork implements Network {
 
     private synchronized TorchDevice place() {
         if (place == null) {
-            TorchDevice best = algorithms == null ? TorchDevice.CPU : TorchDevice.gpuOr(TorchDevice.CPU);
+            TorchDevice best = usesGpu ? TorchDevice.gpuOr(TorchDevice.CPU) : TorchDevice.CPU;
             place = best.isCpu() || runsOn(best) ? best : TorchDevice.CPU;
         }
         return place;
@@ -191,6 +189,9 @@ public final class ScriptNetwork implements Network {
             }
             return true;
         } catch (RuntimeException e) { // libtorch's
+            if (String.valueOf(e.getMessage()).matches("(?s).*(out of memory|CUDA error).*")) {
+                throw e; // no fault of the script, so Spark should try again
+            }
             LoggerFactory.getLogger(ScriptNetwork.class)
                     .warn(
                             "The TorchScript computes on the CPU, because it fails on {}; create its tensors with device=x.device ({})",
@@ -209,11 +210,9 @@ public final class ScriptNetwork implements Network {
     public NetworkComputation open(NetworkLoss loss) {
         TorchLibrary.enable();
         DeviceMemory memory = new DeviceMemory(place());
-        if (algorithms != null && !place().isCpu()) {
-            TorchLibrary.choose(algorithms);
-        }
+
         return new TorchComputation(
-                memory, new ScriptGradient(this, loss, memory), new ScriptJudge(this, loss, place()));
+                memory, false, new ScriptGradient(this, loss, memory), new ScriptJudge(this, loss, place()));
     }
 
     /** Writes the module with these parameters and statistics, to be read back by {@code torch.jit.load}. */

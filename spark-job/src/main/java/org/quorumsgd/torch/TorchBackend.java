@@ -1,6 +1,7 @@
 package org.quorumsgd.torch;
 
 import org.quorumsgd.config.BatchNormEvaluation;
+import org.quorumsgd.config.Behaviour;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.CpuConvolution;
 import org.quorumsgd.config.GpuAlgorithms;
@@ -17,6 +18,7 @@ import org.quorumsgd.task.NetworkLoss;
  * @param l2 the coefficient c of the penalty c/2 |w|^2 on weights
  * @param algorithms the convolutions of a GPU
  * @param processor how agents use the processor if there is no GPU
+ * @param sparesRows whether a step on a device leaves the unused rows of large embeddings alone, as on the heap
  */
 public record TorchBackend(
         double l2,
@@ -25,7 +27,8 @@ public record TorchBackend(
         GpuAlgorithms algorithms,
         TorchDevice processor,
         TensorLayout layout,
-        CpuConvolution convolution)
+        CpuConvolution convolution,
+        boolean sparesRows)
         implements NetworkBackend {
     public static TorchBackend of(Configuration configuration) {
         return new TorchBackend(
@@ -35,7 +38,9 @@ public record TorchBackend(
                 configuration.value(Keys.MODEL_GPU_ALGORITHMS),
                 TorchDevice.CPU,
                 configuration.value(Keys.MODEL_TENSOR_LAYOUT),
-                configuration.value(Keys.MODEL_CPU_CONVOLUTION));
+                configuration.value(Keys.MODEL_CPU_CONVOLUTION),
+                configuration.behaviour().isAtLeast(Behaviour.V4)
+                        || !configuration.value(Keys.DATA_MONOTONE_CONSTRAINTS).isEmpty());
     }
 
     @Override
@@ -58,6 +63,7 @@ public record TorchBackend(
         DeviceMemory memory = new DeviceMemory(place);
         return new TorchComputation(
                 memory,
+                sparesRows,
                 new TorchGradient(architecture, l2, loss, arithmetic, layout, convolution, memory),
                 new TorchEvaluator(architecture, loss, batchNormEvaluation, arithmetic, layout, place));
     }

@@ -113,6 +113,7 @@ public final class TorchLibrary {
         Context context = torch.globalContext();
         context.setAllowTF32CuDNN(false);
         context.setAllowTF32CuBLAS(false);
+        tell(GpuAlgorithms.DETERMINISTIC);
         return "cuda:0";
     }
 

@@ -16,10 +16,7 @@ import org.quorumsgd.features.LabelStatistics;
 import org.quorumsgd.features.Transform;
 import org.quorumsgd.run.Part;
 
-/**
- * Chooses how a categorical column is learnt. A network memorises the labels of a category with few rows if that has weights of its own. In a
- * column with many such rows, an <em>id</em>, only frequent values therefore get weights, and all get {@link LabelStatistics}.
- */
+/** Chooses which values of a categorical column get weights, and which {@link LabelStatistics}; see {@link IdRule}. */
 record CategoryFitter(
         SelectedColumns selected, StatisticsPass.Result statistics, EarlierColumns earlier, Behaviour behaviour) {
     /** A column with more categories gets a narrow embedding in place of rows of the first layer. */
@@ -27,25 +24,15 @@ record CategoryFitter(
 
     private static final int MOST_LOOKUPS_OF_AN_ID = 256;
 
-    /** A column with no more repeated values is never an id. */
-    private static final int FEW_VALUES = 50;
-
-    /** A column is an id if a tenth of its rows have values with fewer rows. */
-    private static final int FEW_ROWS = 30;
-
-    /** A value of an id needs so many rows for weights of its own. */
-    private static final int MANY_ROWS = 200;
-
-    private static final int MOST_IDS = 1 << 20;
-
     record Fitted(Column column, boolean isId) {}
 
     /** Returns the number of training rows whose text is too rare to be a category. */
     long rareRows(int feature) {
         return statistics.scan().column(feature).present()
-                - rowsFrom(
-                        statistics.vocabularies().counts(new Slot(feature, 0)),
-                        Vocabularies.fewestRows(statistics.scan()));
+                - statistics
+                        .vocabularies()
+                        .histogram(new Slot(feature, 0))
+                        .rowsFrom(Vocabularies.fewestRows(statistics.scan()));
     }
 
     private static long rowsFrom(SortedMap<String, Long> counts, long fewest) {
@@ -64,11 +51,11 @@ record CategoryFitter(
         Transform.Lookup was = before.map(column -> (Transform.Lookup) column.transform())
                 .orElse(new Transform.Lookup(0, false, false, false));
         List<String> known = before.map(Column::categories).orElse(List.of());
-        boolean isStated = selected.features().get(slot.feature()).stated().of(slot.element()) == StatedKinds.Kind.ID;
-
         boolean isId = selected.derives()
-                && (isStated || (before.isPresent() ? earlier.isId(name) : isId(slot, counts, present)));
-        long fewest = isId ? MANY_ROWS : rare;
+                && (before.isPresent()
+                        ? rule().isStated(slot) || earlier.isId(name)
+                        : rule().isId(slot, statistics.vocabularies().histogram(slot)));
+        long fewest = isId ? IdRule.MANY_ROWS : rare;
         Set<String> categories = new LinkedHashSet<>(known.subList(0, was.size()));
         boolean forgets = behaviour.isAtLeast(Behaviour.V4);
         if (forgets) {
@@ -94,10 +81,14 @@ record CategoryFitter(
                                     .map(Map.Entry::getKey),
                             forgets ? Stream.empty() : known.stream())
                     .distinct()
-                    .limit(MOST_IDS)
+                    .limit(statistics.vocabularies().mostIds())
                     .forEach(categories::add);
         }
-        double pooled = (double) (present - rowsFrom(counts, rare)) / rows;
+        long indexed = counts.entrySet().stream()
+                .filter(each -> each.getValue() >= rare && (!forgets || categories.contains(each.getKey())))
+                .mapToLong(Map.Entry::getValue)
+                .sum();
+        double pooled = (double) (present - indexed) / rows;
         return new Fitted(
                 new Column(
                         name,
@@ -115,34 +106,16 @@ record CategoryFitter(
     private SortedMap<String, Long> counts(Slot slot) {
         SelectedColumns.Feature feature = selected.features().get(slot.feature());
         Vocabularies all = statistics.vocabularies();
-        return feature.kind() == SelectedColumns.Kind.TEXT || all.codes().containsKey(slot)
+        return feature.kind() == SelectedColumns.Kind.TEXT || all.codes().contains(slot)
                 ? all.counts(slot)
-                : all.counts(
-                        slot,
-                        statistics
-                                .detection()
-                                .sample()
-                                .keys(slot, feature.storage().isIntegral()));
+                : all.counts(statistics
+                        .detection()
+                        .sample()
+                        .keys(slot, feature.storage().isIntegral()));
     }
 
-    /** A column that seems to say nothing about the label needs more rows to earn weights. */
-    private boolean isId(Slot slot, SortedMap<String, Long> counts, long present) {
-        long repeated = counts.values().stream().filter(rows -> rows > 1).count();
-        if (!coversAllClasses() || repeated <= FEW_VALUES) {
-            return false;
-        }
-        boolean matters = selected.features()
-                        .get(slot.feature())
-                        .stated()
-                        .of(slot.element())
-                        .isCategorical()
-                || statistics.detection().mayMatter(slot);
-        return rowsFrom(counts, matters ? FEW_ROWS : MANY_ROWS) < 0.9 * present;
-    }
-
-    /** Returns whether statistics can stand in for weights. */
-    boolean coversAllClasses() {
-        return statistics.scan().labels().size() <= LabelTargets.MOST;
+    IdRule rule() {
+        return new IdRule(selected, statistics.scan(), statistics.detection());
     }
 
     static String statisticsName(List<String> sources) {

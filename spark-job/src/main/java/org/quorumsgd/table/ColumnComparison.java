@@ -67,7 +67,7 @@ final class ColumnComparison {
             return hasOtherRange(was, is, slot.element()) ? Map.of(name, "another range") : Map.of();
         }
         Map<String, String> changes = new LinkedHashMap<>();
-        (source.statistics().vocabularies().codes().containsKey(slot)
+        (source.statistics().vocabularies().codes().contains(slot)
                         ? before.named(name + ColumnFitter.CODE)
                         : Optional.of(was))
                 .filter(column -> column.transform() instanceof Transform.Lookup)
@@ -108,7 +108,9 @@ final class ColumnComparison {
         long known = was.categories().stream()
                 .mapToLong(category -> counts.getOrDefault(category, 0L))
                 .sum();
-        return (double) (source.scan().column(slot.feature()).present(slot.element()) - known)
+        long uncollected = source.statistics().vocabularies().histogram(slot).rowsFrom(0)
+                - CountHistogram.of(counts).rowsFrom(0);
+        return (double) (source.scan().column(slot.feature()).present(slot.element()) - known - uncollected)
                 / source.scan().count(Part.TRAINING);
     }
 

@@ -100,7 +100,7 @@ final class ColumnFitter {
                 String name = columns.get(i).nameOf(j) + CODE;
                 boolean wasCode = earlier.derived(name, Code.class).isPresent()
                         && selected.features().get(i).stated().of(j) == StatedKinds.Kind.DETECTED;
-                if (wasCode || statistics.vocabularies().codes().containsKey(new Slot(i, j))) {
+                if (wasCode || statistics.vocabularies().codes().contains(new Slot(i, j))) {
                     derived.add(Code.of(category(name, new Slot(i, j), columns.size() + derived.size()), i, j));
                 }
             }
@@ -109,7 +109,9 @@ final class ColumnFitter {
 
     private void addDay(int feature) {
         SelectedColumns.Feature date = selected.features().get(feature);
-        if (!date.isDate() || date.stated().of(0) != StatedKinds.Kind.DETECTED || !categories.coversAllClasses()) {
+        if (!date.isDate()
+                || date.stated().of(0) != StatedKinds.Kind.DETECTED
+                || !categories.rule().coversAllClasses()) {
             return;
         }
         String name = date.name() + " (day)";
@@ -162,7 +164,7 @@ final class ColumnFitter {
                 .map(pair -> pair.stream().map(names::indexOf).toList())
                 .filter(categorical.values()::containsAll)
                 .forEach(encoded::add);
-        if (earlier.pairs().isEmpty() && categories.coversAllClasses()) {
+        if (earlier.pairs().isEmpty() && categories.rule().coversAllClasses()) {
             statistics
                     .detection()
                     .pairs(List.copyOf(categorical.keySet()))

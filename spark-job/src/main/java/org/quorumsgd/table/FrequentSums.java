@@ -26,14 +26,17 @@ record FrequentSums(long tableRows, int foldBits, long fewestRows, Map<Long, Int
 
     /** @param parts sums with a number for their column */
     Map<Long, LongSums> of(JavaPairRDD<Long, LongSums> parts) {
-        int tasks = (int) Math.min(10_000, 1 + tableRows * mostValues.size() / ROWS_OF_A_BUCKET);
         Map<Long, LongSums> kept = new HashMap<>();
-        parts.flatMapToPair(part -> bucketed(part._1(), part._2()))
-                .reduceByKey(LongSums::plus, tasks)
-                .mapToPair(bucket -> frequent(bucket._1()._1(), bucket._2()))
-                .collect()
-                .forEach(bucket -> kept.merge(bucket._1(), bucket._2(), LongSums::plus));
+        onExecutors(parts).collect().forEach(bucket -> kept.merge(bucket._1(), bucket._2(), LongSums::plus));
         return kept;
+    }
+
+    /** Returns the same sums in buckets, without collecting them. */
+    JavaPairRDD<Long, LongSums> onExecutors(JavaPairRDD<Long, LongSums> parts) {
+        int tasks = (int) Math.min(10_000, 1 + tableRows * mostValues.size() / ROWS_OF_A_BUCKET);
+        return parts.flatMapToPair(part -> bucketed(part._1(), part._2()))
+                .reduceByKey(LongSums::plus, tasks)
+                .mapToPair(bucket -> frequent(bucket._1()._1(), bucket._2()));
     }
 
     private int buckets() {

@@ -317,7 +317,7 @@ public final class TableData {
                 Map.of());
         try (TableDealer dealer = dealer(session, preprocessing, task().classWeights())) {
             JavaRDD<InternalRow> shuffled = dealer.shuffled(source.rows(session), agents * piecesPerAgent(agents));
-            Map<Long, LongSums> sums = encoding.count(shuffled, source.scan());
+            Map<Long, LongSums> sums = encoding.count(shuffled, source.scan(), configuration.behaviour());
             if (isPresetFromV4 && !header.timed()) {
                 IdLeaks leaks = new IdLeaks(source, preprocessing, sums);
                 sums = leaks.kept();

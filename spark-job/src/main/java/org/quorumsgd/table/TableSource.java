@@ -77,7 +77,12 @@ record TableSource(
         LabelRange range = TableTask.range(configuration);
         Dataset<Row> rows = select(columns, split, table, reader.openTest(session));
         StatisticsPass.Result first = new StatisticsPass(
-                        columns, TableTask.link(configuration), range, hash, new RowSplit(split.rule()))
+                        columns,
+                        TableTask.link(configuration),
+                        range,
+                        hash,
+                        new RowSplit(split.rule()),
+                        configuration.behaviour())
                 .over(rows);
         TableSplit confirmed = first.scan().positions().showsDistinctRows() ? split : fitter.confirmed(split);
         TableSource source = new TableSource(reader, columns, confirmed, rows, hash, first, List.of(), 0);
@@ -113,7 +118,12 @@ record TableSource(
     private TableSource again(Dataset<Row> others, RowHash by, List<String> without, Configuration configuration) {
 
         StatisticsPass.Result next = new StatisticsPass(
-                        columns, TableTask.link(configuration), TableTask.range(configuration), by, rowSplit())
+                        columns,
+                        TableTask.link(configuration),
+                        TableTask.range(configuration),
+                        by,
+                        rowSplit(),
+                        configuration.behaviour())
                 .over(others);
         long lost =
                 without.isEmpty() ? 0 : scan().count(Part.TEST) - next.scan().count(Part.TEST);

@@ -73,7 +73,7 @@ record TargetEncoding(
      *
      * @param dealt the sorted rows of {@link TableDealer}
      */
-    Map<Long, LongSums> count(JavaRDD<InternalRow> dealt, TableScan scan) {
+    Map<Long, LongSums> count(JavaRDD<InternalRow> dealt, TableScan scan, Behaviour behaviour) {
         if (columns().length == 0) {
             return Map.of();
         }
@@ -81,7 +81,11 @@ record TargetEncoding(
                 preprocessing.withoutVocabularies(), header, targets, classWeights, folding, Map.of());
         Map<Long, Integer> most = IntStream.of(columns())
                 .boxed()
-                .collect(Collectors.toMap(Integer::longValue, i -> mostValues(column(i))));
+                .collect(Collectors.toMap(
+                        Integer::longValue,
+                        i -> behaviour.isAtLeast(Behaviour.V4) && hasRoomForAll(column(i))
+                                ? Integer.MAX_VALUE
+                                : mostValues(column(i))));
         return new FrequentSums(scan.count(Part.TRAINING), Folds.BITS, Vocabularies.fewestRowsOfAnId(scan), most)
                 .of(dealt.mapPartitions(light::blocks).flatMapToPair(List::iterator));
     }
@@ -113,13 +117,27 @@ record TargetEncoding(
     }
 
     /** Single columns share one half of the room, and pairs the other. */
+    static int mostValues(LabelTargets targets, long sharing) {
+        return MOST_NUMBERS / 2 / (1 + targets.count()) / (int) sharing;
+    }
+
     private int mostValues(LabelStatistics of) {
-        return MOST_NUMBERS
-                / 2
-                / (1 + targets.count())
-                / (int) IntStream.of(columns())
+        return mostValues(
+                targets,
+                IntStream.of(columns())
                         .filter(i -> column(i).sources().size() == of.sources().size())
-                        .count();
+                        .count());
+    }
+
+    /** A limit holds for each bucket of {@link FrequentSums}, and so could drop values for which there is room. */
+    private boolean hasRoomForAll(LabelStatistics of) {
+        return of.sources().size() == 1
+                && preprocessing
+                                .allColumns()
+                                .get(of.sources().get(0))
+                                .categories()
+                                .size()
+                        < mostValues(of);
     }
 
     private Iterator<List<Tuple2<Long, LongSums>>> blocks(Iterator<InternalRow> rows) {

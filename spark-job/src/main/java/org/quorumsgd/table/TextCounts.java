@@ -2,16 +2,14 @@ package org.quorumsgd.table;
 
 import java.io.Serializable;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.expressions.GenericInternalRow;
 import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructType;
 import org.apache.spark.unsafe.types.UTF8String;
 
-/** A list of texts, each with the index of its feature column and a number of rows. It is packed into bytes, which any serializer copies quickly. */
+/** A list of texts, each with the number of its column and a number of rows. It is packed into bytes, which any serializer copies quickly. */
 final class TextCounts implements Serializable {
     private static final long serialVersionUID = 1L;
 
@@ -42,18 +40,19 @@ final class TextCounts implements Serializable {
         return length;
     }
 
-    /** Returns the entries as rows of {@link #SCHEMA}. */
-    List<InternalRow> rows() {
-        List<InternalRow> rows = new ArrayList<>();
+    interface Visitor {
+        void visit(int column, UTF8String text, long rows);
+    }
+
+    void forEach(Visitor visitor) {
         ByteBuffer in = ByteBuffer.wrap(bytes, 0, length);
         while (in.hasRemaining()) {
-            int feature = in.getInt();
-            long count = in.getLong();
-            byte[] text = new byte[in.getInt()];
-            in.get(text);
-            rows.add(row(feature, UTF8String.fromBytes(text), count));
+            int column = in.getInt();
+            long rows = in.getLong();
+            int size = in.getInt();
+            visitor.visit(column, UTF8String.fromBytes(bytes, in.position(), size), rows);
+            in.position(in.position() + size);
         }
-        return rows;
     }
 
     static InternalRow row(int feature, UTF8String text, long rows) {

@@ -1,69 +1,95 @@
 package org.quorumsgd.table;
 
-import static org.apache.spark.sql.functions.col;
-
-import java.util.Collections;
-import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
-import org.apache.spark.sql.Dataset;
-import org.apache.spark.sql.Row;
-import org.apache.spark.sql.expressions.Window;
-import org.apache.spark.sql.functions;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
+import org.quorumsgd.config.Behaviour;
 import org.quorumsgd.run.Part;
 
 /**
  * The categories that are frequent enough to be learnt. They depend on neither the order of the rows nor their partitions.
  *
- * @param large the frequent categories of the feature columns that have more texts than the scan holds
- * @param codes the rows of each frequent key of the numbers that are codes
+ * @param codes the numbers that are codes
+ * @param histograms of the codes, and of the columns that have more texts than the scan holds
+ * @param collected the values of these columns that a model can use
+ * @param mostIds how many values of an id get an index, unless more have weights
  */
-record Vocabularies(TableScan scan, Map<Integer, SortedMap<String, Long>> large, Map<Slot, LongSums> codes) {
+record Vocabularies(
+        TableScan scan,
+        List<Slot> codes,
+        Map<Slot, CountHistogram> histograms,
+        Map<Slot, SortedMap<String, Long>> collected,
+        int mostIds) {
     /** Only the most frequent so many categories of a column get an index. */
     static final int MOST_CATEGORIES = 1 << 22;
 
-    /** Adds up the {@link TextCounts} of all large columns in one query. */
-    static Map<Integer, SortedMap<String, Long>> ofTexts(TableScan scan, Dataset<Row> texts) {
-        Map<Integer, SortedMap<String, Long>> large = new HashMap<>();
-        texts.groupBy("feature", "text")
-                .agg(functions.sum("rows").as("rows"))
-                .filter(col("rows").geq(fewestRows(scan)))
-                .withColumn(
-                        "rank",
-                        functions
-                                .row_number()
-                                .over(Window.partitionBy("feature")
-                                        .orderBy(col("rows").desc(), col("text"))))
-                .filter(col("rank").leq(MOST_CATEGORIES))
-                .drop("rank")
-                .collectAsList()
-                .forEach(row -> large.computeIfAbsent(row.getInt(0), feature -> new TreeMap<>())
-                        .put(row.getString(1), row.getLong(2)));
-        return large;
-    }
-
-    /** Returns the number of training rows of each category that has at least {@link #fewestRowsOfAnId}, as far as they were counted. */
-    SortedMap<String, Long> counts(Slot slot) {
-        return counts(slot, codes.get(slot));
-    }
-
-    /** @param keys the rows of a code's keys; null for a column of text */
-    SortedMap<String, Long> counts(Slot slot, @Nullable LongSums keys) {
-        SortedMap<String, Long> counts = new TreeMap<>();
-
-        ColumnScan column = scan.column(slot.feature());
-        if (keys != null) {
-            IntStream.range(0, keys.size())
-                    .forEach(entry -> counts.put(Long.toString(keys.key(entry)), keys.sum(entry, 0)));
-        } else {
-            counts.putAll(
-                    column.isComplete()
-                            ? column.counts()
-                            : large.getOrDefault(slot.feature(), Collections.emptySortedMap()));
+    /**
+     * Collects the values that will get weights or statistics. Before the fourth behaviour, a model knows further ones.
+     *
+     * @throws InvalidInputException if the driver has no room for them
+     */
+    static Vocabularies of(
+            CountedValues counted, List<Slot> codes, IdRule rule, LabelTargets targets, Behaviour behaviour) {
+        if (!behaviour.isAtLeast(Behaviour.V4) || !rule.selected().derives()) {
+            return new Vocabularies(
+                    rule.scan(), codes, Map.of(), counted.collect(slot -> CountHistogram.Cut.NONE), 1 << 20);
         }
+        Vocabularies sizes = new Vocabularies(rule.scan(), codes, counted.histograms(), Map.of(), 0);
+        List<SelectedColumns.Feature> features = rule.selected().features();
+        List<Slot> ids = Stream.concat(
+                        IntStream.range(0, features.size()).mapToObj(i -> new Slot(i, 0)), codes.stream())
+                .distinct()
+                .filter(slot -> rule.isId(slot, sizes.histogram(slot)))
+                .toList();
+        long days = features.stream().filter(SelectedColumns.Feature::isDate).count();
+        // One place is that of missing values.
+        int mostIds = TargetEncoding.mostValues(targets, Math.max(1, ids.size() + days)) - 1;
+        ToLongFunction<Slot> wanted = slot -> {
+            CountHistogram all = sizes.histogram(slot);
+            long used = ids.contains(slot) ? Math.max(mostIds, all.valuesFrom(IdRule.MANY_ROWS)) : Long.MAX_VALUE;
+            return Math.min(Math.min(MOST_CATEGORIES, used), all.valuesFrom(0));
+        };
+        VocabularyMemory.require(
+                sizes.histograms.keySet().stream()
+                        .map(slot -> new VocabularyMemory(
+                                features.get(slot.feature()).name(),
+                                wanted.applyAsLong(slot),
+                                sizes.histogram(slot).meanTextBytes()))
+                        .toList(),
+                Runtime.getRuntime().maxMemory());
+        return new Vocabularies(
+                rule.scan(),
+                codes,
+                sizes.histograms,
+                counted.collect(slot -> sizes.histogram(slot).cut(wanted.applyAsLong(slot))),
+                mostIds);
+    }
+
+    /** Describes all frequent values of a column, collected or not. */
+    CountHistogram histogram(Slot slot) {
+        CountHistogram counted = histograms.get(slot);
+        return counted == null ? CountHistogram.of(counts(slot)) : counted;
+    }
+
+    /** Returns the number of training rows of each collected category that has at least {@link #fewestRowsOfAnId}; not to be written to. */
+    SortedMap<String, Long> counts(Slot slot) {
+        SortedMap<String, Long> large = collected.get(slot);
+        return large == null ? frequent(scan.column(slot.feature()).counts()) : large;
+    }
+
+    /** Does the same for the rows of a code's keys. */
+    SortedMap<String, Long> counts(LongSums keys) {
+        SortedMap<String, Long> counts = new TreeMap<>();
+        IntStream.range(0, keys.size())
+                .forEach(entry -> counts.put(Long.toString(keys.key(entry)), keys.sum(entry, 0)));
+        return frequent(counts);
+    }
+
+    private SortedMap<String, Long> frequent(SortedMap<String, Long> counts) {
         long fewest = fewestRowsOfAnId(scan);
         counts.values().removeIf(count -> count < fewest);
         return counts;

@@ -43,6 +43,7 @@ import org.quorumsgd.run.TimeColumn;
 import org.quorumsgd.selection.SelectionFigure;
 import org.quorumsgd.table.ChangedColumns;
 import org.quorumsgd.table.TableData;
+import org.quorumsgd.table.VocabularyMemory;
 
 /**
  * A network on the rows of a table.
@@ -238,6 +239,11 @@ record TableWorkload(
                         table.trainingRows(),
                         table.validationRows() + table.testRows(),
                         table.recordBytes());
+    }
+
+    @Override
+    public double vocabularyBytes() {
+        return VocabularyMemory.bytesOf(table.preprocessing());
     }
 
     @Override

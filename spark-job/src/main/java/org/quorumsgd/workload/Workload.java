@@ -161,4 +161,9 @@ public interface Workload {
     default boolean hasTestData() {
         return true;
     }
+
+    /** Estimates the driver's heap for the categories of a table. */
+    default double vocabularyBytes() {
+        return 0;
+    }
 }

@@ -1,0 +1,39 @@
+package org.quorumsgd.table;
+
+/**
+ * Decides which categorical columns are <em>ids</em>. A network memorises the labels of a category with few rows if that has weights of its own.
+ * In a column with many such rows, only frequent values therefore get weights, and the others only {@link LabelStatistics}.
+ */
+record IdRule(SelectedColumns selected, TableScan scan, CodeDetection detection) {
+    /** A value of an id needs so many rows for weights of its own. */
+    static final int MANY_ROWS = 200;
+
+    /** A column with no more repeated values is never an id. */
+    private static final int FEW_VALUES = 50;
+
+    /** A column is an id if a tenth of its rows have values with fewer rows. */
+    private static final int FEW_ROWS = 30;
+
+    boolean isStated(Slot slot) {
+        return stated(slot) == StatedKinds.Kind.ID;
+    }
+
+    /** A column that seems to say nothing about the label needs more rows to earn weights. */
+    boolean isId(Slot slot, CountHistogram counts) {
+        if (isStated(slot) || !coversAllClasses() || counts.valuesFrom(2) <= FEW_VALUES) {
+            return isStated(slot);
+        }
+        boolean matters = stated(slot).isCategorical() || detection.mayMatter(slot);
+        return counts.rowsFrom(matters ? FEW_ROWS : MANY_ROWS)
+                < 0.9 * scan.column(slot.feature()).present(slot.element());
+    }
+
+    /** Returns whether statistics can stand in for weights. */
+    boolean coversAllClasses() {
+        return scan.labels().size() <= LabelTargets.MOST;
+    }
+
+    private StatedKinds.Kind stated(Slot slot) {
+        return selected.features().get(slot.feature()).stated().of(slot.element());
+    }
+}

@@ -123,12 +123,21 @@ final class Explainer {
     /** Estimates the mean credits of some rows from one walk for each. Their number must be a multiple of the {@link #walks}. */
     double[][] meanCredits(List<float[]> records) {
         double[][] credits = noCredits();
-        for (int i = 0; i < records.size(); i++) {
-            int walk = i % orders.length;
-            Row own = row(
-                    records.get(i),
-                    member -> Math.floorMod(member - walk * membersOfAWalk, networks.size()) < membersOfAWalk);
-            credit(walk(walk, own), records.size(), credits);
+        // The walks of one turn run side by side, and are summed in their order.
+        for (int first = 0; first < records.size(); first += orders.length) {
+            IntStream.range(first, Math.min(records.size(), first + orders.length))
+                    .parallel()
+                    .mapToObj(i -> {
+                        int walk = i % orders.length;
+                        return walk(
+                                walk,
+                                row(
+                                        records.get(i),
+                                        member -> Math.floorMod(member - walk * membersOfAWalk, networks.size())
+                                                < membersOfAWalk));
+                    })
+                    .toList()
+                    .forEach(steps -> credit(steps, records.size(), credits));
         }
         return credits;
     }

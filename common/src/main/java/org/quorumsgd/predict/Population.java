@@ -29,7 +29,7 @@ public record Population(List<float[]> records, List<Double> weights, Map<String
     /** Returns a background of at most so many rows that gives about the contributions which all rows would give. */
     public Background background(Preprocessing preprocessing, Members members, int rows) {
         RowModel model = new RowModel(preprocessing, members, null);
-        double[][] values = records.stream().map(model::explained).toArray(double[][]::new);
+        double[][] values = records.parallelStream().map(model::explained).toArray(double[][]::new);
         int[] order = IntStream.range(0, values.length)
                 .boxed()
                 .sorted(Comparator.comparingDouble(row -> values[row][0]))

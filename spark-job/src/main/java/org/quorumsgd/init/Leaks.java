@@ -6,7 +6,9 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.DoubleBinaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.reading.ColumnType;
@@ -28,8 +30,12 @@ final class Leaks {
     static List<String> of(SampledColumn label, List<SampledColumn> features) {
         List<String> leaks = new ArrayList<>();
         List<SampledColumn> numbers = new ArrayList<>();
+        Set<String> determining = features.parallelStream()
+                .filter(feature -> feature.type() != ColumnType.OTHER && determines(feature, label))
+                .map(SampledColumn::name)
+                .collect(Collectors.toSet());
         for (SampledColumn feature : features) {
-            if (feature.type() != ColumnType.OTHER && determines(feature, label)) {
+            if (determining.contains(feature.name())) {
                 boolean isCopy = feature.values().equals(label.values());
                 leaks.add("Column " + feature.name() + (isCopy ? " equals" : " determines") + " the label "
                         + label.name());

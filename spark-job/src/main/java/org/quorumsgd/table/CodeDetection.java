@@ -162,21 +162,28 @@ record CodeDetection(SelectedColumns columns, SampleColumns sample, double[][] t
             }
         }
         List<Slot> slots = strongest(single, MOST_PAIRED);
-        List<ValueGroups> groups = slots.stream().map(sample::groups).toList();
+        List<ValueGroups> groups = slots.parallelStream().map(sample::groups).toList();
         Map<List<Slot>, Double> pairs = new LinkedHashMap<>();
-        for (int a = 0; a < slots.size(); a++) {
-            for (int b = a + 1; b < slots.size(); b++) {
-                ValueGroups both = groups.get(a).and(groups.get(b));
-                double within = both.evidence(
-                                groups.get(b).residuals(groups.get(a).residuals(targets)))
-                        .within();
-                if ((within > SIGNIFICANT || single.getOrDefault(slots.get(b), 0.0) > SIGNIFICANT)
-                        && both.count()
-                                > 1.1 * (groups.get(a).count() + groups.get(b).count())) {
-                    pairs.put(List.of(slots.get(a), slots.get(b)), within);
-                }
-            }
-        }
+        IntStream.range(0, slots.size())
+                .parallel()
+                .mapToObj(a -> {
+                    Map<List<Slot>, Double> own = new LinkedHashMap<>();
+                    double[][] residuals = groups.get(a).residuals(targets);
+                    for (int b = a + 1; b < slots.size(); b++) {
+                        ValueGroups both = groups.get(a).and(groups.get(b));
+                        double within = both.evidence(groups.get(b).residuals(residuals))
+                                .within();
+                        if ((within > SIGNIFICANT || single.getOrDefault(slots.get(b), 0.0) > SIGNIFICANT)
+                                && both.count()
+                                        > 1.1
+                                                * (groups.get(a).count()
+                                                        + groups.get(b).count())) {
+                            own.put(List.of(slots.get(a), slots.get(b)), within);
+                        }
+                    }
+                    return own;
+                })
+                .forEachOrdered(pairs::putAll);
         long clear =
                 pairs.values().stream().filter(within -> within > SIGNIFICANT).count();
         long affordable = Math.min(MOST_PAIRS / targets.length, Math.max(clear, MOST_WEAK_CELLS / Math.max(1, rows)));

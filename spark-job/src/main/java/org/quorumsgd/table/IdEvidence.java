@@ -29,8 +29,14 @@ final class IdEvidence {
         this.targets = targets;
     }
 
+    record Findings(boolean labelsExcludeEachOther, boolean labelIsConstant, boolean countPredictsLabel) {}
+
+    Findings findings() {
+        return new Findings(labelsExcludeEachOther(), labelIsConstant(), countPredictsLabel());
+    }
+
     /** Returns whether an id has some label at most about once, as when a customer leaves or a horse wins a race. */
-    boolean labelsExcludeEachOther() {
+    private boolean labelsExcludeEachOther() {
         return IntStream.range(0, targets.count()).anyMatch(target -> {
             LabelTargets.Target of = targets.targets().get(target);
             double least = (of.least() - of.mean()) / of.deviation();
@@ -64,7 +70,7 @@ final class IdEvidence {
     }
 
     /** Returns whether an id's number of rows explains a twentieth of a label's variance, as when its rows end with the event to predict. */
-    boolean countPredictsLabel() {
+    private boolean countPredictsLabel() {
         return IntStream.range(0, targets.count()).anyMatch(target -> {
             SimpleRegression line = new SimpleRegression();
             for (int value = 0; value < values.size(); value++) {
@@ -78,7 +84,7 @@ final class IdEvidence {
     }
 
     /** Returns whether the rows of an id have one label: their differences have less than a fiftieth of the variance of any two rows. */
-    boolean labelIsConstant() {
+    private boolean labelIsConstant() {
         int degrees = folds.size() - values.size();
         return degrees > Math.max(100, folds.size() / 10)
                 && IntStream.range(0, targets.count()).allMatch(target -> {

@@ -16,6 +16,7 @@ import org.quorumsgd.features.Column;
 import org.quorumsgd.features.Day;
 import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.run.SplitRule;
+import org.quorumsgd.table.IdEvidence.Findings;
 
 /**
  * Finds the ids and days of a table without a time column whose gain would not last. An id that gives labels away loses its statistics. Whether
@@ -27,6 +28,7 @@ final class IdLeaks {
     private final TableSource source;
     private final Preprocessing preprocessing;
     private final Map<Long, LongSums> kept;
+    private final Map<Long, Findings> findings;
     private final List<String> warnings = new ArrayList<>();
 
     /** @param counted what {@link TargetEncoding#count} has found */
@@ -34,6 +36,12 @@ final class IdLeaks {
         this.source = source;
         this.preprocessing = preprocessing;
         this.kept = new HashMap<>(counted);
+        this.findings = counted.entrySet().parallelStream()
+                .collect(Collectors.toMap(
+                        Map.Entry::getKey,
+                        each -> new IdEvidence(
+                                        each.getValue(), source.statistics().targets())
+                                .findings()));
         int given = preprocessing.columns().size();
         for (int i = 0; i < given; i++) {
             if (preprocessing.columns().get(i).kind() == Column.Kind.CATEGORY) {
@@ -51,10 +59,7 @@ final class IdLeaks {
         }
         for (long index : new TreeSet<>(kept.keySet())) {
             if (sources(index).size() > 1
-                    && new IdEvidence(
-                                    Objects.requireNonNull(kept.get(index)),
-                                    source.statistics().targets())
-                            .labelsExcludeEachOther()) {
+                    && Objects.requireNonNull(findings.get(index)).labelsExcludeEachOther()) {
                 kept.remove(index);
                 warnOfUnused(sources(index).stream()
                         .map(column -> preprocessing.allColumns().get(column).name())
@@ -74,12 +79,12 @@ final class IdLeaks {
 
     /** @param column the index among all columns */
     private void check(int column, Slot slot) {
-        Optional<IdEvidence> id = kept.entrySet().stream()
+        Optional<Findings> id = kept.entrySet().stream()
                 .filter(each -> sources(each.getKey()).equals(List.of(column)))
-                .map(each -> new IdEvidence(each.getValue(), source.statistics().targets()))
+                .map(each -> Objects.requireNonNull(findings.get(each.getKey())))
                 .findFirst();
         String name = name(slot);
-        if (id.filter(IdEvidence::labelsExcludeEachOther).isPresent()) {
+        if (id.filter(Findings::labelsExcludeEachOther).isPresent()) {
             kept.keySet().removeIf(index -> sources(index).contains(column));
             warnOfUnused(name);
         } else if (holdsOutAtRandom()) {
@@ -93,9 +98,9 @@ final class IdLeaks {
                 + " would give each other's labels away; with " + TIME + ", only earlier rows count");
     }
 
-    private Optional<String> doubt(Slot slot, Optional<IdEvidence> id) {
+    private Optional<String> doubt(Slot slot, Optional<Findings> id) {
         String name = name(slot);
-        if (id.filter(IdEvidence::labelIsConstant).isPresent()) {
+        if (id.filter(Findings::labelIsConstant).isPresent()) {
             return Optional.of("Rows with the same " + name
                     + " have nearly the same label; the validation and test figures are too good for"
                     + " new values, unless you set " + Keys.DATA_ENTITY_COLUMN.name() + " = " + name);
@@ -108,7 +113,7 @@ final class IdLeaks {
                 .findFirst()
                 .map(date -> "Most of what " + name + " says about the label does not carry over to a later "
                         + name(date) + "; " + forecast(name(date)))
-                .or(() -> id.filter(IdEvidence::countPredictsLabel)
+                .or(() -> id.filter(Findings::countPredictsLabel)
                         .map(found -> "The number of rows with the same " + name
                                 + " predicts the label; if these rows arise over time, the"
                                 + " validation and test figures are too good, unless you set " + TIME));

@@ -43,6 +43,7 @@ record Vocabularies(
         List<Slot> ids = Stream.concat(
                         IntStream.range(0, features.size()).mapToObj(i -> new Slot(i, 0)), codes.stream())
                 .distinct()
+                .parallel()
                 .filter(slot -> rule.isId(slot, sizes.histogram(slot)))
                 .toList();
         long days = features.stream().filter(SelectedColumns.Feature::isDate).count();

@@ -17,6 +17,7 @@ import org.apache.spark.sql.functions;
 import org.apache.spark.sql.types.StructField;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.reading.ColumnType;
+import org.quorumsgd.reading.MergeTree;
 import org.quorumsgd.reading.TaskErrors;
 
 /**
@@ -90,7 +91,9 @@ final class RowSample implements Serializable {
                 part.forEachRemaining(row -> sample.add(row, isText));
                 return List.of(sample.trimmed()).iterator();
             });
-            return parts.getNumPartitions() == 0 ? new RowSample(isText.length) : parts.treeReduce(RowSample::plus);
+            return parts.getNumPartitions() == 0
+                    ? new RowSample(isText.length)
+                    : parts.treeReduce(RowSample::plus, MergeTree.depth(parts));
         });
     }
 

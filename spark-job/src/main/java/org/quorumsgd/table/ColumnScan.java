@@ -126,6 +126,9 @@ final class ColumnScan implements Serializable {
     void add(ColumnScan other) {
         other.texts.forEach((text, count) -> count(text, count[0]));
         complete &= other.complete;
+        if (!complete && mostTexts == TableScan.MOST_COUNTED) {
+            texts.clear(); // a shuffle counts them from the partitions' own scans
+        }
         present += other.present;
         blanks += other.blanks;
         unspaced += other.unspaced;

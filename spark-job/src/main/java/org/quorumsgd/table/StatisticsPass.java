@@ -12,6 +12,7 @@ import org.apache.spark.sql.Row;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.storage.StorageLevel;
 import org.quorumsgd.config.Behaviour;
+import org.quorumsgd.reading.MergeTree;
 import org.quorumsgd.reading.TaskErrors;
 import org.quorumsgd.run.Part;
 import org.quorumsgd.task.LabelRange;
@@ -42,7 +43,8 @@ record StatisticsPass(
                 TableScan scan = found.treeAggregate(
                         new TableScan(columns),
                         (sum, each) -> each instanceof TableScan part ? sum.plus(part) : sum,
-                        TableScan::plus);
+                        TableScan::plus,
+                        MergeTree.depth(found));
                 SampleColumns sample = scan.sample().byColumn(columns, scan);
                 LabelTargets targets = LabelTargets.of(link, columns, scan, sample);
                 CodeDetection detection = new CodeDetection(

@@ -11,6 +11,7 @@ import org.apache.spark.api.plugin.DriverPlugin;
 import org.apache.spark.api.plugin.ExecutorPlugin;
 import org.apache.spark.api.plugin.SparkPlugin;
 import org.bytedeco.javacpp.Loader;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Puts libtorch's lazy device in the place of a GPU. It computes real values on the CPU, but has its own tensors and rejects an operator that mixes
@@ -59,12 +60,12 @@ public final class LazyDevice implements SparkPlugin {
     }
 
     @Override
-    public DriverPlugin driverPlugin() {
+    public @Nullable DriverPlugin driverPlugin() {
         return null;
     }
 
     @Override
-    public ExecutorPlugin executorPlugin() {
+    public @Nullable ExecutorPlugin executorPlugin() {
         report(DEVICE.name());
         return null;
     }

@@ -110,9 +110,10 @@ final class LazyStepTest {
         Divergence found = round(new DeviceResidence(lazy, true), gradients).divergence();
 
         assertThat(found).isEqualTo(round(Residence.HOST, gradients).divergence());
-        assertThat(found.step()).isEqualTo(1);
+        assertThat(found).extracting(Divergence::step).isEqualTo(1L);
     }
 
+    @SuppressWarnings("NullAway") // a round calls nothing that is forwarded
     private static RoundResult round(Residence residence, float[][] gradients) {
         Objective given = new ForwardingObjective(null) {
             @Override

@@ -8,6 +8,8 @@ metadata:
     # An executor that is moved costs a round.
     cluster-autoscaler.kubernetes.io/safe-to-evict: "false"
 spec:
+  # Time for a decommissioned executor to finish its round and write a checkpoint.
+  terminationGracePeriodSeconds: 600
   securityContext:
     runAsNonRoot: true
     runAsUser: 185

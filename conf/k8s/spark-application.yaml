@@ -18,6 +18,7 @@ spec:
   sparkConf:
     spark.scheduler.minRegisteredResourcesRatio: "1.0"
     spark.scheduler.maxRegisteredResourcesWaitingTime: 600s
+    spark.decommission.enabled: "true"
     spark.authenticate: "true"
     spark.network.crypto.enabled: "true"
     spark.io.encryption.enabled: "true"
@@ -57,6 +58,7 @@ spec:
     cores: 1
     memory: 4g
     memoryOverhead: 2g
+    terminationGracePeriodSeconds: 600
     labels: {app.kubernetes.io/name: quorum}
     annotations: {cluster-autoscaler.kubernetes.io/safe-to-evict: "false"}
     # The executors spread over hosts where capacity allows.

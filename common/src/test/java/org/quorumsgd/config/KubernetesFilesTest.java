@@ -166,6 +166,20 @@ final class KubernetesFilesTest {
         assertThat(nightly).containsAllEntriesOf(settings);
     }
 
+    @Test
+    void executorsAreDecommissionedWithTimeForACheckpoint() throws IOException {
+        JsonObject operator = json(application("spark-application.yaml"));
+        Map<String, Object> template = yaml().load(Files.readString(FILES.resolve("executor.yaml")));
+
+        assertThat(operator.getAsJsonObject("sparkConf")
+                        .get("spark.decommission.enabled")
+                        .getAsString())
+                .isEqualTo("true");
+        assertThat(List.of(operator.getAsJsonObject("executor"), json(template).getAsJsonObject("spec")))
+                .map(pod -> pod.get("terminationGracePeriodSeconds").getAsInt())
+                .containsOnly(600);
+    }
+
     private List<String> complaints(String file, String content) throws Exception {
         if (file.startsWith("Dockerfile")) {
             Path copy = Files.writeString(directory.resolve(file), content);

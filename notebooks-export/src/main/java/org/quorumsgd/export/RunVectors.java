@@ -101,9 +101,17 @@ record RunVectors(Directory run, int agents, long parameters) {
         if (all.isEmpty()) {
             return Optional.empty();
         }
-        return all.get().subdirectories().stream()
+        List<Directory> newestFirst = all.get().subdirectories().stream()
                 .filter(directory -> CHECKPOINT_NAME.matcher(directory.name()).matches())
-                .max(Comparator.comparing(Directory::name));
+                .sorted(Comparator.comparing(Directory::name).reversed())
+                .toList();
+        // In an object store, the newest may be half-written.
+        for (Directory checkpoint : newestFirst) {
+            if (checkpoint.has("state.json.sha256")) {
+                return Optional.of(checkpoint);
+            }
+        }
+        return newestFirst.stream().findFirst();
     }
 
     private float[] vector(Directory directory, String file) throws IOException {

@@ -1,5 +1,6 @@
 package org.quorumsgd.engine;
 
+import java.util.Optional;
 import org.apache.spark.ExecutorAllocationClient;
 import org.apache.spark.SparkConf;
 import org.apache.spark.SparkContext;
@@ -17,6 +18,17 @@ public final class Decommissioning {
 
     private static boolean isEnabled(SparkConf conf) {
         return conf.getBoolean("spark.decommission.enabled", false);
+    }
+
+    /** Returns a warning if decommissioning is enabled but Spark will not announce it (SPARK-39018). */
+    public static Optional<String> warning(SparkConf conf) {
+        return isEnabled(conf)
+                        && conf.get("spark.master", "").equals("yarn")
+                        && conf.getBoolean("spark.shuffle.service.enabled", false)
+                ? Optional.of(
+                        "With spark.shuffle.service.enabled = true, Spark on YARN does not announce that a node is decommissioned,"
+                                + " so no checkpoint is written before its executors leave")
+                : Optional.empty();
     }
 
     /** Returns whether an executor is leaving or gone. A decommissioned one exits right after its last task, and Spark then forgets why. */

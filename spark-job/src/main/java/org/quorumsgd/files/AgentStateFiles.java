@@ -9,6 +9,7 @@ import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
 import org.quorumsgd.agent.AgentState;
+import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.run.Npy;
 import org.quorumsgd.run.QuorumHash;
 import org.quorumsgd.vector.HeapVector;
@@ -43,6 +44,18 @@ public final class AgentStateFiles {
                 vector(fileSystem, new Path(path, name(agent, "statistics"))),
                 ifWritten(fileSystem, new Path(path, name(agent, "estimate"))),
                 ifWritten(fileSystem, new Path(path, name(agent, "optimiser"))));
+    }
+
+    /** Returns whether a file can be read and holds a vector with this hash. */
+    public static boolean isIntact(Configuration hadoop, String directory, String name, String sha256) {
+        Path file = new Path(directory, name);
+        try {
+            return VectorFile.open(PlainFileSystem.of(file, hadoop), file)
+                    .sha256()
+                    .equals(sha256);
+        } catch (InvalidInputException | IOException e) {
+            return false;
+        }
     }
 
     private static Map<String, float[]> vectors(AgentState state) {

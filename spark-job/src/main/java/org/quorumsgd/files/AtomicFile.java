@@ -50,7 +50,7 @@ final class AtomicFile {
 
     /** Two that write the same file do not meet: each writes under a name of its own, and under a new one when it tries again. */
     static void replace(FileSystem fileSystem, Path file, Beside content) throws IOException {
-        if (OBJECT_STORES.contains(fileSystem.getUri().getScheme())) {
+        if (isObjectStore(fileSystem)) {
             Attempts.at(file.toString(), () -> put(fileSystem, file, content));
             return;
         }
@@ -80,6 +80,10 @@ final class AtomicFile {
         } catch (FileNotFoundException usual) {
             return fileSystem.open(file);
         }
+    }
+
+    static boolean isObjectStore(FileSystem fileSystem) {
+        return OBJECT_STORES.contains(fileSystem.getUri().getScheme());
     }
 
     private static boolean isAzure(FileSystem fileSystem) {

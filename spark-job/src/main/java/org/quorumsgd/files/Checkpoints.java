@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.apache.hadoop.fs.FileStatus;
@@ -32,7 +33,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The checkpoints of a run, a directory each: filled under another name, made current by one rename. The newest few are kept;
+ * The checkpoints of a run, a directory each: filled under another name, made current by one rename. An object store would copy it for that, so there it
+ * is filled under its final name and is complete once it has the checksum of its state. The newest few are kept;
  * one that is damaged, or of another experiment, is passed over by name. The rows of tables stand in {@code rows/}, written once:
  * each checkpoint names those that it goes with.
  */
@@ -62,6 +64,16 @@ public final class Checkpoints {
         this.kept = kept;
     }
 
+    /** Verifies the files of agents elsewhere than in this process. */
+    @FunctionalInterface
+    public interface Verifier {
+        /** Leaves all files to this process. */
+        Verifier NONE = (directory, hashes) -> Set.of();
+
+        /** Returns the names of the files that were found to have their hashes. */
+        Set<String> intact(String directory, Map<String, String> hashes);
+    }
+
     /** Makes writes depend on a check that throws if this process may no longer write. */
     Checkpoints guardedBy(Attempts.Write check) {
         guard = check;
@@ -69,9 +81,9 @@ public final class Checkpoints {
     }
 
     /** An empty directory for a new checkpoint; nobody takes it for one before {@link #commit}. */
-    public String begin() throws IOException {
+    public String begin(int rounds) throws IOException {
         guard.run();
-        Path path = new Path(directory, ".begun");
+        Path path = whileWritten(rounds);
         Attempts.at(path.toString(), () -> {
             fileSystem.delete(path, true);
             if (!fileSystem.mkdirs(path)) {
@@ -82,8 +94,21 @@ public final class Checkpoints {
     }
 
     /** Deletes what a checkpoint that cannot be completed has written, as far as that goes. */
-    public void discard() {
-        deleteUnneeded(new Path(directory, ".begun"));
+    public void discard(int rounds) {
+        try {
+            guard.run();
+            deleteUnneeded(whileWritten(rounds));
+        } catch (IOException e) {
+            LOG.warn("Could not delete {}: {}", whileWritten(rounds), UnwrittenException.reason(e));
+        }
+    }
+
+    private Path whileWritten(int rounds) {
+        return AtomicFile.isObjectStore(fileSystem) ? afterRound(rounds) : new Path(directory, ".begun");
+    }
+
+    private Path afterRound(int rounds) {
+        return new Path(directory, String.format(Locale.ROOT, "round-%09d", rounds));
     }
 
     /**
@@ -113,9 +138,17 @@ public final class Checkpoints {
         CheckpointState written = StateFormat.write(state, steps, experimentSha256, vectors, rows)
                 .with(SelectionFormat.numbers(selection));
         byte[] json = written.toJson();
+        guard.run();
         AtomicFile.write(fileSystem, new Path(path, STATE), out -> out.write(json));
         AtomicFile.write(fileSystem, new Path(path, STATE_SHA256), out -> out.write(checksumLine(json)));
-        Path target = new Path(directory, String.format(Locale.ROOT, "round-%09d", state.rounds()));
+        Path target = afterRound(state.rounds());
+        if (!path.getName().equals(target.getName())) {
+            rename(path, target);
+        }
+        deleteSuperfluous();
+    }
+
+    private void rename(Path path, Path target) throws IOException {
         Attempts.at(target.toString(), () -> {
             guard.run();
             if (!fileSystem.exists(path)) {
@@ -126,11 +159,19 @@ public final class Checkpoints {
                 throw new IOException("not renamed from " + path.getName());
             }
         });
+    }
+
+    /** A half-written checkpoint does not count among those that are kept. */
+    private void deleteSuperfluous() {
         try {
-            newestFirst().stream()
-                    .skip(kept)
-                    .filter(checkpoint -> !checkpoint.getName().equals(inUse))
-                    .forEach(this::deleteUnneeded);
+            int complete = 0;
+            for (Path checkpoint : newestFirst()) {
+                if (complete < kept && fileSystem.exists(new Path(checkpoint, STATE_SHA256))) {
+                    complete++;
+                } else if (!checkpoint.getName().equals(inUse)) {
+                    deleteUnneeded(checkpoint);
+                }
+            }
         } catch (IOException e) {
             LOG.warn("Could not list {}: {}", directory, UnwrittenException.reason(e));
         }
@@ -159,12 +200,13 @@ public final class Checkpoints {
     /**
      * The newest checkpoint of this experiment all of whose files are what they were when it was written.
      *
+     * @param verifier what it does not confirm is read here, so an executor without access to the files costs no checkpoint
      * @throws InvalidInputException when the directory of checkpoints cannot be read, which does not mean that there are none
      */
-    public Optional<Checkpoint> newestIntact() {
+    public Optional<Checkpoint> newestIntact(Verifier verifier) {
         for (Path path : readable()) {
             try {
-                Checkpoint found = read(path);
+                Checkpoint found = read(path, verifier);
                 inUse = path.getName();
                 return Optional.of(found);
             } catch (InvalidInputException | IOException e) {
@@ -187,7 +229,7 @@ public final class Checkpoints {
         }
     }
 
-    private Checkpoint read(Path path) throws IOException {
+    private Checkpoint read(Path path, Verifier verifier) throws IOException {
         Path stateFile = new Path(path, STATE);
         byte[] json = bytes(stateFile);
         Path checksum = new Path(path, STATE_SHA256);
@@ -203,15 +245,16 @@ public final class Checkpoints {
         for (Map.Entry<String, String> entry : state.rows().entrySet()) {
             checkRows(entry.getKey(), entry.getValue(), stateFile);
         }
+        Map<String, String> ofAgents = agentVectors(state, stateFile);
+        Set<String> verified = ofAgents.isEmpty() ? Set.of() : verifier.intact(path.toString(), ofAgents);
         Map<String, Vector> ofDriver = new TreeMap<>();
         for (Map.Entry<String, String> entry : state.vectors().entrySet()) {
-            if (!VECTOR.matcher(entry.getKey()).matches()) {
-                throw InvalidInputException.of("Invalid vector in " + stateFile + ": " + entry.getKey()
-                        + " (expected the name of a .npy file beside it)");
+            if (verified.contains(entry.getKey())) {
+                continue;
             }
             VectorFile vector = VectorFile.open(fileSystem, new Path(path, entry.getKey()));
             requireSha256(vector.file(), vector.sha256(), entry.getValue());
-            if (StateFormat.isOfDriver(state, entry.getKey()) || SelectionFormat.holds(entry.getKey())) {
+            if (!ofAgents.containsKey(entry.getKey())) {
                 // A loop of rounds takes long vectors into its store itself.
                 boolean stays = state.asynchronous() == null
                         && state.decentralized() == null
@@ -225,6 +268,21 @@ public final class Checkpoints {
                 StateFormat.read(state, name -> required(ofDriver, name, stateFile)),
                 new TreeMap<>(state.rows()),
                 SelectionFormat.read(state.selection(), name -> required(ofDriver, name, stateFile)));
+    }
+
+    /** Checks the names of all vectors, and returns the hashes of those that the driver does not need. */
+    private static Map<String, String> agentVectors(CheckpointState state, Path stateFile) {
+        Map<String, String> ofAgents = new TreeMap<>();
+        state.vectors().forEach((name, hash) -> {
+            if (!VECTOR.matcher(name).matches()) {
+                throw InvalidInputException.of("Invalid vector in " + stateFile + ": " + name
+                        + " (expected the name of a .npy file beside it)");
+            }
+            if (!StateFormat.isOfDriver(state, name) && !SelectionFormat.holds(name)) {
+                ofAgents.put(name, hash);
+            }
+        });
+        return ofAgents;
     }
 
     private void checkRows(String name, String expected, Path stateFile) throws IOException {

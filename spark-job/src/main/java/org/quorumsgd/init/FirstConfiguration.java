@@ -20,6 +20,7 @@ import org.quorumsgd.data.image.ImageSurvey;
 import org.quorumsgd.data.io.HadoopFiles;
 import org.quorumsgd.preflight.ChosenAgents;
 import org.quorumsgd.preflight.ClusterSize;
+import org.quorumsgd.preflight.DynamicAllocation;
 import org.quorumsgd.preflight.Processor;
 import org.quorumsgd.workload.TableSession;
 
@@ -75,7 +76,8 @@ public record FirstConfiguration(
                         "name = " + quoted(survey.get().dataSet().name()),
                         recipe.training(),
                         source + imageColumn(survey.get().imageColumn()) + recipe.data());
-                return new FirstConfiguration(text, recipe.remarks(), Optional.empty(), Optional.of(recipe));
+                return new FirstConfiguration(
+                        text, withAssumption(recipe.remarks(), new SparkConf()), Optional.empty(), Optional.of(recipe));
             }
         }
         String source = source(data, isPath, Optional.empty(), options).strip();
@@ -84,9 +86,12 @@ public record FirstConfiguration(
             FirstLook look = FirstLook.at(session, table(source), label);
             long trainingRows = Math.round(look.rows() * (1 - TEST_FRACTION) * (1 - validationFraction(look)));
             ChosenAgents agents = ChosenAgents.of(
-                    ClusterSize.of(session.sparkContext()).usedBy(processor), trainingRows, look.parameters());
+                    ClusterSize.planned(session.sparkContext()).usedBy(processor), trainingRows, look.parameters());
             return new FirstConfiguration(
-                    text(name, source, look, agents), remarks(look), Optional.of(agents), Optional.empty());
+                    text(name, source, look, agents),
+                    withAssumption(remarks(look), session.sparkContext().getConf()),
+                    Optional.of(agents),
+                    Optional.empty());
         });
     }
 
@@ -94,6 +99,11 @@ public record FirstConfiguration(
     public static String source(String data, boolean isPath, Optional<String> label, List<String> options) {
         return (isPath ? Keys.DATA_PATH : Keys.DATA_TABLE).name() + " = " + quoted(data) + "\n"
                 + (options.isEmpty() ? "" : option(options) + "\n") + labelColumn(label);
+    }
+
+    private static List<String> withAssumption(List<String> remarks, SparkConf conf) {
+        return Stream.concat(remarks.stream(), DynamicAllocation.assumption(conf).stream())
+                .toList();
     }
 
     private static double validationFraction(FirstLook look) {

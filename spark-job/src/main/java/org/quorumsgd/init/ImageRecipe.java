@@ -16,6 +16,7 @@ import org.quorumsgd.data.image.ImageSurvey;
 import org.quorumsgd.network.Architecture;
 import org.quorumsgd.network.Presets;
 import org.quorumsgd.preflight.ClusterSize;
+import org.quorumsgd.preflight.DynamicAllocation;
 import org.quorumsgd.preflight.GrantedCompute;
 import org.quorumsgd.preflight.Processor;
 import org.quorumsgd.workload.ImageWorkload;
@@ -46,12 +47,23 @@ public record ImageRecipe(ImageSurvey survey, ImageShape shape, int agents, bool
     private static final int LARGE_DATA_SET = 10_000;
     private static final int MOST_LOCAL_AGENTS = 8;
 
+    /** A cluster grows by one executor for so many training images. */
+    private static final int IMAGES_PER_AGENT = 5_000;
+
+    /** Beyond this number, the learning rate no longer grows with the joint minibatch. */
+    private static final int MOST_REQUESTED_AGENTS = 16;
+
     /** Chooses one agent for each core of a machine, or for each executor of a cluster, unless the data set is small. */
     public static ImageRecipe of(ImageSurvey survey, SparkConf spark, Behaviour behaviour, Processor processor) {
         boolean isLocal = spark.get("spark.master", "local").matches("local(\\[.*)?");
         int wanted = isLocal
                 ? Math.min(MOST_LOCAL_AGENTS, Runtime.getRuntime().availableProcessors())
                 : ClusterSize.askedExecutors(spark);
+        if (behaviour.isAtLeast(Behaviour.V4) && DynamicAllocation.isEnabled(spark)) {
+            int useful =
+                    Math.min(MOST_REQUESTED_AGENTS, survey.dataSet().train().size() / IMAGES_PER_AGENT);
+            wanted = Math.max(wanted, Math.min(useful, DynamicAllocation.plannedExecutors(spark)));
+        }
         int agents = survey.dataSet().train().size() < LARGE_DATA_SET ? 2 : Math.max(2, wanted);
         boolean hasGpus = behaviour.isAtLeast(Behaviour.V4)
                 && processor == Processor.GPU

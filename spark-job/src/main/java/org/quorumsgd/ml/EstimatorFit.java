@@ -30,6 +30,7 @@ import org.quorumsgd.config.TrainingLoss;
 import org.quorumsgd.driver.ExitCode;
 import org.quorumsgd.preflight.ChosenAgents;
 import org.quorumsgd.preflight.ClusterSize;
+import org.quorumsgd.preflight.DynamicAllocation;
 import org.quorumsgd.preflight.Processor;
 import org.quorumsgd.reading.TaskErrors;
 import org.quorumsgd.session.GpuCheck;
@@ -94,6 +95,8 @@ final class EstimatorFit {
             Processor processor = gpus.processor(images.map(ImageFit::model).orElseGet(() -> fit.configuration(false)));
             Dataset<Row> table = training.register(selected, fit.view);
             if (images.isPresent()) {
+                fit.noteAssumedExecutors(
+                        images.get().model(), rows.sparkSession().sparkContext());
                 return fit.train(training, images.get(), table, gpus)
                         .withLabelType(fit.columns.labelType(rows.schema()));
             }
@@ -106,6 +109,12 @@ final class EstimatorFit {
                     () -> gpus.forNewRun(
                             fit.withAgents(tiny, rows.sparkSession().sparkContext(), processor)));
         });
+    }
+
+    private void noteAssumedExecutors(Configuration given, SparkContext context) {
+        if (text(Keys.AGENTS).isEmpty() && given.behaviour().isAtLeast(Behaviour.V4)) {
+            DynamicAllocation.assumption(context.getConf()).ifPresent(notes);
+        }
     }
 
     private boolean savesBackground() {
@@ -136,14 +145,16 @@ final class EstimatorFit {
             return given;
         }
         Workload table = Workload.prepare(given, hadoop); // the run reuses its statistics pass
-        ClusterSize cluster =
-                ClusterSize.of(context).usedBy(given.behaviour().isAtLeast(Behaviour.V4) ? processor : Processor.GPU);
+        ClusterSize cluster = given.behaviour().isAtLeast(Behaviour.V4)
+                ? ClusterSize.planned(context).usedBy(processor).besideVocabularies(table.vocabularyBytes())
+                : ClusterSize.of(context);
         ChosenAgents agents = text(Keys.GROUPS).isPresent()
                 ? ChosenAgents.of(cluster, table.examplesPerEpoch(), table.parameters(), given.value(Keys.GROUPS))
                 : ChosenAgents.of(cluster, table.examplesPerEpoch(), table.parameters());
         try {
             Configuration chosen = configuration(tiny, Keys.AGENTS.name() + "=" + agents.count());
             Workload.prepare(chosen, hadoop);
+            noteAssumedExecutors(given, context);
             notes.accept(agents.text());
             return chosen;
         } catch (InvalidInputException e) { // such as a list with a value for each agent

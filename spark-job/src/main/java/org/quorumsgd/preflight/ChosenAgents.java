@@ -3,6 +3,7 @@ package org.quorumsgd.preflight;
 import java.util.Comparator;
 import java.util.stream.Stream;
 import org.quorumsgd.config.TableSize;
+import org.quorumsgd.workload.MemoryEstimate;
 
 /**
  * The number of agents with which {@code init} and {@code fit} train the table preset. docs/tables.md explains the rule.
@@ -15,15 +16,14 @@ public record ChosenAgents(int count, String reason) {
 
     private static final int MOST = 256;
 
-    /** An agent's parameters and Adam's two moments in three generations, its gradient, and the copies that are sent and received. */
-    private static final int VECTORS = 14;
-
-    /** What the driver holds for a group, with room to spare. A single group is sharded if the driver is too small. */
-    private static final int VECTORS_OF_A_GROUP = 32;
+    /** The memory check counts the vectors that a run cannot do without. This factor leaves room for moments, copies in transit and Spark. */
+    private static final double HEADROOM = 4;
 
     /** Chooses for an ensemble whose size follows from the rows. It is a power of two, which usual numbers of slots share evenly. */
     public static ChosenAgents of(ClusterSize cluster, long trainingRows, long parameters) {
-        double inDriver = cluster.driverHeapBytes() / ((double) VECTORS_OF_A_GROUP * Float.BYTES * parameters);
+        // A single group is sharded if the driver is too small.
+        int vectors = MemoryPreflight.VECTORS_OF_A_GROUP + (int) MemoryPreflight.VECTORS_OF_A_REPORT;
+        double inDriver = cluster.driverHeapBytes() / (HEADROOM * vectors * Float.BYTES * parameters);
         int fitting = (int) Math.max(1, Math.min(inDriver, fitting(cluster, parameters)));
         int groups = Integer.highestOneBit(Math.min(fitting, TableSize.mostGroups(trainingRows)));
         return of(cluster, trainingRows, parameters, groups, cluster.hasGpus() ? 1 : groups);
@@ -52,9 +52,8 @@ public record ChosenAgents(int count, String reason) {
                 : new ChosenAgents(perGroup * multiple, least.reason);
     }
 
-    /** Half of the heap is left to Spark, and in local mode to the driver's loop. */
     private static int fitting(ClusterSize cluster, long parameters) {
-        double each = Math.floor(cluster.heapBytes() / 2 / ((double) VECTORS * Float.BYTES * parameters));
+        double each = Math.floor(cluster.heapBytes() / (HEADROOM * MemoryEstimate.VECTORS * Float.BYTES * parameters));
         return (int) (Math.max(1, each) * cluster.executors());
     }
 

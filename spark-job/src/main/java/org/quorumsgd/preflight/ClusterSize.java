@@ -20,12 +20,35 @@ public record ClusterSize(int executors, int slots, boolean hasGpus, double heap
     private static final Pattern LOCAL_CLUSTER = Pattern.compile("local-cluster\\[\\s*(\\d+)\\s*,\\s*(\\d+)\\s*,.*");
 
     public static ClusterSize of(SparkContext context) {
-        return of(
-                context.getConf(),
-                Seqs.list(context.statusStore().executorList(true)).stream()
-                        .filter(executor -> !executor.id().equals("driver"))
-                        .map(ExecutorSummary::maxTasks)
-                        .toList());
+        return of(context.getConf(), running(context));
+    }
+
+    /** Returns the size for which agents are chosen. With dynamic allocation, it does not depend on how many executors run now. */
+    public static ClusterSize planned(SparkContext context) {
+        return planned(context.getConf(), running(context));
+    }
+
+    static ClusterSize planned(SparkConf conf, List<Integer> running) {
+        ClusterSize now = of(conf, running);
+        if (!DynamicAllocation.isEnabled(conf)) {
+            return now;
+        }
+        int executors = DynamicAllocation.plannedExecutors(conf);
+        long slots = (long) executors * GrantedCompute.of(conf).slots(tasksOfAnExecutor(conf, running));
+        return new ClusterSize(
+                executors, (int) Math.min(Integer.MAX_VALUE, slots), now.hasGpus, now.heapBytes, now.driverHeapBytes);
+    }
+
+    /** Returns, for each executor that has started, the tasks for which it has cores. */
+    public static List<Integer> running(SparkContext context) {
+        return Seqs.list(context.statusStore().executorList(true)).stream()
+                .filter(executor -> !executor.id().equals("driver"))
+                .map(ExecutorSummary::maxTasks)
+                .toList();
+    }
+
+    static int tasksOfAnExecutor(SparkConf conf, List<Integer> running) {
+        return Math.max(1, running.stream().min(Integer::compare).orElseGet(() -> GrantedCompute.tasksAtATime(conf)));
     }
 
     /** @param running the tasks for which each executor that has started has cores */
@@ -33,8 +56,7 @@ public record ClusterSize(int executors, int slots, boolean hasGpus, double heap
         GrantedMemory memory =
                 GrantedMemory.of(conf, (double) Runtime.getRuntime().maxMemory(), 1);
         GrantedCompute compute = GrantedCompute.of(conf);
-        int each =
-                Math.max(1, running.stream().min(Integer::compare).orElseGet(() -> GrantedCompute.tasksAtATime(conf)));
+        int each = tasksOfAnExecutor(conf, running);
         if (memory.local()) {
             return new ClusterSize(1, each, false, memory.heapBytes(), memory.driverHeapBytes());
         }
@@ -53,6 +75,11 @@ public record ClusterSize(int executors, int slots, boolean hasGpus, double heap
     /** Returns the cluster as agents see it that compute on this processor. GPUs that they do not use do not count. */
     public ClusterSize usedBy(Processor processor) {
         return new ClusterSize(executors, slots, hasGpus && processor == Processor.GPU, heapBytes, driverHeapBytes);
+    }
+
+    /** Returns the cluster without the part of the driver's heap that a table's categories take. */
+    public ClusterSize besideVocabularies(double bytes) {
+        return new ClusterSize(executors, slots, hasGpus, heapBytes, driverHeapBytes - bytes);
     }
 
     /** Returns the number of executors that a configuration asks for at the start, or 0 if it names none. */

@@ -1,7 +1,6 @@
 package org.quorumsgd.preflight;
 
 import java.util.Locale;
-import java.util.stream.Stream;
 import org.apache.spark.SparkConf;
 import org.apache.spark.deploy.SparkHadoopUtil;
 
@@ -30,7 +29,7 @@ public record GrantedMemory(
     private static final String JAVA_OPTIONS = "spark.executor.defaultJavaOptions";
     private static final String OVERHEAD = "spark.executor.memoryOverhead";
     private static final String INSTANCES = "spark.executor.instances";
-    private static final String DYNAMIC = "spark.dynamicAllocation.";
+
     private static final double MIB = 1 << 20;
     private static final double LEAST_OVERHEAD_MIB = 384;
     private static final int USUAL_INSTANCES = 2;
@@ -62,7 +61,10 @@ public record GrantedMemory(
         }
         boolean container = master.startsWith("yarn") || master.startsWith("k8s:");
         double heap = conf.getSizeAsMb(EXECUTOR, "1g") * MIB;
-        int executors = executors(conf, container ? USUAL_INSTANCES : agents);
+        // With dynamic allocation, a run requests as many executors as its memory needs.
+        int executors = DynamicAllocation.isEnabled(conf)
+                ? Math.min(agents, conf.getInt(DynamicAllocation.MAXIMUM, agents))
+                : conf.getInt(INSTANCES, container ? USUAL_INSTANCES : agents);
         int agentsEach = (agents + Math.max(1, executors) - 1) / Math.max(1, executors);
         if (!container) {
             return new GrantedMemory(driverHeapBytes, heap, heap, EXECUTOR, EXECUTOR, agentsEach, false, false);
@@ -96,19 +98,6 @@ public record GrantedMemory(
         return yarn.getBoolean("yarn.nodemanager.pmem-check-enabled", true)
                 && !yarn.getBoolean("yarn.nodemanager.container-monitor.procfs-tree.smaps-based-rss.enabled", false)
                 && !byCgroups;
-    }
-
-    /** Returns the number of executors with which Spark starts, on which the agents are placed. */
-    private static int executors(SparkConf conf, int usual) {
-        if (!conf.getBoolean(DYNAMIC + "enabled", false)) {
-            return conf.getInt(INSTANCES, usual);
-        }
-        int initial = Stream.of(INSTANCES, DYNAMIC + "minExecutors", DYNAMIC + "initialExecutors")
-                .mapToInt(setting -> conf.getInt(setting, 0))
-                .max()
-                .orElseThrow();
-        // Tasks that wait make Spark ask for more; how many arrive in time is not known.
-        return Math.min(Math.max(initial, usual), conf.getInt(DYNAMIC + "maxExecutors", Integer.MAX_VALUE));
     }
 
     /** The same where all agents live in one executor, with the loop around them. */

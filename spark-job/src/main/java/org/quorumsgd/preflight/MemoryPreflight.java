@@ -25,9 +25,15 @@ import org.quorumsgd.workload.MemoryEstimate;
  * machine on which a run begins need not be one that has them.
  *
  * @param driverVectors vectors that the driver holds at once
+ * @param vocabularyBytes the driver's heap for a table's categories; a generous estimate, which therefore only leads to warnings
  */
 public record MemoryPreflight(
-        int agents, double vectorBytes, long driverVectors, MemoryEstimate agent, GrantedMemory granted) {
+        int agents,
+        double vectorBytes,
+        long driverVectors,
+        double vocabularyBytes,
+        MemoryEstimate agent,
+        GrantedMemory granted) {
     /** Spark reserves this much of a heap for itself. */
     private static final double SPARK_BYTES = 300 << 20;
 
@@ -36,6 +42,14 @@ public record MemoryPreflight(
 
     /** The estimate of native memory may be this much too large, see {@code NetworkMemoryTest}. */
     private static final double NATIVE_ERROR = 2;
+
+    private static final double NOTABLE_BYTES = 1 << 20;
+
+    /** The vectors that the driver holds for each group in synchronous training. */
+    static final int VECTORS_OF_A_GROUP = 6;
+
+    /** Those that it holds for each agent. */
+    static final double VECTORS_OF_A_REPORT = 2.2;
 
     public static MemoryPreflight of(Experiment experiment) {
         return of(experiment, SparkSettings.current(), Runtime.getRuntime().maxMemory());
@@ -64,6 +78,7 @@ public record MemoryPreflight(
                 experiment.agents(),
                 (double) parameters * Float.BYTES,
                 0,
+                experiment.workload().vocabularyBytes(),
                 ofAnAgent(experiment).resting(resting),
                 granted);
     }
@@ -74,6 +89,7 @@ public record MemoryPreflight(
                 experiment.agents(),
                 (double) experiment.workload().parameters() * Float.BYTES,
                 driverVectors(configuration) + deliveredVectors(configuration),
+                experiment.workload().vocabularyBytes(),
                 ofAnAgent(experiment),
                 granted);
     }
@@ -115,10 +131,10 @@ public record MemoryPreflight(
             return 6 + agents * (5 + signal + velocities + remembered);
         }
         double kept = configuration.value(Keys.DEADLINE_ACTION) == DeadlineAction.QUORUM_FRACTION ? 1 : 0;
-        double each = (2.2 + kept) * (configuration.value(Keys.COUPLING_VELOCITY_GAIN) > 0 ? 2 : 1);
+        double each = (VECTORS_OF_A_REPORT + kept) * (configuration.value(Keys.COUPLING_VELOCITY_GAIN) > 0 ? 2 : 1);
         int lanczosSteps = configuration.value(Keys.THEORY_LANCZOS_STEPS);
         long forecast = lanczosSteps == 0 ? 0 : agents + 2L * (lanczosSteps + 2);
-        return 6 + Math.max((long) Math.ceil(each * agents), forecast);
+        return VECTORS_OF_A_GROUP + Math.max((long) Math.ceil(each * agents), forecast);
     }
 
     /** Each group after the first has 6 vectors of its own, and each of the best models has one for each group. */
@@ -127,7 +143,7 @@ public record MemoryPreflight(
         long kept = configuration.value(Keys.SELECTION_KEEP) == KeptModel.BEST
                 ? configuration.value(Keys.SELECTION_MODELS)
                 : 0;
-        return 6 * (groups - 1) + kept * groups;
+        return VECTORS_OF_A_GROUP * (groups - 1) + kept * groups;
     }
 
     private double driverBytes() {
@@ -136,6 +152,14 @@ public record MemoryPreflight(
 
     private double heapBytes() {
         return granted.agents() * agent.heapBytes() + (granted.local() ? driverBytes() : 0);
+    }
+
+    private double driverWanted() {
+        return driverBytes() + vocabularyBytes + SPARK_BYTES;
+    }
+
+    private double heapWanted() {
+        return heapBytes() + (granted.local() ? vocabularyBytes : 0) + SPARK_BYTES;
     }
 
     private double nativeBytes() {
@@ -159,11 +183,10 @@ public record MemoryPreflight(
     /** What certainly cannot fit. */
     public void check(Problems problems) {
         if (!granted.local() && driverBytes() > granted.driverHeapBytes()) {
-            problems.add(
-                    sentence(GrantedMemory.DRIVER, granted.driverHeapBytes(), driverBytes() + SPARK_BYTES, "driver"));
+            problems.add(sentence(GrantedMemory.DRIVER, granted.driverHeapBytes(), driverWanted(), "driver"));
         }
         if (heapBytes() > granted.heapBytes()) {
-            problems.add(sentence(granted.heapSetting(), granted.heapBytes(), heapBytes() + SPARK_BYTES, "heap"));
+            problems.add(sentence(granted.heapSetting(), granted.heapBytes(), heapWanted(), "heap"));
         }
         boolean rowsOverflow = countedRowBytes() > 0
                 && countedRowBytes() + Math.min(heapBytes(), granted.heapBytes()) > granted.containerBytes();
@@ -172,14 +195,20 @@ public record MemoryPreflight(
         }
     }
 
+    boolean fits() {
+        Problems problems = new Problems();
+        check(problems);
+        return problems.isEmpty();
+    }
+
     /** What may not fit, one line each. */
     public List<String> warnings() {
         List<String> warnings = new ArrayList<>();
-        if (!granted.local() && driverBytes() + SPARK_BYTES > granted.driverHeapBytes()) {
-            warnings.add(tight(GrantedMemory.DRIVER, granted.driverHeapBytes(), driverBytes() + SPARK_BYTES, "driver"));
+        if (!granted.local() && driverWanted() > granted.driverHeapBytes()) {
+            warnings.add(tight(GrantedMemory.DRIVER, granted.driverHeapBytes(), driverWanted(), "driver"));
         }
-        if (heapBytes() + SPARK_BYTES > granted.heapBytes()) {
-            warnings.add(tight(granted.heapSetting(), granted.heapBytes(), heapBytes() + SPARK_BYTES, "heap"));
+        if (heapWanted() > granted.heapBytes()) {
+            warnings.add(tight(granted.heapSetting(), granted.heapBytes(), heapWanted(), "heap"));
         }
         if (nativeBytes() + countedRowBytes() > 0 && offHeapWanted() > granted.nativeBytes()) {
             warnings.add(tight(granted.nativeSetting(), granted.nativeBytes(), offHeapWanted(), offHeap()));
@@ -195,6 +224,9 @@ public record MemoryPreflight(
                 driverVectors == 0
                         ? "Spark's own"
                         : "at least " + ByteSizes.text((long) driverBytes()) + " beside Spark's own");
+        if (vocabularyBytes >= NOTABLE_BYTES) {
+            rows.put("categories", "about " + ByteSizes.text((long) vocabularyBytes) + " in the driver");
+        }
         rows.put("agent heap", "at least " + ByteSizes.text((long) agent.heapBytes()));
         if (agent.nativeBytes() > 0) {
             rows.put(
@@ -252,14 +284,14 @@ public record MemoryPreflight(
 
     /** How many runs like this one what is granted has room for at a time, by the same estimates as the warnings; at least this one. */
     int runsThatFit() {
-        long byHeap = count(granted.heapBytes() - SPARK_BYTES, heapBytes());
+        long byHeap = count(granted.heapBytes() - SPARK_BYTES, heapBytes() + vocabularyBytes);
         long byNative = nativeBytes() == 0 ? byHeap : count(granted.nativeBytes() - LIBRARY_BYTES, nativeBytes());
         return (int) Math.max(1, Math.min(Integer.MAX_VALUE, Math.min(byHeap, byNative)));
     }
 
     /** How many agents what is granted has room for, by the same estimates as the warnings: the least of heap and off-heap. */
     private String fit() {
-        double driver = granted.local() ? driverBytes() : 0;
+        double driver = granted.local() ? driverBytes() + vocabularyBytes : 0;
         long byHeap = count(granted.heapBytes() - SPARK_BYTES - driver, agent.heapBytes());
         String where = granted.local() ? "" : " per executor";
         double offHeap = (nativeBytes() + countedRowBytes()) / granted.agents();
@@ -291,9 +323,11 @@ public record MemoryPreflight(
     }
 
     private String reason(String what) {
-        return switch (what) {
+        boolean inDriver = what.equals("driver") || (what.equals("heap") && granted.local());
+        String vectors = switch (what) {
             case "driver" -> "the driver's vectors of " + agents + " agents";
             default -> "the " + what + " of " + granted.agents() + (granted.agents() == 1 ? " agent" : " agents");
         };
+        return vectors + (inDriver && vocabularyBytes >= NOTABLE_BYTES ? " and the table's categories" : "");
     }
 }

@@ -12,15 +12,6 @@ public final class SparkSettings {
     /** Returns the settings of the running context, or those of the submission if none has been started. */
     public static SparkConf current() {
         Option<SparkContext> running = SparkContext$.MODULE$.getActive();
-        if (running.isEmpty()) {
-            return new SparkConf();
-        }
-        SparkConf conf = running.get().getConf();
-        // A run starts on the executors to which the application has grown by now.
-        return conf.getBoolean("spark.dynamicAllocation.enabled", false)
-                ? conf.set(
-                        "spark.dynamicAllocation.initialExecutors",
-                        Integer.toString(ClusterSize.of(running.get()).executors()))
-                : conf;
+        return running.isEmpty() ? new SparkConf() : running.get().getConf();
     }
 }

@@ -87,12 +87,12 @@ final class CheckpointWriter {
             return; // to replace it would leave none for a moment
         }
         try {
-            String begun = checkpoints.begin();
+            String begun = checkpoints.begin(loop.rounds());
             Map<String, String> vectors = exchange.saveAgents(begun);
             checkpoints.commit(begun, loop.step(), loop.state(), selection, vectors, tables.save(loop.rounds()));
             lastSaved = loop.rounds();
         } catch (IOException e) {
-            checkpoints.discard();
+            checkpoints.discard(loop.rounds());
             throw e;
         }
     }

@@ -15,6 +15,7 @@ import org.quorumsgd.engine.ComputeThreads;
 import org.quorumsgd.engine.Decommissioning;
 import org.quorumsgd.engine.JobLabels;
 import org.quorumsgd.experiment.Experiment;
+import org.quorumsgd.files.Checkpoints;
 import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.files.WriterMark;
 import org.quorumsgd.preflight.ChosenPlacement;
@@ -108,5 +109,10 @@ record DriverHome(JavaSparkContext context) implements Home {
         return context.isLocal()
                 ? ComputeThreads.taskSlots(context.getConf(), 1)
                 : ClusterSize.of(context.sc()).slots();
+    }
+
+    @Override
+    public Checkpoints.Verifier verifier() {
+        return context.isLocal() ? Checkpoints.Verifier.NONE : new VerifyingTasks(context);
     }
 }

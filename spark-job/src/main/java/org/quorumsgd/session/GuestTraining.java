@@ -109,8 +109,10 @@ public final class GuestTraining {
                 return work.in(training);
             }
         });
-        try (Listening cancellations =
-                new Listening(caller.sparkContext(), new CancelledJobs(training.tag, training::stop))) {
+        try (TrackedShuffles shuffles = new TrackedShuffles(caller.sparkContext(), training.tag);
+                Listening stages = new Listening(caller.sparkContext(), shuffles);
+                Listening cancellations =
+                        new Listening(caller.sparkContext(), new CancelledJobs(training.tag, training::stop))) {
             Thread thread = new Thread(task, "quorum-fit");
             thread.start();
             return training.await(task, thread);

@@ -7,6 +7,7 @@ import org.apache.hadoop.fs.Path;
 import org.apache.spark.scheduler.SparkListenerEvent;
 import org.quorumsgd.engine.JobLabels;
 import org.quorumsgd.experiment.Experiment;
+import org.quorumsgd.files.Checkpoints;
 import org.quorumsgd.files.RunDirectory;
 
 /** Where the loop of a run goes round: in the driver of a Spark application, or in one of its tasks. */
@@ -42,4 +43,9 @@ interface Home {
 
     /** Tells others how a run has ended, where that is to be done here. */
     void track(RunDirectory ended);
+
+    /** Returns what verifies the agents' files of a checkpoint. */
+    default Checkpoints.Verifier verifier() {
+        return Checkpoints.Verifier.NONE;
+    }
 }

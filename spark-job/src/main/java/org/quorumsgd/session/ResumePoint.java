@@ -50,10 +50,11 @@ record ResumePoint(
     }
 
     /** @throws InvalidInputException when a data file is not what it was when the run began */
-    static ResumePoint of(Manifest before, Map<String, String> dataSha256, Checkpoints checkpoints, Instant now)
+    static ResumePoint of(
+            Manifest before, Map<String, String> dataSha256, Checkpoints checkpoints, Home home, Instant now)
             throws IOException {
         checkData(before, dataSha256, SAME);
-        Optional<Checkpoint> checkpoint = checkpoints.newestIntact();
+        Optional<Checkpoint> checkpoint = checkpoints.newestIntact(home.verifier());
         List<Resumption> resumptions = new ArrayList<>(before.resumptions());
         resumptions.add(new Resumption(now, rounds(checkpoint), Versions.commit()));
         return new ResumePoint(

@@ -3,6 +3,7 @@ package org.quorumsgd.session;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -10,6 +11,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import org.apache.spark.SparkConf;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.deploy.SparkHadoopUtil;
@@ -23,7 +26,9 @@ import org.quorumsgd.driver.EventLogs;
 import org.quorumsgd.driver.ExitCode;
 import org.quorumsgd.driver.Interruption;
 import org.quorumsgd.driver.YarnDriver;
+import org.quorumsgd.engine.Decommissioning;
 import org.quorumsgd.engine.DriverHost;
+import org.quorumsgd.engine.ExecutorRequest;
 import org.quorumsgd.engine.KryoRequirement;
 import org.quorumsgd.engine.SparkDefaults;
 import org.quorumsgd.experiment.Experiment;
@@ -33,9 +38,11 @@ import org.quorumsgd.files.HeldRun;
 import org.quorumsgd.files.ReportWriter;
 import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.files.Scratch;
+import org.quorumsgd.preflight.ClusterSize;
 import org.quorumsgd.preflight.GrantedCompute;
 import org.quorumsgd.preflight.GrantedMemory;
 import org.quorumsgd.preflight.MemoryPreflight;
+import org.quorumsgd.preflight.NeededExecutors;
 import org.quorumsgd.preflight.SparkSettings;
 import org.quorumsgd.run.Manifest;
 import org.quorumsgd.run.NightlyFiles;
@@ -55,6 +62,7 @@ import org.slf4j.LoggerFactory;
  */
 public record RunLauncher(JavaSparkContext context, Interruption interruption, RunConsole console, Scratch scratch) {
     private static final Logger LOG = LoggerFactory.getLogger(RunLauncher.class);
+    private static final Duration LONGEST_WAIT = Duration.ofMinutes(10);
     private static final String MAIN_CLASS = "org.quorumsgd.cli.Quorum";
 
     /**
@@ -121,6 +129,7 @@ public record RunLauncher(JavaSparkContext context, Interruption interruption, R
         MemoryPreflight memory = MemoryPreflight.of(experiment);
         List<String> warnings = new ArrayList<>(experiment.workload().warnings());
         warnings.addAll(memory.warnings());
+        Decommissioning.warning(SparkSettings.current()).ifPresent(warnings::add);
         warnings.addAll(GrantedCompute.of(SparkSettings.current()).warnings());
         if (memory.granted().local() && experiment.deadline().action() == DeadlineAction.SPECULATE) {
             warnings.add(
@@ -245,6 +254,35 @@ public record RunLauncher(JavaSparkContext context, Interruption interruption, R
         if (run.isOneTask()) {
             return inOneTask(run, start);
         }
+        if (context.sc().executorAllocationManager().isEmpty()) {
+            return inDriver(run, start);
+        }
+        NeededExecutors needed = NeededExecutors.of(run.experiment(), context.sc());
+        try (ExecutorRequest request = new ExecutorRequest(context.sc(), needed.wanted())) {
+            awaitExecutors(needed.fewest());
+            return inDriver(run, start);
+        }
+    }
+
+    /** The need is an estimate, so after a while the run tries with fewer. Spark itself waits for the first executor. */
+    private void awaitExecutors(int fewest) {
+        BooleanSupplier tooFew =
+                () -> Math.max(1, ClusterSize.running(context.sc()).size()) < fewest;
+        if (tooFew.getAsBoolean()) {
+            console.note("Waiting up to " + LONGEST_WAIT.toMinutes() + " minutes for " + fewest
+                    + " executors, because the agents do not fit into the memory of fewer");
+            context.parallelize(List.of(0), 1).count(); // dynamic allocation begins with the first job
+        }
+        long begin = System.nanoTime();
+        while (tooFew.getAsBoolean()
+                && !interruption.requested()
+                && !Thread.currentThread().isInterrupted()
+                && System.nanoTime() - begin < LONGEST_WAIT.toNanos()) {
+            LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
+        }
+    }
+
+    private ExitCode inDriver(PlannedRun run, Instant start) throws IOException {
         LoadedWorkload loaded = run.experiment().workload().load(context, scratch.path());
         return launch(new DriverHome(context), run, loaded, start, interruption, console);
     }
@@ -297,7 +335,7 @@ public record RunLauncher(JavaSparkContext context, Interruption interruption, R
                 ResumePoint.experimentSha256(configuration, loaded.dataSha256()),
                 configuration.value(Keys.CHECKPOINT_KEEP));
         ResumePoint from = run.resumed()
-                ? ResumePoint.of(directory.manifest(), loaded.dataSha256(), checkpoints, start)
+                ? ResumePoint.of(directory.manifest(), loaded.dataSha256(), checkpoints, home, start)
                 : ResumePoint.beginning(start);
         if (run.resumed()) {
             directory.clearUnfinished();

@@ -17,7 +17,7 @@ import org.quorumsgd.data.BatchSampler;
 public record MemoryEstimate(
         double heapBytes, double restingBytes, double nativeBytes, double mappedBytes, double workerBytes) {
     /** Old and new state (position, velocity), gradient, and the backend's copies of parameters and gradient. */
-    private static final int VECTORS = 7;
+    public static final int VECTORS = 7;
 
     private static final int OF_BACKEND = 2;
 

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.quorumsgd.cli.ObjectStore;
 import org.quorumsgd.cli.RunFiles;
 
@@ -31,7 +32,10 @@ record Bucket(ObjectStore store, Path folder) implements Storage {
 
     @Override
     public Set<String> checkpoints() {
-        return store.names(out() + "/" + ID + "/checkpoints/round-*");
+        String all = out() + "/" + ID + "/checkpoints/";
+        return store.names(all + "round-*").stream()
+                .filter(name -> !store.names(all + name + "/*.sha256").isEmpty())
+                .collect(Collectors.toSet());
     }
 
     @Override

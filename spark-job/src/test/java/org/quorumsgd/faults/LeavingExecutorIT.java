@@ -44,6 +44,7 @@ final class LeavingExecutorIT {
                                 "a restart",
                                 () -> !run.files().manifest().resumptions().isEmpty());
             }
+            assertThat(run.logged("collect at VerifyingTasks") > 0).isEqualTo(placement.equals("sharded"));
             assertEndsUndisturbed(run, configuration);
             assertThat(run.files().manifest().resumptions()).allMatch(each -> each.afterRound() >= done);
         }

@@ -32,6 +32,7 @@ import org.quorumsgd.coupling.Judgement;
 import org.quorumsgd.ensemble.LoopState;
 import org.quorumsgd.ensemble.Reporting;
 import org.quorumsgd.ensemble.TrainingState;
+import org.quorumsgd.files.Checkpoints.Verifier;
 import org.quorumsgd.fuzz.Fuzzing;
 import org.quorumsgd.optimise.Nesterov;
 import org.quorumsgd.problem.NoisyQuadratic;
@@ -69,7 +70,7 @@ class CheckpointFuzzTest {
     void writeACheckpoint() throws Exception {
         run = RunDirectory.create(HADOOP, parent.toString(), "run");
         Checkpoints checkpoints = run.checkpoints(EXPERIMENT, 2);
-        String begun = checkpoints.begin();
+        String begun = checkpoints.begin(7);
         Map<String, String> hashes = new TreeMap<>(AgentStateFiles.write(HADOOP, begun, AGENT));
         checkpoints.commit(begun, 14, STATE, Selection.START, hashes, Map.of());
         checkpoint = Path.of(run.path().toUri()).resolve("checkpoints/round-000000007");
@@ -91,7 +92,7 @@ class CheckpointFuzzTest {
             for (int i = 0; i < files.size(); i++) {
                 Files.write(files.get(i), i == damaged ? input : good.get(i));
             }
-            Optional<Checkpoint> found = run.checkpoints(EXPERIMENT, 2).newestIntact();
+            Optional<Checkpoint> found = run.checkpoints(EXPERIMENT, 2).newestIntact(Verifier.NONE);
             if (found.isEmpty()) {
                 throw InvalidInputException.of("passed over");
             }

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.hadoop.conf.Configuration;
 import org.junit.jupiter.api.Test;
@@ -35,6 +36,7 @@ import org.quorumsgd.decentralized.DecentralizedState;
 import org.quorumsgd.decentralized.Parcel;
 import org.quorumsgd.ensemble.LoopState;
 import org.quorumsgd.ensemble.Reporting;
+import org.quorumsgd.files.Checkpoints.Verifier;
 import org.quorumsgd.optimise.Nesterov;
 import org.quorumsgd.problem.NoisyQuadratic;
 import org.quorumsgd.quorum.QuorumState;
@@ -66,8 +68,8 @@ final class CheckpointsTest {
                         new Plateau.State(Double.MIN_VALUE, 0, 3)),
                 new Judgement(13, List.of(0.1, Double.NaN, Double.POSITIVE_INFINITY)));
         Checkpoints checkpoints = run().checkpoints(EXPERIMENT, 2);
-        checkpoints.commit(checkpoints.begin(), 14, state, Selection.START, Map.of(), Map.of());
-        assertThat(checkpoints.newestIntact()).hasValueSatisfying(checkpoint -> {
+        checkpoints.commit(checkpoints.begin(state.rounds()), 14, state, Selection.START, Map.of(), Map.of());
+        assertThat(checkpoints.newestIntact(Verifier.NONE)).hasValueSatisfying(checkpoint -> {
             assertThat(checkpoint.state()).isEqualTo(state);
             assertThat(checkpoint.steps()).isEqualTo(14);
         });
@@ -117,8 +119,8 @@ final class CheckpointsTest {
         AsynchronousState written =
                 new AsynchronousState(state.rounds(), server, state.average(), state.agents(), state.time());
         Checkpoints checkpoints = run().checkpoints(EXPERIMENT, 2);
-        checkpoints.commit(checkpoints.begin(), 14, written, Selection.START, Map.of(), Map.of());
-        assertThat(checkpoints.newestIntact())
+        checkpoints.commit(checkpoints.begin(written.rounds()), 14, written, Selection.START, Map.of(), Map.of());
+        assertThat(checkpoints.newestIntact(Verifier.NONE))
                 .hasValueSatisfying(checkpoint -> assertThat(checkpoint.state())
                         .usingRecursiveComparison()
                         .withComparatorForType(Double::compare, Double.class)
@@ -128,7 +130,9 @@ final class CheckpointsTest {
         assertThat(Double.isNaN(written.agents().get(2).report().trainLoss())).isTrue();
         Path signal = directory.resolve("run/checkpoints/round-000000005/agent-00001-signal.npy");
         Files.delete(signal);
-        assertThat(checkpoints.newestIntact()).as("one without its signal").isEmpty();
+        assertThat(checkpoints.newestIntact(Verifier.NONE))
+                .as("one without its signal")
+                .isEmpty();
     }
 
     /** With parcels that are under way on many links and wait for many agents: each is written once. */
@@ -141,13 +145,13 @@ final class CheckpointsTest {
         assertThat(parcels).hasSizeLessThan(state.network().underWay().size());
         assertThat(state.network().inboxes()).anyMatch(inbox -> !inbox.isEmpty());
         Checkpoints checkpoints = run().checkpoints(EXPERIMENT, 2);
-        checkpoints.commit(checkpoints.begin(), 14, state, Selection.START, Map.of(), Map.of());
+        checkpoints.commit(checkpoints.begin(state.rounds()), 14, state, Selection.START, Map.of(), Map.of());
         Path directoryOfState = directory.resolve("run/checkpoints/round-000000005");
         try (Stream<Path> files = Files.list(directoryOfState)) {
             assertThat(files.filter(file -> file.getFileName().toString().startsWith("parcel-")))
                     .hasSameSizeAs(parcels);
         }
-        assertThat(checkpoints.newestIntact())
+        assertThat(checkpoints.newestIntact(Verifier.NONE))
                 .hasValueSatisfying(checkpoint -> assertThat(checkpoint.state())
                         .usingRecursiveComparison()
                         .withComparatorForType(Double::compare, Double.class)
@@ -155,28 +159,30 @@ final class CheckpointsTest {
                         .ignoringFields("agents.replica.report.place")
                         .isEqualTo(state));
         Files.delete(directoryOfState.resolve("parcel-00000.npy"));
-        assertThat(checkpoints.newestIntact()).as("one without a parcel").isEmpty();
+        assertThat(checkpoints.newestIntact(Verifier.NONE))
+                .as("one without a parcel")
+                .isEmpty();
     }
 
     @Test
     void aCheckpointWhoseNumbersWereChangedIsPassedOver() throws IOException {
         Checkpoints checkpoints = run().checkpoints(EXPERIMENT, 2);
-        checkpoints.commit(checkpoints.begin(), 14, state(7), Selection.START, Map.of(), Map.of());
-        checkpoints.commit(checkpoints.begin(), 16, state(8), Selection.START, Map.of(), Map.of());
+        checkpoints.commit(checkpoints.begin(7), 14, state(7), Selection.START, Map.of(), Map.of());
+        checkpoints.commit(checkpoints.begin(8), 16, state(8), Selection.START, Map.of(), Map.of());
         Path newest = directory.resolve("run/checkpoints/round-000000008/state.json");
         Files.writeString(newest, Files.readString(newest).replace("16", "17"));
-        assertThat(checkpoints.newestIntact())
+        assertThat(checkpoints.newestIntact(Verifier.NONE))
                 .hasValueSatisfying(checkpoint -> assertThat(checkpoint.steps()).isEqualTo(14));
     }
 
     @Test
     void vectorsThatAreNotBesideTheirStateArePassedOver() throws IOException {
         Checkpoints checkpoints = run().checkpoints(EXPERIMENT, 2);
-        checkpoints.commit(checkpoints.begin(), 14, state(7), Selection.START, Map.of(), Map.of());
+        checkpoints.commit(checkpoints.begin(7), 14, state(7), Selection.START, Map.of(), Map.of());
         for (String name : List.of("../x.npy", "", "a:b.npy", "/etc/passwd")) {
             checkpoints.commit(
-                    checkpoints.begin(), 16, state(8), Selection.START, Map.of(name, "0".repeat(64)), Map.of());
-            assertThat(checkpoints.newestIntact())
+                    checkpoints.begin(8), 16, state(8), Selection.START, Map.of(name, "0".repeat(64)), Map.of());
+            assertThat(checkpoints.newestIntact(Verifier.NONE))
                     .hasValueSatisfying(
                             checkpoint -> assertThat(checkpoint.steps()).isEqualTo(14));
         }
@@ -185,20 +191,20 @@ final class CheckpointsTest {
     @Test
     void checkpointsThatCannotBeListedAreNotTakenForNone() throws IOException {
         Checkpoints checkpoints = run().checkpoints(EXPERIMENT, 2);
-        assertThat(checkpoints.newestIntact()).isEmpty();
+        assertThat(checkpoints.newestIntact(Verifier.NONE)).isEmpty();
         Path file = Files.writeString(directory.resolve("run/checkpoints"), "not a directory");
-        assertThatThrownBy(checkpoints::newestIntact)
+        assertThatThrownBy(() -> checkpoints.newestIntact(Verifier.NONE))
                 .isInstanceOf(InvalidInputException.class)
                 .hasMessageStartingWith("Invalid checkpoints of the run to resume: ")
                 .hasMessageEndingWith(file + " (expected a directory that can be read: not a directory)");
-        assertThatThrownBy(checkpoints::begin).isInstanceOf(UnwrittenException.class);
+        assertThatThrownBy(() -> checkpoints.begin(1)).isInstanceOf(UnwrittenException.class);
     }
 
     @Test
     void theNewestFewAreKept() throws IOException {
         Checkpoints checkpoints = run().checkpoints(EXPERIMENT, 3);
         for (int round = 1; round <= 5; round++) {
-            checkpoints.commit(checkpoints.begin(), 2L * round, state(round), Selection.START, Map.of(), Map.of());
+            checkpoints.commit(checkpoints.begin(round), 2L * round, state(round), Selection.START, Map.of(), Map.of());
         }
         try (Stream<Path> kept = Files.list(directory.resolve("run/checkpoints"))) {
             assertThat(kept.map(path -> path.getFileName().toString()))
@@ -209,10 +215,10 @@ final class CheckpointsTest {
     @Test
     void theOneThatARunGoesOnFromIsKept() throws IOException {
         Checkpoints checkpoints = run().checkpoints(EXPERIMENT, 1);
-        checkpoints.commit(checkpoints.begin(), 2, state(1), Selection.START, Map.of(), Map.of());
-        assertThat(checkpoints.newestIntact()).isPresent();
-        checkpoints.commit(checkpoints.begin(), 4, state(2), Selection.START, Map.of(), Map.of());
-        checkpoints.commit(checkpoints.begin(), 6, state(3), Selection.START, Map.of(), Map.of());
+        checkpoints.commit(checkpoints.begin(1), 2, state(1), Selection.START, Map.of(), Map.of());
+        assertThat(checkpoints.newestIntact(Verifier.NONE)).isPresent();
+        checkpoints.commit(checkpoints.begin(2), 4, state(2), Selection.START, Map.of(), Map.of());
+        checkpoints.commit(checkpoints.begin(3), 6, state(3), Selection.START, Map.of(), Map.of());
         try (Stream<Path> kept = Files.list(directory.resolve("run/checkpoints"))) {
             assertThat(kept.map(path -> path.getFileName().toString()))
                     .containsExactlyInAnyOrder("round-000000001", "round-000000003");
@@ -223,10 +229,10 @@ final class CheckpointsTest {
     void theCheckpointOfAnotherExperimentIsPassedOver() throws IOException {
         RunDirectory run = run();
         Checkpoints own = run.checkpoints(EXPERIMENT, 2);
-        own.commit(own.begin(), 14, state(7), Selection.START, Map.of(), Map.of());
+        own.commit(own.begin(7), 14, state(7), Selection.START, Map.of(), Map.of());
         Checkpoints foreign = run.checkpoints("f".repeat(64), 2);
-        foreign.commit(foreign.begin(), 16, state(8), Selection.START, Map.of(), Map.of());
-        assertThat(own.newestIntact())
+        foreign.commit(foreign.begin(8), 16, state(8), Selection.START, Map.of(), Map.of());
+        assertThat(own.newestIntact(Verifier.NONE))
                 .hasValueSatisfying(checkpoint -> assertThat(checkpoint.steps()).isEqualTo(14));
     }
 
@@ -237,22 +243,25 @@ final class CheckpointsTest {
         try (CheckpointedTable table = new CheckpointedTable(run, checkpoints, RoundsTable.SCHEMA, Optional.empty())) {
             table.append(row(1));
             table.append(row(2));
-            checkpoints.commit(checkpoints.begin(), 4, state(2), Selection.START, Map.of(), table.save(2));
+            checkpoints.commit(checkpoints.begin(2), 4, state(2), Selection.START, Map.of(), table.save(2));
             table.append(row(3));
-            checkpoints.commit(checkpoints.begin(), 6, state(3), Selection.START, Map.of(), table.save(3));
+            checkpoints.commit(checkpoints.begin(3), 6, state(3), Selection.START, Map.of(), table.save(3));
             table.append(row(4));
         }
         Files.delete(directory.resolve("run/rounds.csv"));
         try (CheckpointedTable resumed =
-                new CheckpointedTable(run, checkpoints, RoundsTable.SCHEMA, checkpoints.newestIntact())) {
+                new CheckpointedTable(run, checkpoints, RoundsTable.SCHEMA, checkpoints.newestIntact(Verifier.NONE))) {
             assertThat(resumed.lastKept()).hasValue(row(3));
             resumed.append(row(4));
-            checkpoints.commit(checkpoints.begin(), 8, state(4), Selection.START, Map.of(), resumed.save(4));
+            checkpoints.commit(checkpoints.begin(4), 8, state(4), Selection.START, Map.of(), resumed.save(4));
         }
         assertThat(TableReader.readAll(
                         "rounds.csv", Files.newInputStream(directory.resolve("run/rounds.csv")), RoundsTable.SCHEMA))
                 .containsExactly(row(1), row(2), row(3), row(4));
-        assertThat(checkpoints.newestIntact().map(found -> found.rows().size())).hasValue(3);
+        assertThat(checkpoints
+                        .newestIntact(Verifier.NONE)
+                        .map(found -> found.rows().size()))
+                .hasValue(3);
     }
 
     @Test
@@ -261,16 +270,60 @@ final class CheckpointsTest {
         Checkpoints checkpoints = run.checkpoints(EXPERIMENT, 2);
         try (CheckpointedTable table = new CheckpointedTable(run, checkpoints, RoundsTable.SCHEMA, Optional.empty())) {
             table.append(row(1));
-            checkpoints.commit(checkpoints.begin(), 2, state(1), Selection.START, Map.of(), table.save(1));
+            checkpoints.commit(checkpoints.begin(1), 2, state(1), Selection.START, Map.of(), table.save(1));
             table.append(row(2));
-            checkpoints.commit(checkpoints.begin(), 4, state(2), Selection.START, Map.of(), table.save(2));
+            checkpoints.commit(checkpoints.begin(2), 4, state(2), Selection.START, Map.of(), table.save(2));
         }
         Files.writeString(
                 directory.resolve("run/checkpoints/rows/rounds-000000002-000000002.csv"),
                 "2",
                 StandardOpenOption.APPEND);
-        assertThat(checkpoints.newestIntact())
+        assertThat(checkpoints.newestIntact(Verifier.NONE))
                 .hasValueSatisfying(checkpoint -> assertThat(checkpoint.steps()).isEqualTo(2));
+    }
+
+    @Test
+    void anObjectStoreGetsTheFinalNameAndAHalfWrittenCheckpointDisplacesNone() throws IOException {
+        Configuration hadoop = new Configuration();
+        hadoop.set("fs.s3a.impl", StoredObjects.class.getName());
+        hadoop.setBoolean("fs.s3a.impl.disable.cache", true);
+        Checkpoints checkpoints =
+                RunDirectory.create(hadoop, "s3a://" + directory, "run").checkpoints(EXPERIMENT, 1);
+        checkpoints.commit(checkpoints.begin(1), 2, state(1), Selection.START, Map.of(), Map.of());
+        assertThat(StoredObjects.CREATED).endsWith("state.json.sha256");
+
+        assertThat(checkpoints.begin(9)).endsWith("round-000000009");
+        assertThat(checkpoints.newestIntact(Verifier.NONE).map(Checkpoint::steps))
+                .hasValue(2L);
+
+        checkpoints.commit(checkpoints.begin(2), 4, state(2), Selection.START, Map.of(), Map.of());
+        assertThat(directory.resolve("run/checkpoints").toFile().list())
+                .containsExactlyInAnyOrder("round-000000001", "round-000000002");
+    }
+
+    @Test
+    void theDriverReadsOnlyTheAgentsFilesThatWereNotVerified() throws IOException {
+        Checkpoints checkpoints = run().checkpoints(EXPERIMENT, 2);
+        Configuration hadoop = new Configuration();
+        for (int round = 1; round <= 2; round++) {
+            HeapVector vector = HeapVector.of(round);
+            String begun = checkpoints.begin(round);
+            Map<String, String> hashes =
+                    AgentStateFiles.write(hadoop, begun, new AgentState(0, round, vector, vector, vector, vector));
+            checkpoints.commit(begun, round, state(round), Selection.START, hashes, Map.of());
+        }
+        Path all = directory.resolve("run/checkpoints");
+        Files.write(
+                all.resolve("round-000000002/agent-00000-squares.npy"),
+                Files.readAllBytes(all.resolve("round-000000001/agent-00000-squares.npy")));
+        Verifier reading = (path, hashes) -> hashes.entrySet().stream()
+                .filter(file -> AgentStateFiles.isIntact(hadoop, path, file.getKey(), file.getValue()))
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toSet());
+
+        assertThat(checkpoints.newestIntact(reading).map(Checkpoint::steps)).hasValue(1L);
+        assertThat(checkpoints.newestIntact((path, hashes) -> hashes.keySet()).map(Checkpoint::steps))
+                .hasValue(2L);
     }
 
     private RunDirectory run() throws IOException {

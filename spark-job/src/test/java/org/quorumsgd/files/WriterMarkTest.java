@@ -37,7 +37,7 @@ final class WriterMarkTest {
         newer.write("file", out -> out.write('n'));
         assertSuperseded(() -> older.write("file", out -> out.write('o')));
         assertSuperseded(() -> table.append(List.of()));
-        assertSuperseded(() -> older.checkpoints("", 1).begin());
+        assertSuperseded(() -> older.checkpoints("", 1).begin(1));
         assertSuperseded(older::clearCheckpoints);
         assertSuperseded(() -> attempt(9));
         assertThat(directory.resolve("run/file")).hasContent("n");

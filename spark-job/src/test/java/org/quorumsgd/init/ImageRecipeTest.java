@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.apache.spark.SparkConf;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.quorumsgd.config.Behaviour;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.ConfigurationLoader;
@@ -17,14 +19,17 @@ import org.quorumsgd.preflight.Processor;
 import org.quorumsgd.random.RandomStreams;
 
 final class ImageRecipeTest {
-    private static Configuration chosen(int gpus, Behaviour behaviour) {
+    private static ImageSurvey photos() {
         NoiseImages images = new NoiseImages(new ImageShape(3, 4, 4), 10, 50_000, new RandomStreams(1));
-        ImageSurvey photos = new ImageSurvey(new ImageDataSet("photos", images, images), 3, 224, 224, true, "");
+        return new ImageSurvey(new ImageDataSet("photos", images, images), 3, 224, 224, true, "");
+    }
+
+    private static Configuration chosen(int gpus, Behaviour behaviour) {
         SparkConf spark = new SparkConf(false)
                 .setMaster("yarn")
                 .set("spark.executor.instances", "4")
                 .set("spark.executor.resource.gpu.amount", "" + gpus);
-        ImageRecipe recipe = ImageRecipe.of(photos, spark, behaviour, Processor.GPU);
+        ImageRecipe recipe = ImageRecipe.of(photos(), spark, behaviour, Processor.GPU);
         return ConfigurationLoader.fromText(
                 recipe.training() + recipe.data(), "test", List.of("data.format=folder", "data.path=photos"));
     }
@@ -39,5 +44,17 @@ final class ImageRecipeTest {
         assertThat(gpu.value(Keys.DATA_HEIGHT)).contains(128);
         assertThat(gpu.value(Keys.EPOCHS)).isGreaterThan(cpu.value(Keys.EPOCHS));
         assertThat(chosen(1, Behaviour.V3).value(Keys.BATCH_SIZE)).isEqualTo(32);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"4, V4, 4", "200, V4, 10", "200, V3, 2"})
+    void withDynamicAllocationTheImagesAndTheMaximumDecide(String maximum, Behaviour behaviour, int agents) {
+        SparkConf spark = new SparkConf(false)
+                .setMaster("yarn")
+                .set("spark.dynamicAllocation.enabled", "true")
+                .set("spark.dynamicAllocation.maxExecutors", maximum);
+
+        assertThat(ImageRecipe.of(photos(), spark, behaviour, Processor.CPU).agents())
+                .isEqualTo(agents);
     }
 }

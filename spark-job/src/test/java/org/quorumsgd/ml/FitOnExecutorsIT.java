@@ -14,8 +14,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorumsgd.cli.JobProcess;
+import org.quorumsgd.cli.RunFiles;
 import org.quorumsgd.cli.SharedClasses;
 import org.quorumsgd.compat.SparkLine;
+import org.quorumsgd.run.AgentsTable;
 
 /** Spark's real scheduling of GPUs under {@code fit} and {@code transform}. There is no GPU behind the addresses. Also decommissioning under {@code fit}. */
 @Tag("cluster")
@@ -80,6 +82,30 @@ final class FitOnExecutorsIT {
             assertThat(program.exitCode()).as(program::logs).isZero();
             assertThat(program.out()).containsAll(OWN_GPUS);
         }
+    }
+
+    @Tag("long")
+    @Test
+    void aFitGrowsFromOneExecutorToFourAndFreesThem() {
+        try (JobProcess program = start(GrowingFitProgram.class)) {
+            program.await("four executors", () -> program.executors().size() == 4);
+            program.await("the model", () -> program.out().contains("fitted"));
+            assertThat(program.exitCode()).as(program::logs).isZero();
+        }
+        List<RunFiles> runs = inRun("summary.json")
+                .filter(File::exists)
+                .map(file -> new RunFiles(file.getParentFile().toPath()))
+                .toList();
+
+        assertThat(runs)
+                .map(run -> run.rows(AgentsTable.SCHEMA).stream()
+                        .map(row -> row.text(AgentsTable.EXECUTOR))
+                        .distinct()
+                        .count())
+                .containsExactlyInAnyOrder(4L, 1L);
+        assertThat(runs.get(0).summary().quorumSha256())
+                .isNotNull()
+                .isEqualTo(runs.get(1).summary().quorumSha256());
     }
 
     @Tag("long")

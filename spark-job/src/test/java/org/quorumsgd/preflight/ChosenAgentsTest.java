@@ -2,6 +2,7 @@ package org.quorumsgd.preflight;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Collections;
 import java.util.List;
 import org.apache.spark.SparkConf;
 import org.junit.jupiter.api.Test;
@@ -56,6 +57,35 @@ final class ChosenAgentsTest {
         assertThat(ChosenAgents.of(ClusterSize.of(conf, List.of(8)).usedBy(processor), rows, 20_000)
                         .count())
                 .isEqualTo(agents);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "maxExecutors, 200, 256, false",
+        "maxExecutors, 3, 12, false",
+        "minExecutors, 1, 32, true",
+        "minExecutors, 10, 40, true"
+    })
+    void withDynamicAllocationTheRunningExecutorsDoNotCount(String setting, String value, int agents, boolean assumed) {
+        SparkConf conf = on("yarn")
+                .set("spark.executor.cores", "4")
+                .set("spark.dynamicAllocation.enabled", "true")
+                .set("spark.dynamicAllocation." + setting, value);
+
+        for (int running : List.of(0, 1, 50)) {
+            ClusterSize cluster = ClusterSize.planned(conf, Collections.nCopies(running, 4));
+            assertThat(ChosenAgents.of(cluster, 1_000_000_000, 100_000).count()).isEqualTo(agents);
+        }
+        assertThat(DynamicAllocation.assumption(conf).isPresent()).isEqualTo(assumed);
+    }
+
+    @Test
+    void vocabulariesLeaveLessOfTheDriverToAnEnsemble() {
+        ClusterSize cluster = new ClusterSize(1, 2, false, 0x1p33, 0x1p30);
+
+        assertThat(List.of(cluster, cluster.besideVocabularies(0x1p29)))
+                .map(each -> ChosenAgents.of(each, 300, 1_000_000).count())
+                .containsExactly(8, 4);
     }
 
     private static SparkConf on(String master) {

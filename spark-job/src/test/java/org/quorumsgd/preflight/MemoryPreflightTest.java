@@ -37,6 +37,30 @@ class MemoryPreflightTest {
                         + " (expected at least 4300.0 MiB, the driver's vectors of 4 agents)");
     }
 
+    @ParameterizedTest
+    @CsvSource({"yarn", "local[4]"})
+    void vocabulariesCountInTheDriver(String master) {
+        GrantedMemory granted = GrantedMemory.of(new SparkConf(false).setMaster(master), GIB, 4);
+        MemoryPreflight preflight = new MemoryPreflight(4, MIB, 8, 900 * MIB, new MemoryEstimate(MIB, 0, 0), granted);
+
+        assertThat(problems(preflight)).isEmpty();
+        assertThat(preflight.warnings()).singleElement().asString().contains("spark.driver.memory", "categories");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 4, 100, 1, 1", "1, 1, 100, 1, 4", "1, 1, 3, 1, 3", "200, 4, 100, 1, 2", "400, 4, 100, 2, 4"})
+    void aRunRequestsExecutorsForItsSlotsAndItsMemory(int mebibytes, int slots, int maximum, int fewest, int wanted) {
+        SparkConf conf = new SparkConf(false).setMaster("k8s://host").set("spark.dynamicAllocation.enabled", "true");
+        MemoryEstimate agent = new MemoryEstimate(mebibytes * MIB, 0, 0);
+
+        assertThat(NeededExecutors.of(
+                        4,
+                        slots,
+                        maximum,
+                        executors -> preflight(conf.set(DynamicAllocation.MAXIMUM, "" + executors), 16 * GIB, agent)))
+                .isEqualTo(new NeededExecutors(fewest, wanted));
+    }
+
     @Test
     void anExecutorIsCheckedForHeapAndOverhead() {
         SparkConf yarn = new SparkConf(false).set("spark.master", "yarn").set("spark.executor.instances", "2");
@@ -53,7 +77,8 @@ class MemoryPreflightTest {
         "true, minExecutors, 4, 1",
         "true, initialExecutors, 4, 1",
         "true, maxExecutors, 1, 4",
-        "true, maxExecutors, 100, 2",
+        "true, maxExecutors, 2, 2",
+        "true, maxExecutors, 100, 1",
         "false, minExecutors, 4, 2"
     })
     void dynamicAllocationDecidesHowManyAgentsShareAnExecutor(
@@ -199,7 +224,7 @@ class MemoryPreflightTest {
 
     /** 4 agents, 8 vectors of 500 MiB on the driver. */
     private static MemoryPreflight preflight(SparkConf conf, double driverHeap, MemoryEstimate agent) {
-        return new MemoryPreflight(4, 500 * MIB, 8, agent, GrantedMemory.of(conf, driverHeap, 4));
+        return new MemoryPreflight(4, 500 * MIB, 8, 0, agent, GrantedMemory.of(conf, driverHeap, 4));
     }
 
     private static List<String> problems(MemoryPreflight preflight) {

@@ -1,0 +1,29 @@
+package org.quorumsgd.session;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.apache.spark.api.java.JavaSparkContext;
+import org.quorumsgd.engine.LocalProperties;
+import org.quorumsgd.engine.TaskHadoop;
+import org.quorumsgd.files.AgentStateFiles;
+import org.quorumsgd.files.Checkpoints;
+
+/** Verifies the agents' files of a checkpoint in parallel on the executors. */
+record VerifyingTasks(JavaSparkContext context) implements Checkpoints.Verifier {
+    /** An agent has about so many. */
+    private static final int FILES_PER_TASK = 4;
+
+    @Override
+    public Set<String> intact(String directory, Map<String, String> hashes) {
+        try (LocalProperties restored = LocalProperties.save(context)) {
+            context.setJobDescription("quorum · verifying a checkpoint");
+            return Set.copyOf(context.parallelize(
+                            List.copyOf(hashes.keySet()), Math.max(1, hashes.size() / FILES_PER_TASK))
+                    .filter(name -> AgentStateFiles.isIntact(
+                            TaskHadoop.configuration(), directory, name, Objects.requireNonNull(hashes.get(name))))
+                    .collect());
+        }
+    }
+}

@@ -19,6 +19,7 @@ spec:
     spark.scheduler.minRegisteredResourcesRatio: "1.0"
     spark.scheduler.maxRegisteredResourcesWaitingTime: 600s
     spark.decommission.enabled: "true"
+    spark.kubernetes.executor.terminationGracePeriodSeconds: 600s
     spark.authenticate: "true"
     spark.network.crypto.enabled: "true"
     spark.io.encryption.enabled: "true"

@@ -48,6 +48,9 @@ public final class ExecutorRequest implements AutoCloseable {
             ExecutorAllocationManager manager =
                     context.executorAllocationManager().get();
             synchronized (manager) {
+                if (all > 0 && manager.numExecutorsTargetPerResourceProfileId().size() > 1) {
+                    throw new IllegalArgumentException("the minimum would hold for each of several resource profiles");
+                }
                 field("minNumExecutors").setInt(manager, Math.max(minimum, Math.min(all, maximum)));
                 if (all > 0) {
                     field("addTime").setLong(manager, System.nanoTime()); // as if tasks had waited long enough

@@ -126,7 +126,9 @@ public record FirstLook(
                 notes,
                 warnings(labels, features),
                 rows,
-                features.stream().mapToLong(SampledColumn::parameters).sum());
+                features.stream()
+                        .mapToLong(column -> column.parameters(classes.size()))
+                        .sum());
     }
 
     public TrainingLoss loss() {

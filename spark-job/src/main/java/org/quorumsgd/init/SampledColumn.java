@@ -15,6 +15,7 @@ import org.quorumsgd.data.text.MissingValues;
 import org.quorumsgd.features.HashedWords;
 import org.quorumsgd.reading.ColumnType;
 import org.quorumsgd.run.Part;
+import org.quorumsgd.table.IdRule;
 
 /**
  * The values of one column in the sampled rows.
@@ -96,7 +97,7 @@ record SampledColumn(StructField field, List<@Nullable Object> values, long pres
      * Estimates the parameters that the table preset gives the column, before its vocabulary is known. The categories that the sample has missed
      * are estimated from those that it has once and twice (Chao's estimator).
      */
-    long parameters() {
+    long parameters(int classes) {
         if (type() != ColumnType.TEXT) {
             double numbers =
                     type() == ColumnType.OTHER ? (Double) filled().findAny().orElse(1.0) : 1;
@@ -110,7 +111,8 @@ record SampledColumn(StructField field, List<@Nullable Object> values, long pres
         boolean isFreeText = 2 * filled().filter(SampledColumn::hasWords).count() > filled().count();
         return categories <= 1024
                 ? categories * WIDTH
-                : Math.min(categories, isFreeText ? 1 << 18 : 1 << 22) * EMBEDDING_WIDTH;
+                : Math.min(categories, isFreeText ? 1 << 18 : IdRule.mostWithWeights(categories, present, classes))
+                        * EMBEDDING_WIDTH;
     }
 
     private static boolean hasWords(Object text) {

@@ -63,7 +63,7 @@ public record GrantedMemory(
         double heap = conf.getSizeAsMb(EXECUTOR, "1g") * MIB;
         // With dynamic allocation, a run requests as many executors as its memory needs.
         int executors = DynamicAllocation.isEnabled(conf)
-                ? Math.min(agents, conf.getInt(DynamicAllocation.MAXIMUM, agents))
+                ? Math.min(agents, DynamicAllocation.maximum(conf))
                 : conf.getInt(INSTANCES, container ? USUAL_INSTANCES : agents);
         int agentsEach = (agents + Math.max(1, executors) - 1) / Math.max(1, executors);
         if (!container) {

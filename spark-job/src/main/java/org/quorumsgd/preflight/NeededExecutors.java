@@ -9,7 +9,7 @@ import org.quorumsgd.experiment.Experiment;
 /**
  * The executors that a run needs under dynamic allocation.
  *
- * @param fewest on fewer, its agents do not fit into memory
+ * @param fewest on fewer, its agents may not fit into memory
  * @param wanted on so many, each agent has a task slot or a GPU and enough memory, as far as the maximum allows
  */
 public record NeededExecutors(int fewest, int wanted) {
@@ -36,7 +36,7 @@ public record NeededExecutors(int fewest, int wanted) {
         int fewest = first(most, executors -> memory.apply(executors).fits());
         int ample = first(most, executors -> memory.apply(executors).warnings().size() <= unavoidable);
         int bySlots = Math.min(most, (agents + agentsEach - 1) / agentsEach);
-        return new NeededExecutors(fewest, Math.max(bySlots, Math.max(fewest, ample)));
+        return new NeededExecutors(Math.max(fewest, ample), Math.max(bySlots, Math.max(fewest, ample)));
     }
 
     /** Finds the smallest sufficient number by bisection. */

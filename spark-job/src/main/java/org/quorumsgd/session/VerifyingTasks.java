@@ -4,11 +4,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import org.apache.spark.SparkException;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.quorumsgd.engine.LocalProperties;
 import org.quorumsgd.engine.TaskHadoop;
 import org.quorumsgd.files.AgentStateFiles;
 import org.quorumsgd.files.Checkpoints;
+import org.slf4j.LoggerFactory;
 
 /** Verifies the agents' files of a checkpoint in parallel on the executors. */
 record VerifyingTasks(JavaSparkContext context) implements Checkpoints.Verifier {
@@ -24,6 +26,14 @@ record VerifyingTasks(JavaSparkContext context) implements Checkpoints.Verifier 
                     .filter(name -> AgentStateFiles.isIntact(
                             TaskHadoop.configuration(), directory, name, Objects.requireNonNull(hashes.get(name))))
                     .collect());
+        } catch (Exception e) { // Spark's exceptions are checked but not declared
+            if (!(e instanceof SparkException)
+                    || !String.valueOf(e.getMessage()).contains("stage failure")) {
+                throw e;
+            }
+            LoggerFactory.getLogger(VerifyingTasks.class)
+                    .warn("The driver verifies {}, because the executors could not", directory);
+            return Set.of();
         }
     }
 }

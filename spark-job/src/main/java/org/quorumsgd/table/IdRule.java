@@ -4,7 +4,7 @@ package org.quorumsgd.table;
  * Decides which categorical columns are <em>ids</em>. A network memorises the labels of a category with few rows if that has weights of its own.
  * In a column with many such rows, only frequent values therefore get weights, and the others only {@link LabelStatistics}.
  */
-record IdRule(SelectedColumns selected, TableScan scan, CodeDetection detection) {
+public record IdRule(SelectedColumns selected, TableScan scan, CodeDetection detection) {
     /** A value of an id needs so many rows for weights of its own. */
     static final int MANY_ROWS = 200;
 
@@ -13,6 +13,13 @@ record IdRule(SelectedColumns selected, TableScan scan, CodeDetection detection)
 
     /** A column is an id if a tenth of its rows have values with fewer rows. */
     private static final int FEW_ROWS = 30;
+
+    /** Bounds the values that get weights, from a column's size alone. With few rows for each value, it is taken for an id. */
+    public static long mostWithWeights(long values, long rows, int classes) {
+        return Math.min(
+                Vocabularies.MOST_CATEGORIES,
+                classes <= LabelTargets.MOST && rows < FEW_ROWS * values ? rows / MANY_ROWS : values);
+    }
 
     boolean isStated(Slot slot) {
         return stated(slot) == StatedKinds.Kind.ID;

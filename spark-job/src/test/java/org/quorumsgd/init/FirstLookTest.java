@@ -150,4 +150,15 @@ final class FirstLookTest {
                 .isEqualTo(TrainingLoss.SQUARED);
         assertThat(look("x,y", i -> noise() + "," + i % 3 + ".0").classes()).containsExactly("0", "1", "2");
     }
+
+    @Test
+    void rareIdsAddFewParameters() throws IOException {
+        String rows = IntStream.range(0, 12_000)
+                .mapToObj(i -> "u" + i % 3000 + "," + noise())
+                .collect(Collectors.joining("\n", "user,y\n", "\n"));
+
+        assertThat(FirstLook.at(session, Sources.configuration(write("ids.csv", rows), ""), Optional.of("y"))
+                        .parameters())
+                .isBetween(1L, 3000L);
+    }
 }

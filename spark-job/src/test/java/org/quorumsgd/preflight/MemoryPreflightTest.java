@@ -48,7 +48,7 @@ class MemoryPreflightTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1, 4, 100, 1, 1", "1, 1, 100, 1, 4", "1, 1, 3, 1, 3", "200, 4, 100, 1, 2", "400, 4, 100, 2, 4"})
+    @CsvSource({"1, 4, 100, 1, 1", "1, 1, 100, 1, 4", "1, 1, 3, 1, 3", "200, 4, 100, 2, 2", "400, 4, 100, 4, 4"})
     void aRunRequestsExecutorsForItsSlotsAndItsMemory(int mebibytes, int slots, int maximum, int fewest, int wanted) {
         SparkConf conf = new SparkConf(false).setMaster("k8s://host").set("spark.dynamicAllocation.enabled", "true");
         MemoryEstimate agent = new MemoryEstimate(mebibytes * MIB, 0, 0);

@@ -2,18 +2,19 @@
 
 Each run makes one pass on executors of one core: SMALL with 2 and with 8, and LARGE with 2. The tables are those of
 make_clicks.py. Each measured part is extrapolated linearly in the rows and in the executors. The network is
-assumed to carry 10 Gbit/s.
+assumed to carry 10 Gbit/s. The placement is the default, which shards the run with 8 executors, as it would with 32.
 """
 
 import argparse
+import csv
 import json
-import math
 import os
 import subprocess
 import time
 from contextlib import suppress
 from dataclasses import asdict, dataclass
 from pathlib import Path
+from statistics import mean
 
 QUORUM = Path(__file__).resolve().parents[2] / "bin" / "quorum"
 BYTES_PER_SECOND = 1.25e9
@@ -28,10 +29,12 @@ class Parts:
     rows: int
     wall: float
     serial_preparation: float
-    serial_round: float
+    overhead_round: float
+    driver_round: float
+    sharded: bool
     processor_preparation: float
     processor_pass: float
-    agent_round_bytes: float
+    vector_bytes: int
     shuffle_bytes: int
 
 
@@ -45,6 +48,16 @@ def busiest_executor(marker: str) -> float:
                 user, system = (process / "stat").read_text().split()[13:15]
                 seconds.append((int(user) + int(system)) / os.sysconf("SC_CLK_TCK"))
     return max(seconds)
+
+
+def driver_seconds(pid: int) -> float:
+    """Returns the processor seconds so far of a JVM's threads, without its compilers."""
+    total = 0.0
+    for thread in Path(f"/proc/{pid}/task").iterdir():
+        with suppress(OSError):
+            if "Compiler" not in (thread / "comm").read_text():
+                total += int((thread / "schedstat").read_text().split()[0]) / 1e9
+    return total
 
 
 def idle(tasks: list[tuple[float, float]], begin: float, end: float) -> float:
@@ -63,7 +76,7 @@ def measure(table: Path, executors: int, work: Path) -> Parts:
         return Parts(**json.loads(cache.read_text()))
     (work / "events").mkdir(parents=True)
     (work / "run.conf").write_text(
-        f"agents = {executors}, epochs = 1, placement = spread, model {{ preset = table, loss = cross-entropy }}\n"
+        f"agents = {executors}, epochs = 1, model {{ preset = table, loss = cross-entropy }}\n"
         f"data {{ format = table, path = {json.dumps(str(table))}, label-column = label, split-column = split }}\n"
     )
     marker = f"-Dscaling={os.getpid()}"
@@ -74,7 +87,7 @@ def measure(table: Path, executors: int, work: Path) -> Parts:
     begin = time.time()
     with subprocess.Popen(command, cwd=work, stdout=subprocess.PIPE, text=True) as run:
         marks = [
-            (time.time(), busiest_executor(marker))
+            (time.time(), busiest_executor(marker), driver_seconds(run.pid))
             for line in run.stdout or ()
             if line.startswith(("Run directory", "round "))
         ]
@@ -84,17 +97,18 @@ def measure(table: Path, executors: int, work: Path) -> Parts:
     events = map(json.loads, next((work / "events").glob("app*")).read_text().splitlines())
     ends = [event for event in events if event["Event"] == "SparkListenerTaskEnd"]
     tasks = [(each["Task Info"]["Launch Time"] / 1000, each["Task Info"]["Finish Time"] / 1000) for each in ends]
-    (first, prepared), (last, trained) = marks[0], marks[-1]
-    rounds = json.loads((work / "runs/run/summary.json").read_text())["rounds"]
-    sent = sum(e["Task Metrics"]["Result Size"] for e in ends if first < e["Task Info"]["Launch Time"] / 1000 < last)
+    (first, prepared, driver_before), (last, trained, driver_after) = marks[0], marks[-1]
+    rounds = list(csv.DictReader((work / "runs/run/rounds.csv").read_text().splitlines()))
     parts = Parts(
         json.loads((table / "_truth.json").read_text())["rows"],
         end - begin,
         idle(tasks, begin, first) + idle(tasks, last, end),
-        idle(tasks, first, last) / rounds,
+        mean(float(each["overhead_seconds"]) for each in rounds[1:]),
+        (driver_after - driver_before) / len(rounds),
+        sum(first < launch < last for launch, _ in tasks) < executors * len(rounds),
         prepared,
         trained - prepared,
-        sent / rounds / executors,
+        (work / "runs/run/quorum.npy").stat().st_size,
         sum(each["Task Metrics"]["Shuffle Write Metrics"]["Shuffle Bytes Written"] for each in ends),
     )
     cache.write_text(json.dumps(asdict(parts)))
@@ -109,14 +123,14 @@ def derive(small: Parts, many: Parts, large: Parts, rows: float, executors: int)
         return low + max(0.0, high - low) * (count - small.rows) / (large.rows - small.rows)
 
     share = rows * 2 / executors
-    crowding = 1 + max(0.0, many.serial_round / small.serial_round - 1) * (executors - 2) / 6
-    # Two agents touch nearly all rows, so what they send is as large as the broadcast.
-    broadcast = at("agent_round_bytes", rows) * math.log2(executors)
-    traffic = ROUNDS * (executors * at("agent_round_bytes", share) + broadcast) + at("shuffle_bytes", rows) / executors
+    # The exchange of the 8 executors, which shared the cores, is taken to grow with their number, as is the driver's.
+    per_executor = (many.driver_round + many.overhead_round * min(1, (os.cpu_count() or 1) / 8)) / 8
+    # An executor sends about two vectors in a round, and receives two at the same time.
+    traffic = ROUNDS * 2 * at("vector_bytes", rows) + at("shuffle_bytes", rows) / executors
     return {
         "executor": at("processor_preparation", share) + at("processor_pass", share * PASSES[executors]),
         "driver before and after": at("serial_preparation", rows),
-        "driver in rounds": ROUNDS * at("serial_round", rows) * crowding,
+        "exchanges": ROUNDS * (at("overhead_round", rows) + per_executor * (executors - 2)),
         "network": traffic / BYTES_PER_SECOND,
     }
 
@@ -129,6 +143,8 @@ def main() -> None:
     given = parser.parse_args()
     large = measure(given.large, 2, given.work / "large-2")
     small, many = (measure(given.small, count, given.work / f"small-{count}") for count in (2, 8))
+    if not many.sharded:
+        raise SystemExit(f"Invalid table: {given.small} (expected one whose run with 8 executors is sharded)")
     two, thirty_two = (derive(small, many, large, 1e8, count) for count in PASSES)
     print(small, many, large, two, thirty_two, sep="\n")
     print(f"Derived speed-up: {sum(two.values()) / sum(thirty_two.values()):.1f}")

@@ -1,7 +1,5 @@
 package org.quorumsgd.predict;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import java.math.BigDecimal;
 import java.text.Normalizer;
 import java.time.DateTimeException;
@@ -12,53 +10,47 @@ import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoField;
 import java.time.temporal.TemporalAccessor;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.UUID;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
-import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.features.Column;
 import org.quorumsgd.features.Spellings;
+import org.quorumsgd.values.ColumnReading;
+import org.quorumsgd.values.ColumnType;
+import org.quorumsgd.values.WrittenForm;
+import org.quorumsgd.values.WrittenNumbers;
 
 /** Converts Java's values to those of one column, as training read it. A value whose meaning is not certain is rejected. */
 final class JavaColumn {
-    private static final Pattern NUMBER = Pattern.compile("[-+]?(\\d+\\.?\\d*|\\.\\d+)([eE][-+]?\\d{1,3})?");
+
     private static final Pattern PADDING = Pattern.compile("^[ \t\r\n]+|[ \t\r\n]+$");
 
     private final Column column;
-    private final JsonNode reading;
+    private final ColumnReading reading;
+
+    /** Reads texts as numbers, also in an array or in a text column that was stated to hold them. */
+    private final ColumnReading parser;
+
     private final ZoneId zone;
     private final boolean hasLongCodes;
-    private final boolean hasDecimalComma;
-    private final boolean isTrimmed;
-    private final Set<String> missing = new HashSet<>();
-    private final double[] missingNumbers;
+    private final List<Double> missingNumbers;
     private final Map<String, Integer> indices = new HashMap<>();
     private final Map<String, String> spellings;
 
-    /** @param table the run's {@code reading.json} */
-    JavaColumn(Column column, boolean hasLongCodes, JsonNode table) {
+    JavaColumn(Column column, boolean hasLongCodes, ColumnReading reading, ZoneId zone) {
         this.column = column;
         this.hasLongCodes = hasLongCodes;
-        reading = StreamSupport.stream(table.path("columns").spliterator(), false)
-                .filter(each -> each.path("name").asText().equals(column.name()))
-                .findFirst()
-                .orElse(MissingNode.getInstance());
-        zone = ZoneId.of(table.path("zone").asText("UTC"));
-        hasDecimalComma = table.path("decimalComma").asBoolean()
-                || reading.path("form").asText().equals("DECIMAL_COMMA");
-        isTrimmed = reading.path("trimmed").asBoolean();
-        reading.path("missing").forEach(text -> missing.add(text.asText()));
-        missingNumbers = missing.stream()
-                .filter(text -> column.kind() == Column.Kind.NUMBER)
-                .filter(NUMBER.asMatchPredicate())
-                .mapToDouble(Double::parseDouble)
-                .toArray();
+        this.reading = reading;
+        this.zone = zone;
+        parser = reading.type() == ColumnType.TEXT || reading.type() == ColumnType.OTHER
+                ? ColumnReading.of(name(), ColumnType.NUMBER, WrittenForm.PLAIN_NUMBER)
+                        .withMissing(reading.missing())
+                : reading;
+        missingNumbers = column.kind() == Column.Kind.NUMBER ? reading.storedMissingNumbers() : List.of();
         column.categories().forEach(category -> indices.put(category, indices.size()));
         spellings = Spellings.of(column);
     }
@@ -70,10 +62,10 @@ final class JavaColumn {
     /** Returns a Double, a BigInteger for a long code, the index of a category, a text, an array of doubles, or null for a missing value. */
     @Nullable
     Object convert(Object value) {
-        boolean isMissingText = value instanceof String text && (missing.contains(text) || text.isBlank());
+
         return switch (column.kind()) {
-            case NUMBER -> isMissingText ? null : number(value);
-            case DATE -> isMissingText ? null : (Object) days(value);
+            case NUMBER -> number(value);
+            case DATE -> days(value);
             case NUMBERS, SPARSE -> array(value);
             case TEXT -> text(value);
             case CATEGORY -> {
@@ -84,13 +76,18 @@ final class JavaColumn {
     }
 
     private @Nullable Number number(Object value) {
-        if (value instanceof Boolean || value.equals("true") || value.equals("false")) {
-            return value.toString().equals("true") ? 1.0 : 0.0;
+        if (value instanceof Boolean truth) {
+            return truth ? 1.0 : 0.0;
         }
-        if (value instanceof String text
-                && NUMBER.matcher(text.strip()).matches()
-                && !(hasDecimalComma && text.contains("."))) {
-            return number(new BigDecimal(text.strip()));
+        if (value instanceof String text) {
+            Object parsed = parser.form() == WrittenForm.TIME_OF_DAY && WrittenNumbers.isPlain(text)
+                    ? Double.valueOf(text)
+                    : parser.parse(text, ColumnType.TEXT, zone);
+            boolean hasLostDigits = hasLongCodes
+                    && parsed instanceof Double x
+                    && Math.abs(x) >= 0x1p53
+                    && WrittenNumbers.isPlain(text.strip());
+            return parsed == null ? null : number(hasLostDigits ? new BigDecimal(text.strip()) : parsed);
         }
         if (!(value instanceof Number number)) {
             throw invalid(value, "a number or a boolean");
@@ -106,7 +103,12 @@ final class JavaColumn {
         return isExact ? new BigDecimal(number.toString()).toBigInteger() : (Number) number.doubleValue();
     }
 
-    private double days(Object value) {
+    private @Nullable Double days(Object value) {
+        if (value instanceof String written && !reading.isUnreadable(written, zone)) {
+            return reading.parse(written, ColumnType.TEXT, zone) instanceof Number since
+                    ? (Double) (since.doubleValue() / (reading.type() == ColumnType.DATE ? 1 : 86_400e6))
+                    : null;
+        }
         ZonedDateTime time;
         try {
             boolean isInstant = value instanceof java.util.Date && !(value instanceof java.sql.Date);
@@ -123,9 +125,7 @@ final class JavaColumn {
             throw invalid(value, "a date or a time of java.time or java.sql, or text such as 2026-12-31 18:00:00");
         }
         long micros = time.toEpochSecond() * 1_000_000 + time.get(ChronoField.MICRO_OF_SECOND);
-        return reading.path("type").asText().equals("DATE")
-                ? (double) time.toLocalDate().toEpochDay()
-                : micros / 86_400e6;
+        return reading.type() == ColumnType.DATE ? (double) time.toLocalDate().toEpochDay() : micros / 86_400e6;
     }
 
     private @Nullable String text(Object value) {
@@ -134,30 +134,20 @@ final class JavaColumn {
             if (!Double.isFinite(number.doubleValue())) {
                 return null;
             }
-            text = new BigDecimal(text).stripTrailingZeros().toPlainString();
-            text = "0"
-                            .repeat(
-                                    text.contains(".")
-                                            ? 0
-                                            : Math.max(0, reading.path("digits").asInt() - text.length()))
-                    + text;
+            text = reading.category(new BigDecimal(text).stripTrailingZeros().toPlainString(), ColumnType.NUMBER);
             text = spellings.getOrDefault(text, text);
         } else if (value instanceof Boolean) {
-            for (JsonNode spelt : reading.path("booleans")) {
-                if (spelt.asText().equalsIgnoreCase(text)) {
-                    return spelt.asText();
-                }
-            }
+            text = reading.category(text, ColumnType.BOOLEAN);
         } else if (!(value instanceof CharSequence
                 || value instanceof Character
                 || value instanceof Enum
                 || value instanceof UUID)) {
             throw invalid(value, "text");
         }
-        text = isTrimmed && text.trim().length() < text.length()
+        text = reading.trimmed() && text.trim().length() < text.length()
                 ? PADDING.matcher(text).replaceAll("")
                 : text;
-        return missing.contains(text) || (isTrimmed && text.isEmpty())
+        return reading.missing().contains(text) || (reading.trimmed() && text.isEmpty())
                 ? null
                 : Normalizer.normalize(text, Normalizer.Form.NFC);
     }

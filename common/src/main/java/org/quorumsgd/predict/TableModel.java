@@ -6,6 +6,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.ZoneId;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,6 +20,9 @@ import org.quorumsgd.run.DeliveredModel;
 import org.quorumsgd.run.ModelCard;
 import org.quorumsgd.run.NightlyFiles;
 import org.quorumsgd.task.Task;
+import org.quorumsgd.values.ColumnReading;
+import org.quorumsgd.values.ColumnType;
+import org.quorumsgd.values.WrittenForm;
 
 /**
  * A model of the table preset inside any Java program. It gives the same bits as {@code score} and {@code transform}, and is thread-safe.
@@ -79,7 +84,13 @@ public final class TableModel {
         if (!architecture.inputs().equals(preprocessing.inputs())) {
             throw invalid(directory, "the files of one run");
         }
-        JsonNode reading = new ObjectMapper().readTree(Files.readAllBytes(file(directory, "reading.json")));
+        ObjectMapper mapper = new ObjectMapper();
+        JsonNode table = mapper.readTree(Files.readAllBytes(file(directory, "reading.json")));
+        Map<String, ColumnReading> readings = new HashMap<>();
+        for (ColumnReading each : mapper.treeToValue(table.path("columns"), ColumnReading[].class)) {
+            readings.put(
+                    each.name(), each.forUnseenRows(table.path("decimalComma").asBoolean()));
+        }
         Path rows = directory.resolve(Background.FILE);
         Background background = Files.exists(rows)
                 ? Background.fromJson(rows.toString(), Files.readAllBytes(rows), preprocessing)
@@ -91,7 +102,18 @@ public final class TableModel {
                             StateDict.read(card.file(), in, architecture, card.memberWeights()),
                             background),
                     preprocessing.columns().stream()
-                            .map(column -> new JavaColumn(column, preprocessing.hasLongCodes(column.name()), reading))
+                            .map(column -> new JavaColumn(
+                                    column,
+                                    preprocessing.hasLongCodes(column.name()),
+                                    readings.getOrDefault(
+                                            column.name(),
+                                            ColumnReading.of(
+                                                    column.name(),
+                                                    column.kind() == org.quorumsgd.features.Column.Kind.DATE
+                                                            ? ColumnType.TIMESTAMP
+                                                            : ColumnType.OTHER,
+                                                    WrittenForm.NONE)),
+                                    ZoneId.of(table.path("zone").asText("UTC"))))
                             .toList());
         }
     }

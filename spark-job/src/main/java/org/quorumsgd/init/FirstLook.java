@@ -20,11 +20,12 @@ import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.NearestName;
 import org.quorumsgd.config.TrainingLoss;
 import org.quorumsgd.data.ComposedText;
-import org.quorumsgd.reading.ColumnType;
 import org.quorumsgd.reading.OpenedTable;
+import org.quorumsgd.reading.SparkColumn;
 import org.quorumsgd.reading.SurveyedTable;
 import org.quorumsgd.reading.TableOpener;
 import org.quorumsgd.reading.UnclearColumn;
+import org.quorumsgd.values.ColumnType;
 
 /**
  * What {@code init} finds out about a table.
@@ -156,7 +157,7 @@ public record FirstLook(
     }
 
     private static void checkLabel(StructField label, boolean guessed, @Nullable UnclearColumn doubt) {
-        if (ColumnType.of(label.dataType()) == ColumnType.OTHER) {
+        if (SparkColumn.typeOf(label.dataType()) == ColumnType.OTHER) {
             throw InvalidInputException.of("Invalid --label: " + label.name() + (guessed ? ", the last column," : "")
                     + " of type " + label.dataType().catalogString() + " (expected a column of text or numbers)");
         }
@@ -179,10 +180,11 @@ public record FirstLook(
             return Optional.of("it is the index of a data frame");
         }
         DataType type = field.dataType();
-        boolean isUsable = ColumnType.of(type) != ColumnType.OTHER
+        boolean isUsable = SparkColumn.typeOf(type) != ColumnType.OTHER
                 || type.typeName().equals("vector")
                 || (type instanceof ArrayType array
-                        && Set.of(ColumnType.NUMBER, ColumnType.BOOLEAN).contains(ColumnType.of(array.elementType())));
+                        && Set.of(ColumnType.NUMBER, ColumnType.BOOLEAN)
+                                .contains(SparkColumn.typeOf(array.elementType())));
         return isUsable ? Optional.empty() : Optional.of("it has the type " + type.catalogString());
     }
 

@@ -11,7 +11,7 @@ import java.util.function.DoubleBinaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
-import org.quorumsgd.reading.ColumnType;
+import org.quorumsgd.values.ColumnType;
 
 /** Finds columns that give the label away. A model that uses them looks perfect, and fails if they are not known in advance. */
 final class Leaks {

@@ -16,9 +16,10 @@ import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.functions;
 import org.apache.spark.sql.types.StructField;
 import org.jspecify.annotations.Nullable;
-import org.quorumsgd.reading.ColumnType;
 import org.quorumsgd.reading.MergeTree;
+import org.quorumsgd.reading.SparkColumn;
 import org.quorumsgd.reading.TaskErrors;
+import org.quorumsgd.values.ColumnType;
 
 /**
  * The rows with the smallest hashes, which are a random sample that does not depend on the files or the order of the rows. The same
@@ -80,7 +81,7 @@ final class RowSample implements Serializable {
         boolean[] isText = new boolean[fields.size()];
         List<Column> selected = new ArrayList<>();
         for (int i = 0; i < values.length; i++) {
-            isText[i] = ColumnType.of(fields.get(i).dataType()) == ColumnType.TEXT;
+            isText[i] = SparkColumn.typeOf(fields.get(i).dataType()) == ColumnType.TEXT;
             selected.add(values[i].as("c" + i));
         }
         Dataset<Row> rows = table.select(selected.toArray(Column[]::new));
@@ -99,7 +100,7 @@ final class RowSample implements Serializable {
 
     private static Column value(StructField field) {
         Column value = quoted(field.name());
-        return switch (ColumnType.of(field.dataType())) {
+        return switch (SparkColumn.typeOf(field.dataType())) {
             case TEXT -> value;
             case DATE, TIMESTAMP -> value.cast("timestamp").cast("double");
             case NUMBER, BOOLEAN ->

@@ -11,11 +11,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.spark.sql.types.StructField;
 import org.jspecify.annotations.Nullable;
-import org.quorumsgd.data.text.MissingValues;
 import org.quorumsgd.features.HashedWords;
-import org.quorumsgd.reading.ColumnType;
+import org.quorumsgd.reading.SparkColumn;
 import org.quorumsgd.run.Part;
 import org.quorumsgd.table.IdRule;
+import org.quorumsgd.values.ColumnType;
+import org.quorumsgd.values.MissingValues;
 
 /**
  * The values of one column in the sampled rows.
@@ -40,7 +41,7 @@ record SampledColumn(StructField field, List<@Nullable Object> values, long pres
     }
 
     ColumnType type() {
-        return ColumnType.of(field.dataType());
+        return SparkColumn.typeOf(field.dataType());
     }
 
     private Stream<Object> filled() {

@@ -15,7 +15,7 @@ import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructField;
 import org.apache.spark.unsafe.types.UTF8String;
-import org.quorumsgd.reading.ColumnType;
+import org.quorumsgd.values.ColumnType;
 
 /**
  * The labels that a classifier predicts, in the order of its probability vectors.

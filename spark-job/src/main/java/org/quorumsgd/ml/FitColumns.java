@@ -26,8 +26,9 @@ import org.apache.spark.sql.types.StructType;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.Problems;
-import org.quorumsgd.reading.ColumnType;
+import org.quorumsgd.reading.SparkColumn;
 import org.quorumsgd.score.Names;
+import org.quorumsgd.values.ColumnType;
 
 /**
  * The columns that an estimator trains on. They keep their names, so that the model finds them again wherever it is applied.
@@ -112,7 +113,7 @@ record FitColumns(
     }
 
     ColumnType labelType(StructType schema) {
-        return ColumnType.of(Schemas.find(schema, label()).orElseThrow().dataType());
+        return SparkColumn.typeOf(Schemas.find(schema, label()).orElseThrow().dataType());
     }
 
     /**
@@ -159,7 +160,7 @@ record FitColumns(
             return Stream.empty();
         }
         return Stream.of(rows.schema().fields())
-                .filter(field -> ColumnType.of(field.dataType()) != ColumnType.OTHER)
+                .filter(field -> SparkColumn.typeOf(field.dataType()) != ColumnType.OTHER)
                 .map(StructField::name)
                 .filter(name ->
                         Stream.of(rows.columns()).filter(name::equalsIgnoreCase).count() == 1);

@@ -18,11 +18,11 @@ import org.apache.spark.sql.types.StructType;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.model.ModelInput;
-import org.quorumsgd.reading.ColumnType;
 import org.quorumsgd.run.EvaluationReport;
 import org.quorumsgd.run.Summary;
 import org.quorumsgd.score.OutputColumns;
 import org.quorumsgd.task.Regression;
+import org.quorumsgd.values.ColumnType;
 
 /** A regression model that {@link QuorumRegressor} has trained. */
 public final class QuorumRegressionModel extends RegressionModel<Vector, QuorumRegressionModel> implements MLWritable {

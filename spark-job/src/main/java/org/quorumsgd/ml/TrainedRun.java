@@ -29,13 +29,13 @@ import org.quorumsgd.model.ModelInput;
 import org.quorumsgd.model.SavedRun;
 import org.quorumsgd.model.TrainedModel;
 import org.quorumsgd.predict.Background;
-import org.quorumsgd.reading.ColumnReading;
-import org.quorumsgd.reading.ColumnType;
 import org.quorumsgd.reading.TableReading;
 import org.quorumsgd.report.WarningsFile;
 import org.quorumsgd.run.DeliveredModel;
 import org.quorumsgd.run.EvaluationReport;
 import org.quorumsgd.run.Summary;
+import org.quorumsgd.values.ColumnReading;
+import org.quorumsgd.values.ColumnType;
 
 /**
  * A finished run in memory: its model, and the files that it takes to have it again, which are those of a run directory.

@@ -8,8 +8,8 @@ import org.quorumsgd.config.SplitBy;
 import org.quorumsgd.data.ComposedText;
 import org.quorumsgd.features.Column;
 import org.quorumsgd.features.Preprocessing;
-import org.quorumsgd.reading.ColumnReading;
 import org.quorumsgd.run.SplitRule;
+import org.quorumsgd.values.ColumnReading;
 
 /** Reconstructs the split of a run that saved none, and that hashed the columns which it learnt from. */
 final class FormerSplit {

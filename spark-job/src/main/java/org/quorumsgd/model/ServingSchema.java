@@ -24,10 +24,10 @@ import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.features.Spellings;
 import org.quorumsgd.features.Transform;
 import org.quorumsgd.model.OnnxProto.Type;
-import org.quorumsgd.reading.ColumnReading;
-import org.quorumsgd.reading.ColumnType;
 import org.quorumsgd.reading.TableReading;
-import org.quorumsgd.reading.WrittenForm;
+import org.quorumsgd.values.ColumnReading;
+import org.quorumsgd.values.ColumnType;
+import org.quorumsgd.values.WrittenForm;
 
 /** The names and types of what a served model takes and gives, and what a client must know to convert a table's values to them. */
 final class ServingSchema {
@@ -195,10 +195,7 @@ final class ServingSchema {
             Spellings.of(column)
                     .forEach((number, category) -> node.withObject("/spellings").put(number, category));
             node.put("digits", read.digits())
-                    .put(
-                            "decimal_comma",
-                            read.form() == WrittenForm.DECIMAL_COMMA
-                                    || (read.form() == WrittenForm.INTEGER && reading.decimalComma()));
+                    .put("decimal_comma", read.decimalForm(reading.decimalComma()) == WrittenForm.DECIMAL_COMMA);
         }
     }
 }

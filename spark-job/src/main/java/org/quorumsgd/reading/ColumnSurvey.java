@@ -13,9 +13,10 @@ import java.util.regex.Pattern;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.catalyst.InternalRow;
-import org.quorumsgd.data.text.MissingValues;
 import org.quorumsgd.data.text.ReaderOptions;
-import org.quorumsgd.data.text.WrittenNumbers;
+import org.quorumsgd.values.MissingValues;
+import org.quorumsgd.values.WrittenForm;
+import org.quorumsgd.values.WrittenNumbers;
 
 /** What one pass finds out about the texts of a column. The result does not depend on the order or the partitions of the rows. */
 final class ColumnSurvey implements Serializable {
@@ -98,7 +99,7 @@ final class ColumnSurvey implements Serializable {
         for (int left = forms; left != 0; left &= left - 1) {
             WrittenForm form = FORMS[Integer.numberOfTrailingZeros(left)];
             boolean isKnown = isPlain && (form == WrittenForm.PLAIN_NUMBER || form == WrittenForm.DECIMAL_POINT);
-            if (!isKnown && !form.fits(text, form.pattern(options))) {
+            if (!isKnown && !form.fits(text, options.pattern(form))) {
                 forms &= ~Integer.lowestOneBit(left);
             }
         }

@@ -6,6 +6,9 @@ import org.apache.spark.sql.types.IntegralType;
 import org.apache.spark.sql.types.StructType;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.data.text.ReaderOptions;
+import org.quorumsgd.values.ColumnReading;
+import org.quorumsgd.values.ColumnType;
+import org.quorumsgd.values.WrittenForm;
 
 /**
  * Chooses how the texts of new data are parsed. Every column keeps its training type, and its training form wherever the values allow
@@ -29,8 +32,8 @@ final class NewDataForms {
         this.options = options;
         for (ColumnReading column : trained.columns()) {
             survey(column).filter(survey -> column.type() == ColumnType.NUMBER).ifPresent(survey -> {
-                provesSame |= survey.proves(trained.decimalOf(column));
-                provesOther |= survey.proves(other(trained.decimalOf(column)));
+                provesSame |= survey.proves(column.decimalForm(trained.decimalComma()));
+                provesOther |= survey.proves(other(column.decimalForm(trained.decimalComma())));
             });
         }
     }
@@ -69,7 +72,7 @@ final class NewDataForms {
         }
         for (WrittenForm given : List.of(WrittenForm.DATE_FORMAT, WrittenForm.TIMESTAMP_FORMAT)) {
             if (survey.distinct() > 0 && survey.fits(given)) {
-                return column.withForm(given, given.pattern(options));
+                return column.withForm(given, options.pattern(given));
             }
         }
         boolean dayFirst = survey.fits(WrittenForm.DAY_FIRST);
@@ -79,12 +82,12 @@ final class NewDataForms {
     }
 
     private WrittenForm decimal(ColumnReading column, ColumnSurvey survey) {
-        WrittenForm usual = trained.decimalOf(column);
+        WrittenForm usual = column.decimalForm(trained.decimalComma());
         if (!survey.hasTwoMeanings()) {
             return survey.proves(other(usual)) ? other(usual) : usual;
         }
-        if (WrittenForm.decimal(options).isPresent()) {
-            return WrittenForm.decimal(options).get();
+        if (options.decimal().isPresent()) {
+            return options.decimal().get();
         }
         if (provesOther && !provesSame) {
             return other(usual);

@@ -7,6 +7,8 @@ import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.functions;
+import org.quorumsgd.values.ColumnReading;
+import org.quorumsgd.values.ColumnType;
 
 /**
  * The rows of a source together with the way to read them.
@@ -53,9 +55,10 @@ public record OpenedTable(Dataset<Row> raw, TableReading reading, List<String> n
                 .filter(column -> column.name().equals(name) && column.type() != ColumnType.TEXT)
                 .findFirst()
                 .flatMap(column -> TableReading.find(raw.schema(), name)
-                        .filter(field -> ColumnType.of(field.dataType()) != column.type())
-                        .map(field -> column.isUnreadable(
-                                TableReading.quoted(field.name()).cast("string"), ZoneId.of(reading.zone()))))
+                        .filter(field -> SparkColumn.typeOf(field.dataType()) != column.type())
+                        .map(field -> new SparkColumn(column)
+                                .isUnreadable(
+                                        TableReading.quoted(field.name()).cast("string"), ZoneId.of(reading.zone()))))
                 .orElse(functions.lit(false));
     }
 

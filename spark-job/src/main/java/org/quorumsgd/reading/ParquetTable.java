@@ -37,6 +37,7 @@ import org.apache.spark.sql.types.IntegralType;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.data.io.HadoopFiles;
 import org.quorumsgd.data.text.ReaderOptions;
+import org.quorumsgd.values.ColumnType;
 
 /** Opens Parquet files, including two kinds that Spark rejects: times in nanoseconds, and files that disagree on a column's type. */
 final class ParquetTable {
@@ -166,7 +167,7 @@ final class ParquetTable {
             }
             String listed = types.stream().map(DataType::catalogString).collect(Collectors.joining(" and "));
             if (common(types).isEmpty()) {
-                if (types.stream().anyMatch(type -> ColumnType.of(type) == ColumnType.OTHER)) {
+                if (types.stream().anyMatch(type -> SparkColumn.typeOf(type) == ColumnType.OTHER)) {
                     throw InvalidInputException.of("Invalid type of column " + name + ": " + listed
                             + " (expected one type in all files of " + request.path() + ")");
                 }
@@ -196,7 +197,7 @@ final class ParquetTable {
         if (types.size() <= 1) {
             return Optional.of(types.isEmpty() ? DataTypes.StringType : types.get(0));
         }
-        Set<ColumnType> kinds = types.stream().map(ColumnType::of).collect(Collectors.toSet());
+        Set<ColumnType> kinds = types.stream().map(SparkColumn::typeOf).collect(Collectors.toSet());
         if (Set.of(ColumnType.NUMBER, ColumnType.BOOLEAN).containsAll(kinds)) {
             return Optional.of(
                     types.stream().allMatch(IntegralType.class::isInstance)

@@ -20,6 +20,9 @@ import org.apache.spark.sql.types.StructType;
 import org.apache.spark.sql.types.TimestampNTZType;
 import org.quorumsgd.data.ComposedText;
 import org.quorumsgd.data.text.ReaderOptions;
+import org.quorumsgd.values.ColumnReading;
+import org.quorumsgd.values.ColumnType;
+import org.quorumsgd.values.WrittenForm;
 
 /** A source whose columns of text have been surveyed, so that it can be read as a training table or as new data. */
 public final class SurveyedTable {
@@ -60,7 +63,7 @@ public final class SurveyedTable {
         List<String> unknown = new ArrayList<>();
         for (StructField field : schema.fields()) {
             Optional<ColumnReading> known = trained.flatMap(reading -> reading.of(field.name()));
-            boolean isText = ColumnType.of(field.dataType()) == ColumnType.TEXT;
+            boolean isText = SparkColumn.typeOf(field.dataType()) == ColumnType.TEXT;
             if (isText
                     && known.filter(column -> column.type() != ColumnType.TEXT).isPresent()) {
                 texts.add(field.name());
@@ -131,7 +134,7 @@ public final class SurveyedTable {
                 .map(column -> {
                     DataType stored = schema.apply(column.name()).dataType();
                     return keepsTexts || stored instanceof TimestampNTZType
-                            ? column.asStored(stored, options.missing())
+                            ? new SparkColumn(column).asStored(stored, options.missing())
                             : column;
                 })
                 .toList();

@@ -25,6 +25,7 @@ import org.quorumsgd.config.Problems;
 import org.quorumsgd.data.ComposedText;
 import org.quorumsgd.data.text.CsvDialect;
 import org.quorumsgd.data.text.ReaderOptions;
+import org.quorumsgd.values.ColumnReading;
 
 /** Opens the tables that a configuration names. Each source is surveyed once, however often it is opened. */
 public final class TableOpener {

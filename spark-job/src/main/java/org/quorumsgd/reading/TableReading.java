@@ -21,6 +21,9 @@ import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.data.ComposedText;
+import org.quorumsgd.values.ColumnReading;
+import org.quorumsgd.values.ColumnType;
+import org.quorumsgd.values.WrittenForm;
 
 /**
  * How the table of a training run was read. The run saves it, so that new data is read in the same way.
@@ -62,7 +65,11 @@ public record TableReading(
 
     /** Returns {@link #column}, except that texts in a column of integers become integers, and are rejected if they have fractions. */
     public Column columnKeepingIntegers(StructType schema, String name) {
-        return withDecimals(Set.of(WrittenForm.PLAIN_NUMBER)).exactColumn(schema, name);
+        return withColumns(columns.stream()
+                        .map(column ->
+                                column.form() == WrittenForm.INTEGER ? column : column.forUnseenRows(decimalComma))
+                        .toList())
+                .exactColumn(schema, name);
     }
 
     /** Returns one line for each column whose texts are interpreted in a way that the user may want to check. */
@@ -90,22 +97,10 @@ public record TableReading(
                 .toList();
     }
 
-    /** Rows that have not been surveyed may have fractions and separators where the training rows had none. */
     private TableReading forUnseenRows() {
-        return withDecimals(Set.of(WrittenForm.INTEGER, WrittenForm.PLAIN_NUMBER));
-    }
-
-    private TableReading withDecimals(Set<WrittenForm> forms) {
         return withColumns(columns.stream()
-                .map(column -> forms.contains(column.form()) ? column.withForm(decimalOf(column), "") : column)
+                .map(column -> column.forUnseenRows(decimalComma))
                 .toList());
-    }
-
-    /** Returns the decimal separator that a column of numbers had in training. */
-    WrittenForm decimalOf(ColumnReading column) {
-        boolean comma =
-                column.form() == WrittenForm.DECIMAL_COMMA || (column.form() == WrittenForm.INTEGER && decimalComma);
-        return comma ? WrittenForm.DECIMAL_COMMA : WrittenForm.DECIMAL_POINT;
     }
 
     /** Returns the reading of a column, whose name may differ in case. */
@@ -145,7 +140,7 @@ public record TableReading(
         for (ColumnReading column : columns) {
             find(schema, column.name()).ifPresent(field -> {
                 Column raw = quoted(field.name());
-                Column value = column.convert(raw, field.dataType(), ZoneId.of(zone));
+                Column value = convert(column, field);
                 if (!value.equals(raw) || !field.name().equals(column.name())) {
                     converted.put(column.name(), value);
                 }
@@ -155,7 +150,7 @@ public record TableReading(
     }
 
     private Column convert(ColumnReading column, StructField field) {
-        return column.convert(quoted(field.name()), field.dataType(), ZoneId.of(zone));
+        return new SparkColumn(column).convert(quoted(field.name()), field.dataType(), ZoneId.of(zone));
     }
 
     /** Finds a column by its name, or else by a name that differs only in case or in how accents are stored. */

@@ -1,14 +1,14 @@
 package org.quorumsgd.reading;
 
-import static org.quorumsgd.reading.WrittenForm.BOOLEAN;
-import static org.quorumsgd.reading.WrittenForm.DAY_FIRST;
-import static org.quorumsgd.reading.WrittenForm.DECIMAL_COMMA;
-import static org.quorumsgd.reading.WrittenForm.DECIMAL_POINT;
-import static org.quorumsgd.reading.WrittenForm.INTEGER;
-import static org.quorumsgd.reading.WrittenForm.MONTH_FIRST;
-import static org.quorumsgd.reading.WrittenForm.NONE;
-import static org.quorumsgd.reading.WrittenForm.PLAIN_NUMBER;
-import static org.quorumsgd.reading.WrittenForm.TIME_OF_DAY;
+import static org.quorumsgd.values.WrittenForm.BOOLEAN;
+import static org.quorumsgd.values.WrittenForm.DAY_FIRST;
+import static org.quorumsgd.values.WrittenForm.DECIMAL_COMMA;
+import static org.quorumsgd.values.WrittenForm.DECIMAL_POINT;
+import static org.quorumsgd.values.WrittenForm.INTEGER;
+import static org.quorumsgd.values.WrittenForm.MONTH_FIRST;
+import static org.quorumsgd.values.WrittenForm.NONE;
+import static org.quorumsgd.values.WrittenForm.PLAIN_NUMBER;
+import static org.quorumsgd.values.WrittenForm.TIME_OF_DAY;
 
 import java.util.Arrays;
 import java.util.Collection;
@@ -18,10 +18,13 @@ import java.util.Optional;
 import java.util.Set;
 import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
-import org.quorumsgd.data.text.MissingValues;
 import org.quorumsgd.data.text.ReaderOptions;
-import org.quorumsgd.data.text.WrittenNumbers;
 import org.quorumsgd.reading.RawTable.Typing;
+import org.quorumsgd.values.ColumnReading;
+import org.quorumsgd.values.ColumnType;
+import org.quorumsgd.values.MissingValues;
+import org.quorumsgd.values.WrittenForm;
+import org.quorumsgd.values.WrittenNumbers;
 
 /** Chooses the type and the written form of each column of a training table from its survey. */
 final class TypeDetection {
@@ -43,7 +46,7 @@ final class TypeDetection {
         this.options = options;
         this.label = label;
         this.basic = basic;
-        decimal = WrittenForm.decimal(options).or(() -> decimalOf(table));
+        decimal = options.decimal().or(() -> decimalOf(table));
         spellsMissingNumbers = table.surveys().values().stream()
                 .anyMatch(survey -> survey.fits(PLAIN_NUMBER) && spellsMissing(survey) && !isSmallCode(survey));
     }
@@ -77,7 +80,7 @@ final class TypeDetection {
         String name = field.name();
         ColumnSurvey survey = table.surveys().get(name);
         if (survey == null) {
-            ColumnReading typed = ColumnReading.typed(name, field.dataType());
+            ColumnReading typed = SparkColumn.typed(name, field.dataType());
             return typed.withMissing(options.missing().stream()
                     .filter(code -> !basic && canHold(typed.type(), code))
                     .toList());
@@ -93,7 +96,7 @@ final class TypeDetection {
                 name,
                 form.type,
                 form,
-                form.pattern(options),
+                options.pattern(form),
                 form.type == ColumnType.NUMBER ? survey.unit() : "",
                 List.copyOf(missing),
                 basic ? List.of() : ColumnReading.numbersAmong(options.missing()),
@@ -149,7 +152,7 @@ final class TypeDetection {
         // In a comma-separated file, 1.234 has a decimal point even if another column has decimal commas.
         boolean staysPlain = survey.fits(PLAIN_NUMBER)
                 && table.separator().equals(",")
-                && WrittenForm.decimal(options).isEmpty();
+                && options.decimal().isEmpty();
         if (commas
                 && survey.fits(DECIMAL_COMMA)
                 && !staysPlain

@@ -38,9 +38,9 @@ import org.quorumsgd.config.Problems;
 import org.quorumsgd.model.SavedRun;
 import org.quorumsgd.python.Layout;
 import org.quorumsgd.python.TrainedModule;
-import org.quorumsgd.reading.ColumnType;
 import org.quorumsgd.reading.OpenedTable;
 import org.quorumsgd.reading.TableOpener;
+import org.quorumsgd.values.ColumnType;
 
 /** Applies the model of a run with {@code model.python} to a table, and counts the rows and a classifier's errors. */
 public final class PythonScoring {

@@ -21,8 +21,9 @@ import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Problems;
-import org.quorumsgd.reading.ColumnType;
+import org.quorumsgd.reading.SparkColumn;
 import org.quorumsgd.score.ScoreDestination.Partition;
+import org.quorumsgd.values.ColumnType;
 
 /** The columns of an existing table, to which the scored rows and {@code --partition} are matched by name. */
 record TableColumns(ScoreDestination to, SparkSession session, StructType schema, List<String> partitionColumns) {
@@ -121,7 +122,7 @@ record TableColumns(ScoreDestination to, SparkSession session, StructType schema
 
     private static Column conformed(StructField field, DataType own) {
         DataType given = field.dataType();
-        List<ColumnType> kinds = List.of(ColumnType.of(given), ColumnType.of(own));
+        List<ColumnType> kinds = List.of(SparkColumn.typeOf(given), SparkColumn.typeOf(own));
         boolean isNarrowed = kinds.equals(List.of(ColumnType.NUMBER, ColumnType.NUMBER))
                 || kinds.equals(List.of(ColumnType.TIMESTAMP, ColumnType.DATE));
         if (isNarrowed && !given.equals(own)) {

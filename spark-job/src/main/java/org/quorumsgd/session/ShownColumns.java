@@ -9,9 +9,9 @@ import java.util.stream.IntStream;
 import org.quorumsgd.features.ColumnValues;
 import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.files.HadoopDirectory;
-import org.quorumsgd.reading.ColumnReading;
-import org.quorumsgd.reading.ColumnType;
 import org.quorumsgd.reading.TableReading;
+import org.quorumsgd.values.ColumnReading;
+import org.quorumsgd.values.ColumnType;
 
 /** Finds out from a run's saved model how users write the values of its columns. Agents only know indices and numbers. */
 final class ShownColumns {

@@ -25,12 +25,12 @@ import org.quorumsgd.network.ArchitectureBuilder;
 import org.quorumsgd.network.Initializer;
 import org.quorumsgd.network.Op;
 import org.quorumsgd.predict.Members;
-import org.quorumsgd.reading.ColumnReading;
-import org.quorumsgd.reading.ColumnType;
 import org.quorumsgd.reading.TableReading;
-import org.quorumsgd.reading.WrittenForm;
 import org.quorumsgd.task.Classification;
 import org.quorumsgd.task.CrossEntropy;
+import org.quorumsgd.values.ColumnReading;
+import org.quorumsgd.values.ColumnType;
+import org.quorumsgd.values.WrittenForm;
 
 /** The served graph in ONNX Runtime, without the Python loader. The Python tests compare it with {@code score} and {@code transform}. */
 final class OnnxServingTest {

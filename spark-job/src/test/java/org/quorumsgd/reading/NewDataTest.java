@@ -22,7 +22,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.InvalidInputException;
-import org.quorumsgd.data.text.WrittenNumbers;
+import org.quorumsgd.values.ColumnReading;
+import org.quorumsgd.values.WrittenNumbers;
 
 /** New data is read as the training table was, whatever it looks like by itself. */
 final class NewDataTest {
@@ -57,9 +58,9 @@ final class NewDataTest {
     @Test
     void aTimeWithoutAZoneMeansTheSameInEverySession() {
         List<ColumnReading> columns = List.of(
-                ColumnReading.typed("clock", DataTypes.TimestampType),
-                ColumnReading.typed("day", DataTypes.TimestampType),
-                ColumnReading.typed("instant", DataTypes.DateType));
+                SparkColumn.typed("clock", DataTypes.TimestampType),
+                SparkColumn.typed("day", DataTypes.TimestampType),
+                SparkColumn.typed("instant", DataTypes.DateType));
         TableReading reading = new TableReading(TableReading.FORMAT, "", true, false, "America/New_York", columns);
         for (String zone : List.of("UTC", "Asia/Tokyo", "America/New_York")) {
             SparkSession other = session.newSession();
@@ -331,7 +332,7 @@ final class NewDataTest {
                 true,
                 false,
                 "Europe/Berlin",
-                List.of(ColumnReading.typed("day", DataTypes.DateType)));
+                List.of(SparkColumn.typed("day", DataTypes.DateType)));
         assertThat(Sources.json(reading.apply(session.sql("select '2026-12-30T23:00:00Z' day"))))
                 .containsExactly("{\"day\":\"2026-12-31\"}");
     }

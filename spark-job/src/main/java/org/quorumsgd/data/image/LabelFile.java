@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.data.io.DataProblems;
 import org.quorumsgd.data.text.CsvRows;
-import org.quorumsgd.data.text.MissingValues;
+import org.quorumsgd.values.MissingValues;
 
 /**
  * A CSV file that names image files in one column and gives their labels, their splits or both in others.

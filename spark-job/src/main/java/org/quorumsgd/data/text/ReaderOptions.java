@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.values.WrittenForm;
 
 /** The options that the user has given for a table's files. As in Spark, the case of their names does not matter. */
 public final class ReaderOptions implements Serializable {
@@ -63,5 +64,17 @@ public final class ReaderOptions implements Serializable {
     /** The user's pattern of times, or an empty text. */
     public String timestampFormat() {
         return timestampFormat;
+    }
+
+    /** Returns the user's pattern for one of the two forms that need one, or else an empty text. */
+    public String pattern(WrittenForm form) {
+        return form == WrittenForm.DATE_FORMAT
+                ? dateFormat()
+                : form == WrittenForm.TIMESTAMP_FORMAT ? timestampFormat() : "";
+    }
+
+    /** Returns the form of numbers that the user has chosen. */
+    public Optional<WrittenForm> decimal() {
+        return get("decimal").map(sign -> sign.equals(",") ? WrittenForm.DECIMAL_COMMA : WrittenForm.DECIMAL_POINT);
     }
 }

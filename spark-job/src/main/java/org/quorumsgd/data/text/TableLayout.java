@@ -12,6 +12,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.quorumsgd.data.ComposedText;
+import org.quorumsgd.values.MissingValues;
+import org.quorumsgd.values.WrittenNumbers;
 
 /**
  * Where the table is in a CSV file or a worksheet: the names of its columns, and the rows around it that are not data.

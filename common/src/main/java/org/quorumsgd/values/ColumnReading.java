@@ -1,10 +1,4 @@
-package org.quorumsgd.reading;
-
-import static org.apache.spark.sql.functions.date_from_unix_date;
-import static org.apache.spark.sql.functions.not;
-import static org.apache.spark.sql.functions.timestamp_micros;
-import static org.apache.spark.sql.functions.udf;
-import static org.apache.spark.sql.functions.when;
+package org.quorumsgd.values;
 
 import java.io.Serializable;
 import java.math.BigDecimal;
@@ -14,19 +8,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.stream.Stream;
-import org.apache.spark.sql.Column;
-import org.apache.spark.sql.api.java.UDF1;
-import org.apache.spark.sql.functions;
-import org.apache.spark.sql.types.DataType;
-import org.apache.spark.sql.types.DataTypes;
-import org.apache.spark.sql.types.FloatType;
-import org.apache.spark.sql.types.IntegralType;
-import org.apache.spark.sql.types.NullType;
-import org.apache.spark.sql.types.TimestampNTZType;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.InvalidInputException;
-import org.quorumsgd.data.text.MissingValues;
-import org.quorumsgd.data.text.WrittenNumbers;
 
 /**
  * How one column of a table is read.
@@ -65,14 +48,13 @@ public record ColumnReading(
         booleans = List.copyOf(booleans);
     }
 
-    /** Returns the reading of a column whose source knows its type. */
-    static ColumnReading typed(String name, DataType type) {
-        WrittenForm form = type instanceof IntegralType ? WrittenForm.INTEGER : WrittenForm.NONE;
-        return new ColumnReading(name, ColumnType.of(type), form, "", "", List.of(), List.of(), 0, List.of(), false);
+    /** Returns a reading without missing values or other particulars. */
+    public static ColumnReading of(String name, ColumnType type, WrittenForm form) {
+        return new ColumnReading(name, type, form, "", "", List.of(), List.of(), 0, List.of(), false);
     }
 
     /** Returns the values of those texts that are numbers. */
-    static List<Double> numbersAmong(List<String> texts) {
+    public static List<Double> numbersAmong(List<String> texts) {
         return texts.stream()
                 .filter(WrittenNumbers::isPlain)
                 .map(Double::valueOf)
@@ -84,12 +66,12 @@ public record ColumnReading(
         return numbersAmong(missing);
     }
 
-    ColumnReading withForm(WrittenForm other, String otherPattern) {
+    public ColumnReading withForm(WrittenForm other, String otherPattern) {
         return new ColumnReading(
                 name, type, other, otherPattern, unit, missing, missingNumbers, digits, booleans, trimmed);
     }
 
-    ColumnReading withMissing(List<String> more) {
+    public ColumnReading withMissing(List<String> more) {
         List<String> added =
                 more.stream().filter(text -> !missing.contains(text)).toList();
         List<String> texts = Stream.concat(missing.stream(), added.stream()).toList();
@@ -98,127 +80,63 @@ public record ColumnReading(
         return new ColumnReading(name, type, form, pattern, unit, texts, numbers, digits, booleans, trimmed);
     }
 
-    /** Returns the reading that keeps a column of this type unchanged, apart from the missing values that the user has named. */
-    ColumnReading asStored(DataType stored, List<String> named) {
-        if (stored instanceof TimestampNTZType) {
-            return new ColumnReading(
-                    name, ColumnType.OTHER, WrittenForm.NONE, "", "", List.of(), List.of(), 0, List.of(), false);
-        }
-        return ColumnType.of(stored) == type ? this : typed(name, stored).withMissing(named);
-    }
-
-    ColumnReading withoutTrimming() {
+    public ColumnReading withoutTrimming() {
         return new ColumnReading(name, type, form, pattern, unit, missing, missingNumbers, digits, booleans, false);
     }
 
-    /**
-     * Converts a column to this type. A value that cannot be converted ends the job with an {@link InvalidInputException}.
-     *
-     * @param found the type that the column has
-     * @param zone the time zone of times that name none
-     */
-    Column convert(Column value, DataType found, ZoneId zone) {
-        ColumnType from = ColumnType.of(found);
-        if (type == ColumnType.OTHER) {
-            return found instanceof NullType ? value.cast("array<float>") : value;
-        }
-        if (from == ColumnType.OTHER && !(found instanceof NullType)) {
-            throw InvalidInputException.of("Invalid type of column " + name + ": " + found.catalogString()
-                    + " (expected " + (type == ColumnType.TEXT ? "text" : expected()) + ", as in training)");
-        }
-        if (type == ColumnType.TIMESTAMP && (found instanceof TimestampNTZType || from == ColumnType.DATE)) {
-            return instant(value.cast(DataTypes.TimestampNTZType), zone);
-        }
-        if (from == type) {
-            return switch (type) {
-                case NUMBER -> withoutMissingNumbers(value, found);
-                case TEXT -> withoutMissingTexts(value);
-                default -> value;
-            };
-        }
-        Column text = value.cast("string");
+    /** Returns the decimal separator that the column had in training. One of integers shows none, and has that of its table. */
+    public WrittenForm decimalForm(boolean tableHasComma) {
+        return form == WrittenForm.DECIMAL_COMMA || (form == WrittenForm.INTEGER && tableHasComma)
+                ? WrittenForm.DECIMAL_COMMA
+                : WrittenForm.DECIMAL_POINT;
+    }
 
+    /** Rows that have not been surveyed may have fractions and separators where the training rows had none. */
+    public ColumnReading forUnseenRows(boolean tableHasComma) {
+        return form == WrittenForm.INTEGER || form == WrittenForm.PLAIN_NUMBER
+                ? withForm(decimalForm(tableHasComma), "")
+                : this;
+    }
+
+    /**
+     * Returns a Long or a Double, a Boolean, the days of a date or the microseconds of a time since 1970, a category, or null for a missing value.
+     *
+     * @param from the type of the value that was turned into this text
+     * @param zone the time zone of times that name none
+     * @throws InvalidInputException if the text is no value of this column
+     */
+    public @Nullable Object parse(@Nullable String text, ColumnType from, ZoneId zone) {
+        if (text == null || isMissing(text)) {
+            return null;
+        }
+        String written = text.strip();
         return switch (type) {
-            case NUMBER ->
-                form == WrittenForm.INTEGER
-                        ? parsed(text, each -> unlessCode(integer(each)), DataTypes.LongType)
-                        : parsed(text, each -> unlessCode(number(each)), DataTypes.DoubleType);
-            case BOOLEAN -> parsed(text, this::truth, DataTypes.BooleanType);
-            case DATE ->
-                from == ColumnType.TIMESTAMP
-                        ? day(value, found, zone)
-                        : date_from_unix_date(parsed(text, each -> days(each, zone), DataTypes.IntegerType));
-            case TIMESTAMP -> timestamp_micros(parsed(text, each -> micros(each, zone), DataTypes.LongType));
-            default -> parsed(text, each -> category(each, from), DataTypes.StringType);
+            case NUMBER -> unlessCode(form == WrittenForm.INTEGER ? (Number) integer(written) : number(written));
+            case BOOLEAN -> truth(written);
+            case DATE -> days(written, zone);
+            case TIMESTAMP -> micros(written, zone);
+            case TEXT, OTHER -> category(written, from);
         };
+    }
+
+    /** Returns whether a text is no value of this column's type. */
+    public boolean isUnreadable(@Nullable String text, ZoneId zone) {
+        try {
+            (form == WrittenForm.INTEGER ? forUnseenRows(false) : this).parse(text, ColumnType.TEXT, zone);
+            return false;
+        } catch (InvalidInputException e) {
+            return true;
+        }
     }
 
     private @Nullable Number unlessCode(Number number) {
         return !missingNumbers.isEmpty() && missingNumbers.contains(number.doubleValue()) ? null : number;
     }
 
-    private Column withoutMissingNumbers(Column number, DataType found) {
-        Object[] codes = storedMissingNumbers().stream()
-                .map(code -> found instanceof FloatType ? (Object) code.floatValue() : code)
-                .toArray();
-        return codes.length == 0 ? number : when(not(number.isin(codes)), number);
-    }
-
-    private Column withoutMissingTexts(Column given) {
-        Column text = trimmed ? functions.trim(given, " \t\r\n") : given;
-        Object[] codes = Stream.concat(missing.stream(), trimmed ? Stream.of("") : Stream.empty())
-                .toArray();
-        return codes.length == 0 ? text : when(not(text.isin(codes)), text);
-    }
-
-    /** Returns the instant of a wall-clock time in a zone. A cast would take the zone of the session. */
-    private static Column instant(Column clock, ZoneId zone) {
-        return functions.make_timestamp(
-                functions.year(clock),
-                functions.month(clock),
-                functions.dayofmonth(clock),
-                functions.hour(clock),
-                functions.minute(clock),
-                functions.date_part(functions.lit("SECONDS"), clock),
-                functions.lit(zone.getId()));
-    }
-
-    private static Column day(Column time, DataType found, ZoneId zone) {
-        return (found instanceof TimestampNTZType
-                        ? time
-                        : functions.convert_timezone(functions.lit(zone.getId()), time))
-                .cast("date");
-    }
-
-    /** Returns whether a value is text that {@link #convert} rejects. */
-    Column isUnreadable(Column text, ZoneId zone) {
-        UDF1<@Nullable String, Boolean> unreadable = each -> {
-            try {
-                if (each != null && !isMissing(each)) {
-                    String written = each.strip();
-                    switch (type) {
-                        case NUMBER -> number(written);
-                        case BOOLEAN -> truth(written);
-                        case DATE, TIMESTAMP -> time(written, zone);
-                        default -> {}
-                    }
-                }
-                return false;
-            } catch (InvalidInputException e) {
-                return true;
-            }
-        };
-        return udf(unreadable, DataTypes.BooleanType).apply(text);
-    }
-
-    private Column parsed(Column text, UDF1<String, @Nullable Object> parse, DataType result) {
-        UDF1<@Nullable String, @Nullable Object> unlessMissing =
-                each -> each == null || isMissing(each) ? null : parse.call(each.strip());
-        return udf(unlessMissing, result).apply(text);
-    }
-
     private boolean isMissing(String text) {
-        return missing.contains(text) || (!WrittenNumbers.isPlain(text) && MissingValues.isUsual(text));
+        return missing.contains(text)
+                || text.isBlank()
+                || (!WrittenNumbers.isPlain(text) && MissingValues.isUsual(text));
     }
 
     private Long integer(String text) {
@@ -289,7 +207,7 @@ public record ColumnReading(
     }
 
     /** Restores the text of a category that another program has taken for a number or a boolean. */
-    private String category(String text, ColumnType from) {
+    public String category(String text, ColumnType from) {
         if (from == ColumnType.BOOLEAN) {
             return booleans.stream().filter(text::equalsIgnoreCase).findFirst().orElse(text);
         }
@@ -304,7 +222,7 @@ public record ColumnReading(
                 : text;
     }
 
-    private String expected() {
+    public String expected() {
         if (form != WrittenForm.NONE) {
             return form.expected + (pattern.isEmpty() ? "" : " in the format " + pattern);
         }

@@ -1,4 +1,4 @@
-package org.quorumsgd.reading;
+package org.quorumsgd.values;
 
 import java.time.DateTimeException;
 import java.time.LocalDate;

@@ -1,4 +1,4 @@
-package org.quorumsgd.data.text;
+package org.quorumsgd.values;
 
 import java.util.Collection;
 import java.util.List;

@@ -1,15 +1,12 @@
-package org.quorumsgd.reading;
+package org.quorumsgd.values;
 
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.util.List;
-import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import org.quorumsgd.data.text.ReaderOptions;
-import org.quorumsgd.data.text.WrittenNumbers;
 
 /** The ways in which a text can stand for a value. If several fit all values of a column, the first one is preferred. */
 public enum WrittenForm {
@@ -34,8 +31,8 @@ public enum WrittenForm {
     /** The column is text, or its source has types. */
     NONE(ColumnType.TEXT, "text");
 
-    final ColumnType type;
-    final String expected;
+    public final ColumnType type;
+    public final String expected;
 
     @SuppressWarnings("ImmutableEnumChecker")
     private final List<Pattern> patterns;
@@ -47,7 +44,7 @@ public enum WrittenForm {
     }
 
     /** Whether the text has this form; {@code pattern} is that of the two forms that an option gives. */
-    boolean fits(String text, String pattern) {
+    public boolean fits(String text, String pattern) {
         return switch (this) {
             case INTEGER -> WrittenNumbers.isInteger(text);
             case PLAIN_NUMBER, DECIMAL_POINT, DECIMAL_COMMA -> number(text) != null;
@@ -59,8 +56,7 @@ public enum WrittenForm {
     }
 
     /** Returns the number that the text stands for, or null if it does not have this form. */
-    @Nullable
-    Double number(String text) {
+    public @Nullable Double number(String text) {
         return switch (this) {
             case PLAIN_NUMBER -> WrittenNumbers.plain(text);
             case DECIMAL_COMMA -> WrittenNumbers.withDecimalComma(text);
@@ -73,8 +69,7 @@ public enum WrittenForm {
     }
 
     /** Returns the time that the text stands for, or null if it does not have this form or there is no such day. */
-    @Nullable
-    ZonedDateTime time(String text, String pattern, ZoneId zone) {
+    public @Nullable ZonedDateTime time(String text, String pattern, ZoneId zone) {
         if (this == DATE_FORMAT || this == TIMESTAMP_FORMAT) {
             return WrittenDates.time(text, pattern, zone);
         }
@@ -82,7 +77,7 @@ public enum WrittenForm {
         return date == null ? null : WrittenDates.time(date, zone);
     }
 
-    boolean isDate() {
+    public boolean isDate() {
         return type == ColumnType.DATE || type == ColumnType.TIMESTAMP;
     }
 
@@ -94,15 +89,5 @@ public enum WrittenForm {
             }
         }
         return null;
-    }
-
-    /** Returns the user's pattern if this is one of the two forms that need one, or else an empty text. */
-    String pattern(ReaderOptions options) {
-        return this == DATE_FORMAT ? options.dateFormat() : this == TIMESTAMP_FORMAT ? options.timestampFormat() : "";
-    }
-
-    /** Returns the form of numbers that the user has chosen. */
-    static Optional<WrittenForm> decimal(ReaderOptions options) {
-        return options.get("decimal").map(sign -> sign.equals(",") ? DECIMAL_COMMA : DECIMAL_POINT);
     }
 }

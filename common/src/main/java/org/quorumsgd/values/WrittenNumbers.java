@@ -1,4 +1,4 @@
-package org.quorumsgd.data.text;
+package org.quorumsgd.values;
 
 import java.math.BigInteger;
 import java.text.Normalizer;

@@ -1,0 +1,39 @@
+package org.quorumsgd.predict;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.time.ZoneOffset;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvFileSource;
+import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.features.Column;
+import org.quorumsgd.features.Transform;
+import org.quorumsgd.values.ColumnReading;
+import org.quorumsgd.values.ColumnType;
+import org.quorumsgd.values.WrittenForm;
+
+/** The Python loader is tested with the same file. */
+final class WrittenValuesTest {
+    @ParameterizedTest
+    @CsvFileSource(resources = "/written-values.csv", delimiter = '|')
+    void aTextHasItsValue(ColumnType type, WrittenForm form, String text, String expected) {
+        Column.Kind kind =
+                type == ColumnType.DATE || type == ColumnType.TIMESTAMP ? Column.Kind.DATE : Column.Kind.NUMBER;
+        ColumnReading reading =
+                ColumnReading.of("x", type, form).withMissing(List.of("-999")).forUnseenRows(false);
+        JavaColumn column = new JavaColumn(
+                Column.of("x", kind, 1, new Transform.Bins(List.of())), false, reading, ZoneOffset.ofHours(6));
+
+        assertThat(reading.isUnreadable(text, ZoneOffset.UTC)).isEqualTo(expected.equals("invalid"));
+        switch (expected) {
+            case "invalid" ->
+                assertThatThrownBy(() -> column.convert(text))
+                        .isInstanceOf(InvalidInputException.class)
+                        .hasMessageContainingAll("column x", text);
+            case "missing" -> assertThat(column.convert(text)).isNull();
+            default -> assertThat(column.convert(text)).isEqualTo(Double.valueOf(expected));
+        }
+    }
+}

@@ -1,0 +1,27 @@
+"""The loader on the cases of Java's WrittenValuesTest."""
+
+import csv
+import math
+from datetime import timedelta, timezone
+
+import pandas as pd
+import pytest
+from conftest import ROOT
+
+from quorumsgd.quorum_serving import _Column
+
+LINES = (ROOT / "common/src/test/resources/written-values.csv").read_text().splitlines()
+CASES = list(csv.reader((line for line in LINES if not line.startswith("#")), delimiter="|"))
+
+
+@pytest.mark.parametrize(("kind", "form", "text", "expected", "loader"), CASES)
+def test_a_text_has_the_value_that_java_gives_it_or_is_refused(kind, form, text, expected, loader):
+    zone = timezone(timedelta(hours=6))
+    column = _Column(zone, "x", "x", kind.lower(), 1, missing_numbers=[-999], decimal_comma=form == "DECIMAL_COMMA")
+
+    if loader == "refuses":
+        with pytest.raises(ValueError, match="Invalid value of column x"):
+            column.tensors(pd.Series([text]))
+    else:
+        (value,) = column.tensors(pd.Series([text]))["x"]
+        assert math.isnan(value) if expected == "missing" else value == float(expected)

@@ -20,7 +20,8 @@ ROWS, WIDTH, FILES = 4_800_000, 256, 8
 LIMIT = ROWS * WIDTH * 4 // 3
 SECONDS = 20
 CONFIGURATION = """
-agents = 2, epochs = 100, evaluation.every-epochs = 100, log.every-rounds = 1, coupling.period = 50, model.preset = table
+agents = 2, epochs = 100, evaluation.every-epochs = 100, log.every-rounds = 1, coupling.period = 50
+model.preset = table
 data { path = table, label-column = label, test-fraction = 0.001, validation-fraction = 0.001 }
 """
 

@@ -83,6 +83,5 @@ public final class TorchGradientLoop implements AutoCloseable {
     @Override
     public void close() {
         model.close();
-        
     }
 }

@@ -22,6 +22,13 @@ public final class NearestName {
                 .filter(nearest -> cost(name, nearest) <= (name.length() + 1) / 3);
     }
 
+    /** Returns the end of an error message: the nearest candidate, or else all of them. */
+    public static String hint(String name, Collection<String> candidates) {
+        return to(name, candidates)
+                .map(near -> "; did you mean " + near + "?")
+                .orElse(": " + String.join(", ", candidates));
+    }
+
     /** Edits between the two; a forgotten or wrong section, or a section without its key, counts as one more. */
     private static int cost(String name, String candidate) {
         int section = candidate.lastIndexOf('.');

@@ -7,6 +7,11 @@ import java.util.stream.IntStream;
 
 /** Chooses the scaling, the bins and the points of a number from a sample of its training values. */
 public final class BinFitter {
+    public static final int BINS = 16;
+
+    /** Longer arrays are taken for embeddings or pixels, which are scaled but not binned. */
+    public static final int LONGEST_BINNED = 256;
+
     private static final int MOST_POINTS = 64;
     private static final int FEWEST_ROWS_AT_POINT = 5;
     private static final double SHARE_AT_POINTS = 0.6;

@@ -33,20 +33,30 @@ public record Column(
 
     /** What a column holds. */
     public enum Kind {
-        NUMBER,
+        NUMBER("number", new ColumnCodec.OfNumber()),
         /** An array or a vector of a fixed length. */
-        NUMBERS,
+        NUMBERS("numbers", new ColumnCodec.OfArray()),
         /** A date or a timestamp. */
-        DATE,
-        CATEGORY,
+        DATE("date", new ColumnCodec.OfDate()),
+        CATEGORY("category", new ColumnCodec.OfCategory()),
         /** Free text, whose words are hashed. */
-        TEXT,
+        TEXT("text", new ColumnCodec.OfText()),
         /** A long vector, of which only the values other than 0 are kept. */
-        SPARSE;
+        SPARSE("sparse vector", new ColumnCodec.OfSparse());
+
+        final String description;
+
+        @SuppressWarnings("ImmutableEnumChecker") // codecs have no state
+        public final ColumnCodec codec;
+
+        Kind(String description, ColumnCodec codec) {
+            this.description = description;
+            this.codec = codec;
+        }
 
         /** Returns whether such a column stands in the second part of a record. */
         public boolean hasEntries() {
-            return this == TEXT || this == SPARSE;
+            return codec instanceof ColumnCodec.OfEntries;
         }
     }
 
@@ -69,9 +79,8 @@ public record Column(
         return new Column(name, kind, numbers, List.of(), pooledShare, minimum, maximum, transform);
     }
 
-    /** Returns the column under a name that matches no other. */
-    public Column withoutName() {
-        return new Column("\0" + name, kind, numbers, categories, pooledShare, minimum, maximum, transform);
+    public Column named(String other) {
+        return new Column(other, kind, numbers, categories, pooledShare, minimum, maximum, transform);
     }
 
     /** Describes a column without categories and without a range. */
@@ -79,9 +88,22 @@ public record Column(
         return new Column(name, kind, numbers, List.of(), 0, new float[0], new float[0], transform);
     }
 
+    public boolean isCategory() {
+        return kind == Kind.CATEGORY;
+    }
+
+    public boolean isArray() {
+        return kind == Kind.NUMBERS;
+    }
+
+    /** Returns how many numbers a value has, or how many indices its entries can have. */
+    public int length() {
+        return transform instanceof Transform.Entries entries ? entries.dimension() : numbers;
+    }
+
     /** Returns the name of one of the column's numbers. */
     public String nameOf(int element) {
-        return kind == Kind.NUMBERS ? name + "[" + element + "]" : name;
+        return isArray() ? name + "[" + element + "]" : name;
     }
 
     public Column with(Transform other) {
@@ -97,7 +119,7 @@ public record Column(
         if (kind.hasEntries()) {
             return record[from] == 0 ? Status.MISSING : Status.KNOWN;
         }
-        Status status = kind == Kind.CATEGORY && record[from] == UNSEEN ? Status.UNSEEN : Status.KNOWN;
+        Status status = isCategory() && record[from] == UNSEEN ? Status.UNSEEN : Status.KNOWN;
         for (int j = 0; j < numbers; j++) {
             float x = record[from + j];
             if (!Float.isFinite(x)) {

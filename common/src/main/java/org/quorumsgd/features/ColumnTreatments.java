@@ -3,7 +3,6 @@ package org.quorumsgd.features;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import org.quorumsgd.config.PlainLine;
@@ -42,14 +41,10 @@ public final class ColumnTreatments {
         if (column.transform() instanceof Transform.Offset offset) {
             return offset.logarithm() ? "exposure" : "offset";
         }
-        return switch (column.kind()) {
-            case NUMBER, DATE, TEXT, NUMBERS -> column.kind().name().toLowerCase(Locale.ROOT);
-            case SPARSE -> "sparse vector";
-            case CATEGORY ->
-                preprocessing.derived().stream().anyMatch(each -> each.sources().equals(List.of(index)))
-                        ? "id"
-                        : "category";
-        };
+        boolean isId = column.isCategory()
+                && preprocessing.derived().stream()
+                        .anyMatch(each -> each.sources().equals(List.of(index)));
+        return isId ? "id" : column.kind().description;
     }
 
     private static boolean isAlsoNumber(Preprocessing preprocessing, Code code) {

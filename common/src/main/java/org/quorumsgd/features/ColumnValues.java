@@ -20,20 +20,19 @@ public record ColumnValues(int index, String name, Column.Kind kind, double orig
     /** Returns nothing for texts, arrays and offsets. A code counts as a category. */
     public static Optional<ColumnValues> of(Preprocessing preprocessing, int index) {
         Column column = preprocessing.columns().get(index);
-        if (column.transform() instanceof Transform.Offset) {
+        if (column.transform() instanceof Transform.Offset
+                || column.isArray()
+                || column.kind().hasEntries()) {
             return Optional.empty();
         }
         ColumnValues plain = new ColumnValues(index, column.name(), column.kind(), 0, x -> number(0, x));
-        return switch (column.kind()) {
-            case NUMBERS, TEXT, SPARSE -> Optional.empty();
-            case CATEGORY ->
-                Optional.of(plain.categories(x -> column.categories().get((int) x)));
-            case NUMBER, DATE ->
-                Optional.of(ColumnCells.exact(preprocessing, index)
-                        .map(plain::through)
-                        .orElse(plain)
-                        .withDays());
-        };
+        return Optional.of(
+                column.isCategory()
+                        ? plain.categories(x -> column.categories().get((int) x))
+                        : ColumnCells.exact(preprocessing, index)
+                                .map(plain::through)
+                                .orElse(plain)
+                                .withDays());
     }
 
     private ColumnValues through(Derived exact) {

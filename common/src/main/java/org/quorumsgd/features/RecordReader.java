@@ -1,11 +1,7 @@
 package org.quorumsgd.features;
 
-import java.time.Instant;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Turns a record back into values that give the same record. Free text and sparse vectors are not restored. */
@@ -28,21 +24,7 @@ public final class RecordReader {
     }
 
     private @Nullable Object value(Column column, int index) {
-        if (column.kind() == Column.Kind.NUMBERS) {
-            List<@Nullable Number> numbers = new ArrayList<>();
-            IntStream.range(0, column.numbers()).forEach(element -> numbers.add(number(index, element)));
-            return numbers;
-        }
-        Number x = column.kind().hasEntries() ? null : number(index, 0);
-        if (x == null || column.kind() == Column.Kind.NUMBER) {
-            return x;
-        }
-        if (column.kind() == Column.Kind.CATEGORY) {
-            return x.intValue() < 0 ? "(rare)" : column.categories().get(x.intValue());
-        }
-        return Instant.ofEpochMilli(Math.round(x.doubleValue() * 86_400e3))
-                .toString()
-                .replace("T00:00:00Z", "");
+        return column.kind().codec.read(column, element -> number(index, element));
     }
 
     private @Nullable Number number(int column, int element) {

@@ -1,6 +1,5 @@
 package org.quorumsgd.features;
 
-import java.util.Arrays;
 import java.util.stream.IntStream;
 import org.quorumsgd.config.InvalidInputException;
 
@@ -32,21 +31,7 @@ public final class RecordWriter {
         float[] record = new float[header + numbers];
         int at = header;
         for (int i = 0; i < columns.length; i++) {
-            switch (columns[i].kind()) {
-                case NUMBER, DATE -> record[at] = (float) row.number(i, 0);
-                case CATEGORY -> record[at] = row.category(i);
-                case NUMBERS -> {
-                    requireLength(row, i, columns[i].numbers());
-                    for (int j = 0; j < columns[i].numbers(); j++) {
-                        record[at + j] = (float) row.number(i, j);
-                    }
-                }
-                case TEXT -> record = withEntries(record, ofWords(entries(i).words(row.text(i))));
-                case SPARSE -> {
-                    requireLength(row, i, entries(i).dimension());
-                    record = withEntries(record, row.entries(i));
-                }
-            }
+            record = columns[i].kind().codec.write(columns[i], row, i, record, at);
             at += columns[i].numbers();
         }
         for (int i : withLongCodes) {
@@ -57,32 +42,5 @@ public final class RecordWriter {
         }
         layout.derive(record, header, row);
         return hasExactOffset ? ExactOffset.withRemainder(record, row.offset()) : record;
-    }
-
-    private Transform.Entries entries(int column) {
-        return (Transform.Entries) columns[column].transform();
-    }
-
-    private static float[] ofWords(int[] words) {
-        float[] entries = new float[2 * words.length];
-        for (int i = 0; i < words.length; i++) {
-            entries[2 * i] = words[i];
-            entries[2 * i + 1] = HashedWords.value(words.length);
-        }
-        return entries;
-    }
-
-    private static float[] withEntries(float[] record, float[] entries) {
-        float[] longer = Arrays.copyOf(record, record.length + 1 + entries.length);
-        longer[record.length] = entries.length / 2f;
-        System.arraycopy(entries, 0, longer, record.length + 1, entries.length);
-        return longer;
-    }
-
-    private void requireLength(RawRow row, int column, int expected) {
-        if (row.length(column) != 0 && row.length(column) != expected) {
-            throw InvalidInputException.of("Invalid row: " + row.length(column) + " values in column "
-                    + columns[column].name() + " (expected " + expected + " values, as in training)");
-        }
     }
 }

@@ -10,6 +10,23 @@ import java.util.Optional;
  */
 public sealed interface Transform extends Serializable {
 
+    /** What an exporter must handle. A new transform adds a method, and no exporter compiles without it. */
+    interface Visitor {
+        void visit(Standardize scaling);
+
+        void visit(OneHot oneHot);
+
+        void visit(Bins binning);
+
+        void visit(Lookup lookup);
+
+        void visit(Offset scaling);
+
+        void visit(Entries entries);
+    }
+
+    void accept(Visitor visitor);
+
     /** Returns how many features of the dense input it makes. */
     default int denseFeatures() {
         return 0;
@@ -59,6 +76,11 @@ public sealed interface Transform extends Serializable {
         }
 
         @Override
+        public void accept(Visitor visitor) {
+            visitor.visit(this);
+        }
+
+        @Override
         public void write(float[] record, int from, FeatureWriter to) {
             for (int j = 0; j < mean.length; j++) {
                 float x = record[from + j];
@@ -72,6 +94,11 @@ public sealed interface Transform extends Serializable {
         @Override
         public int denseFeatures() {
             return size;
+        }
+
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.visit(this);
         }
 
         @Override
@@ -116,6 +143,11 @@ public sealed interface Transform extends Serializable {
         }
 
         @Override
+        public void accept(Visitor visitor) {
+            visitor.visit(this);
+        }
+
+        @Override
         public void write(float[] record, int from, FeatureWriter to) {
             int first = 0;
             for (int i = 0; i < binned.size(); i++) {
@@ -150,6 +182,11 @@ public sealed interface Transform extends Serializable {
         }
 
         @Override
+        public void accept(Visitor visitor) {
+            visitor.visit(this);
+        }
+
+        @Override
         public void write(float[] record, int from, FeatureWriter to) {
             int index = index(record[from]);
             if (index >= 0 && embedded) {
@@ -179,6 +216,11 @@ public sealed interface Transform extends Serializable {
         }
 
         @Override
+        public void accept(Visitor visitor) {
+            visitor.visit(this);
+        }
+
+        @Override
         public void write(float[] record, int from, FeatureWriter to) {}
     }
 
@@ -200,6 +242,11 @@ public sealed interface Transform extends Serializable {
         @Override
         public Optional<Input> ownInput(String name) {
             return Optional.of(new Input.Sparse(name, dimension));
+        }
+
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.visit(this);
         }
 
         @Override

@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.stream.IntStream;
+import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.features.InputBatch;
 import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.features.SparseRows;
@@ -80,10 +81,17 @@ final class FrozenNetwork {
                         layer,
                         op,
                         layer.inputs().contains(Preprocessing.LOOKUPS) ? links : new byte[op.groupOfIndex().length]));
-            } else if (layer.op() instanceof Op.Linear && all.get(i - 1).op() instanceof Op.Embedding) {
-                terms.add(embedding(all.get(i - 1), dense(layer)));
+            } else if (layer.op() instanceof Op.Embedding
+                    && i + 1 < all.size()
+                    && all.get(i + 1).op() instanceof Op.Linear) {
+                terms.add(embedding(layer, dense(all.get(++i))));
             } else if (layer.op() instanceof Op.Linear) {
                 layers.add(dense(layer));
+            } else if (!(layer.op() instanceof Op.Add
+                    || layer.op() instanceof Op.Dropout
+                    || layer.op().equals(Op.Activation.RELU))) {
+                throw InvalidInputException.of("Invalid layer " + layer.name() + ": " + layer.op()
+                        + " (expected a layer of the table preset)");
             }
         }
     }

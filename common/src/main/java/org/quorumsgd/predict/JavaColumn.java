@@ -18,6 +18,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.features.Column;
+import org.quorumsgd.features.ColumnCodec;
 import org.quorumsgd.features.Spellings;
 import org.quorumsgd.values.ColumnReading;
 import org.quorumsgd.values.ColumnType;
@@ -25,7 +26,7 @@ import org.quorumsgd.values.WrittenForm;
 import org.quorumsgd.values.WrittenNumbers;
 
 /** Converts Java's values to those of one column, as training read it. A value whose meaning is not certain is rejected. */
-final class JavaColumn {
+final class JavaColumn implements ColumnCodec.Conversions {
 
     private static final Pattern PADDING = Pattern.compile("^[ \t\r\n]+|[ \t\r\n]+$");
 
@@ -63,19 +64,17 @@ final class JavaColumn {
     @Nullable
     Object convert(Object value) {
 
-        return switch (column.kind()) {
-            case NUMBER -> number(value);
-            case DATE -> days(value);
-            case NUMBERS, SPARSE -> array(value);
-            case TEXT -> text(value);
-            case CATEGORY -> {
-                String text = text(value);
-                yield text == null ? null : indices.getOrDefault(text, (int) Column.UNSEEN);
-            }
-        };
+        return column.kind().codec.convert(value, this);
     }
 
-    private @Nullable Number number(Object value) {
+    @Override
+    public @Nullable Integer category(Object value) {
+        String text = text(value);
+        return text == null ? null : indices.getOrDefault(text, (int) Column.UNSEEN);
+    }
+
+    @Override
+    public @Nullable Number number(Object value) {
         if (value instanceof Boolean truth) {
             return truth ? 1.0 : 0.0;
         }
@@ -103,7 +102,8 @@ final class JavaColumn {
         return isExact ? new BigDecimal(number.toString()).toBigInteger() : (Number) number.doubleValue();
     }
 
-    private @Nullable Double days(Object value) {
+    @Override
+    public @Nullable Double days(Object value) {
         if (value instanceof String written && !reading.isUnreadable(written, zone)) {
             return reading.parse(written, ColumnType.TEXT, zone) instanceof Number since
                     ? (Double) (since.doubleValue() / (reading.type() == ColumnType.DATE ? 1 : 86_400e6))
@@ -128,7 +128,8 @@ final class JavaColumn {
         return reading.type() == ColumnType.DATE ? (double) time.toLocalDate().toEpochDay() : micros / 86_400e6;
     }
 
-    private @Nullable String text(Object value) {
+    @Override
+    public @Nullable String text(Object value) {
         String text = value instanceof Enum<?> constant ? constant.name() : value.toString();
         if (value instanceof Number number) {
             if (!Double.isFinite(number.doubleValue())) {
@@ -152,7 +153,8 @@ final class JavaColumn {
                 : Normalizer.normalize(text, Normalizer.Form.NFC);
     }
 
-    private double[] array(Object value) {
+    @Override
+    public double[] array(Object value) {
         if (value instanceof double[] numbers) {
             return numbers;
         }

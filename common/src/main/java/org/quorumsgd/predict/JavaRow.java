@@ -3,10 +3,10 @@ package org.quorumsgd.predict;
 import java.math.BigInteger;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.NearestName;
+import org.quorumsgd.features.ColumnCodec;
 import org.quorumsgd.features.RawRow;
 
 /** A row that is given as a map from the names of columns to Java's values. */
@@ -65,15 +65,7 @@ final class JavaRow implements RawRow {
 
     @Override
     public float[] entries(int column) {
-        int[] indices = IntStream.range(0, length(column))
-                .filter(j -> (float) number(column, j) != 0 && Float.isFinite((float) number(column, j)))
-                .toArray();
-        float[] entries = new float[2 * indices.length];
-        for (int i = 0; i < indices.length; i++) {
-            entries[2 * i] = indices[i];
-            entries[2 * i + 1] = (float) number(column, indices[i]);
-        }
-        return entries;
+        return ColumnCodec.nonZero(length(column), j -> j, j -> number(column, j));
     }
 
     @Override

@@ -65,9 +65,7 @@ final class SourceColumns {
     }
 
     private boolean isSplit(int column) {
-        return column < given
-                && all.get(column).kind() == Column.Kind.NUMBERS
-                && all.get(column).numbers() <= LONGEST_SPLIT;
+        return column < given && all.get(column).isArray() && all.get(column).numbers() <= LONGEST_SPLIT;
     }
 
     private int of(int column, int element) {

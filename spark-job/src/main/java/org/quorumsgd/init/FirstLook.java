@@ -11,7 +11,6 @@ import java.util.stream.Stream;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
-import org.apache.spark.sql.types.ArrayType;
 import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.StructField;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +24,7 @@ import org.quorumsgd.reading.SparkColumn;
 import org.quorumsgd.reading.SurveyedTable;
 import org.quorumsgd.reading.TableOpener;
 import org.quorumsgd.reading.UnclearColumn;
+import org.quorumsgd.table.ColumnKind;
 import org.quorumsgd.values.ColumnType;
 
 /**
@@ -148,9 +148,7 @@ public record FirstLook(
                 .orElse("label");
         if (!names.contains(label)) {
             throw InvalidInputException.of("Invalid --label: " + label + " (expected a column of the table"
-                    + NearestName.to(label, names)
-                            .map(near -> "; did you mean " + near + "?")
-                            .orElse(": " + String.join(", ", names))
+                    + NearestName.hint(label, names)
                     + ")");
         }
         return label;
@@ -180,12 +178,9 @@ public record FirstLook(
             return Optional.of("it is the index of a data frame");
         }
         DataType type = field.dataType();
-        boolean isUsable = SparkColumn.typeOf(type) != ColumnType.OTHER
-                || type.typeName().equals("vector")
-                || (type instanceof ArrayType array
-                        && Set.of(ColumnType.NUMBER, ColumnType.BOOLEAN)
-                                .contains(SparkColumn.typeOf(array.elementType())));
-        return isUsable ? Optional.empty() : Optional.of("it has the type " + type.catalogString());
+        return ColumnKind.of(type).isPresent()
+                ? Optional.empty()
+                : Optional.of("it has the type " + type.catalogString());
     }
 
     private static List<String> classes(SampledColumn label, Set<Object> values) {

@@ -49,13 +49,7 @@ final class Schemas {
         Optional<StructField> field = find(schema, name);
         if (field.isEmpty()) {
             List<String> names = List.of(schema.fieldNames());
-            problems.invalid(
-                    role,
-                    name,
-                    "a column of the DataFrame"
-                            + NearestName.to(name, names)
-                                    .map(near -> "; did you mean " + near + "?")
-                                    .orElse(": " + String.join(", ", names)));
+            problems.invalid(role, name, "a column of the DataFrame" + NearestName.hint(name, names));
         }
         return field;
     }

@@ -25,7 +25,6 @@ import org.quorumsgd.config.Problems;
 import org.quorumsgd.data.image.ImageReading;
 import org.quorumsgd.features.Column.Kind;
 import org.quorumsgd.features.Preprocessing;
-import org.quorumsgd.features.Transform;
 import org.quorumsgd.model.ModelInput;
 import org.quorumsgd.reading.TableReading;
 import org.quorumsgd.score.ContributionColumn;
@@ -143,15 +142,7 @@ record Transformation(TrainedRun run, String featuresCol, Optional<ContributionC
 
     private static Preprocessing renamed(Preprocessing trained, UnaryOperator<String> name) {
         return trained.with(trained.columns().stream()
-                .map(column -> new org.quorumsgd.features.Column(
-                        name.apply(column.name()),
-                        column.kind(),
-                        column.numbers(),
-                        column.categories(),
-                        column.pooledShare(),
-                        column.minimum(),
-                        column.maximum(),
-                        column.transform()))
+                .map(column -> column.named(name.apply(column.name())))
                 .toList());
     }
 
@@ -192,9 +183,7 @@ record Transformation(TrainedRun run, String featuresCol, Optional<ContributionC
             return run.model().width();
         }
         return table.preparation().columns().stream()
-                .mapToInt(column -> column.kind() == Kind.SPARSE
-                        ? ((Transform.Entries) column.transform()).dimension()
-                        : Math.max(1, column.numbers()))
+                .mapToInt(column -> column.kind() == Kind.SPARSE ? column.length() : Math.max(1, column.numbers()))
                 .sum();
     }
 

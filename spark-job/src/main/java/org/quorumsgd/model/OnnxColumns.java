@@ -90,39 +90,58 @@ final class OnnxColumns {
     }
 
     private void add(Column column, String ownInput, Supplier<String> ofRecord, int firstLookup) {
-        Transform transform = column.transform();
-        if (transform instanceof Transform.Entries entries) {
-            sparse.put(ownInput, List.of(entries(inputName.apply(column), entries)));
-            return;
-        }
-        if (transform instanceof Transform.Offset scaling) {
-            String x = ofRecord.get();
-            String finite = graph.apply("Where", graph.missing(x), graph.floats(Double.NaN), x);
-            String centered = graph.apply(
-                    "Sub", scaling.logarithm() ? graph.apply("Log", finite) : finite, graph.floats(scaling.center()));
-            offset = Optional.of(graph.apply("Div", centered, graph.floats(scaling.scale())));
-            return;
-        }
-        if (transform.denseFeatures() == 0 && !(transform instanceof Transform.Lookup)) {
-            return;
-        }
-        String values = ofRecord.get();
-        if (transform instanceof Transform.Standardize scaling) {
-            flushBins();
-            dense.add(standardized(values, scaling));
-        } else if (transform instanceof Transform.OneHot oneHot) {
-            // NaN and -1 equal no index, so a missing or unseen value is none of the categories.
-            String indices = graph.floats(
-                    IntStream.range(0, oneHot.size()).asDoubleStream().toArray());
-            flushBins();
-            dense.add(graph.cast(graph.apply("Equal", values, indices), FLOAT));
-        } else if (transform instanceof Transform.Bins binning) {
-            bins.add(values, column.numbers(), binning.binned(), firstLookup);
-        } else if (transform instanceof Transform.Lookup lookup && lookup.embedded()) {
-            sparse.put(ownInput, List.of(lookup(values, lookup, 0)));
-        } else {
-            categories.add(lookup(values, (Transform.Lookup) transform, firstLookup));
-        }
+        column.transform().accept(new Transform.Visitor() {
+            @Override
+            public void visit(Transform.Entries entries) {
+                sparse.put(ownInput, List.of(entries(inputName.apply(column), entries)));
+            }
+
+            @Override
+            public void visit(Transform.Offset scaling) {
+                String x = ofRecord.get();
+                String finite = graph.apply("Where", graph.missing(x), graph.floats(Double.NaN), x);
+                String centered = graph.apply(
+                        "Sub",
+                        scaling.logarithm() ? graph.apply("Log", finite) : finite,
+                        graph.floats(scaling.center()));
+                offset = Optional.of(graph.apply("Div", centered, graph.floats(scaling.scale())));
+            }
+
+            @Override
+            public void visit(Transform.Standardize scaling) {
+                if (scaling.denseFeatures() > 0) {
+                    String values = ofRecord.get();
+                    flushBins();
+                    dense.add(standardized(values, scaling));
+                }
+            }
+
+            /** NaN and -1 equal no index, so a missing or unseen value is none of the categories. */
+            @Override
+            public void visit(Transform.OneHot oneHot) {
+                String values = ofRecord.get();
+                String indices = graph.floats(
+                        IntStream.range(0, oneHot.size()).asDoubleStream().toArray());
+                flushBins();
+                dense.add(graph.cast(graph.apply("Equal", values, indices), FLOAT));
+            }
+
+            @Override
+            public void visit(Transform.Bins binning) {
+                if (binning.denseFeatures() > 0) {
+                    bins.add(ofRecord.get(), column.numbers(), binning.binned(), firstLookup);
+                }
+            }
+
+            @Override
+            public void visit(Transform.Lookup lookup) {
+                if (lookup.embedded()) {
+                    sparse.put(ownInput, List.of(lookup(ofRecord.get(), lookup, 0)));
+                } else {
+                    categories.add(lookup(ofRecord.get(), lookup, firstLookup));
+                }
+            }
+        });
     }
 
     /** Precedes any other dense feature, to keep their order. */

@@ -61,7 +61,7 @@ record OnnxDerived(
         if (served == null) {
             return graph.cast(graph.columns(values.apply(source), LongStream.of(element)), DOUBLE);
         }
-        return column.kind() == Column.Kind.NUMBERS
+        return column.isArray()
                 ? graph.columns(served.input(column), LongStream.of(element))
                 : graph.apply("Unsqueeze", served.input(column), graph.whole(1));
     }

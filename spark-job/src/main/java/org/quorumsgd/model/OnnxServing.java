@@ -56,10 +56,10 @@ final class OnnxServing {
     /** Declares a column's input and returns its part of the record, of shape [batch, numbers]. */
     private String numbers(Column column) {
         String name = schema.input(column);
-        if (column.kind() == Column.Kind.NUMBERS) {
+        if (column.isArray()) {
             return graph.cast(graph.input(name, DOUBLE, column.numbers()), FLOAT);
         }
-        String values = column.kind() == Column.Kind.CATEGORY
+        String values = column.isCategory()
                 ? indices(graph.input(name, STRING), column)
                 : graph.cast(graph.input(name, DOUBLE), FLOAT);
         return graph.apply("Unsqueeze", values, graph.whole(1));

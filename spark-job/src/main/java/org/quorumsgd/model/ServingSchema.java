@@ -169,16 +169,12 @@ final class ServingSchema {
         node.put("name", column.name())
                 .put("input", input(column))
                 .put("kind", kind.toLowerCase(Locale.ROOT))
-                .put(
-                        "length",
-                        column.transform() instanceof Transform.Entries entries
-                                ? entries.dimension()
-                                : column.numbers());
+                .put("length", column.length());
         codeInput(column).ifPresent(name -> node.put("code_input", name));
         if (column.transform() instanceof Transform.Entries entries && entries.anyScript()) {
             node.put("any_script", true);
         }
-        if (column.kind() == Column.Kind.CATEGORY) {
+        if (column.isCategory()) {
             nulls(column).forEach(node.putArray("nulls")::add);
         }
         if (read != null) {

@@ -82,10 +82,8 @@ record SplitColumns(
         boolean isTime = key == Keys.DATA_TIME_COLUMN;
         role.ifPresent(name -> {
             if (!names.contains(name)) {
-                String hint = NearestName.to(name, names)
-                        .map(near -> "; did you mean " + near + "?")
-                        .orElse(": " + String.join(", ", names));
-                problems.invalid(key.name(), name, "a column of the table" + hint);
+
+                problems.invalid(key.name(), name, "a column of the table" + NearestName.hint(name, names));
             } else if (!fits(schema.apply(name).dataType(), isTime)) {
                 problems.invalid(
                         key.name(),

@@ -104,9 +104,9 @@ record CategoryFitter(
 
     /** The code of an earlier model that these rows do not show to be one has only been counted in the sample. */
     private SortedMap<String, Long> counts(Slot slot) {
-        SelectedColumns.Feature feature = selected.features().get(slot.feature());
+        Feature feature = selected.features().get(slot.feature());
         Vocabularies all = statistics.vocabularies();
-        return feature.kind() == SelectedColumns.Kind.TEXT || all.codes().contains(slot)
+        return !feature.kind().hasNumbers() || all.codes().contains(slot)
                 ? all.counts(slot)
                 : all.counts(statistics
                         .detection()

@@ -117,11 +117,11 @@ public record ChangedColumns(Set<String> names, boolean needFullTraining, boolea
                     .forEach(j -> deviation[j] = 0); // as if it had never had a value
             return column.with(new Transform.Standardize(scaling.mean(), deviation));
         }
-        if (column.kind() == Column.Kind.NUMBERS && column.transform() instanceof Transform.Bins bins) {
+        if (column.isArray() && column.transform() instanceof Transform.Bins bins) {
             return column.with(new Transform.Bins(bins.binned().stream()
                     .map(number -> hasChanged.test(number.index()) ? number.withoutSource() : number)
                     .toList()));
         }
-        return hasChanged.test(0) ? column.withoutName() : column;
+        return hasChanged.test(0) ? column.named("\0" + column.name()) : column; // no later column has such a name
     }
 }

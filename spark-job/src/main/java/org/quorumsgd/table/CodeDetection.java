@@ -9,6 +9,7 @@ import java.util.regex.Pattern;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.quorumsgd.features.BinFitter;
 import org.quorumsgd.features.CalendarPart;
 import org.quorumsgd.features.Code;
 import org.quorumsgd.random.RandomStreams;
@@ -22,7 +23,7 @@ import org.quorumsgd.random.RandomStreams;
 @SuppressWarnings("ArrayRecordComponent") // no one compares detections
 record CodeDetection(SelectedColumns columns, SampleColumns sample, double[][] targets, long rows) {
     /** Bins tell so many values apart. */
-    private static final int FEW_VALUES = NumberFitter.BINS + 1;
+    private static final int FEW_VALUES = BinFitter.BINS + 1;
 
     /** In standard deviations. */
     private static final double SIGNIFICANT = 4;
@@ -39,20 +40,18 @@ record CodeDetection(SelectedColumns columns, SampleColumns sample, double[][] t
             Pattern.compile("(?i:(.*[_\\W])?(id|key|sku|zip)|.*code)|.*[a-z]I[dD]");
 
     /** Returns whether an element of a column with so many is a code if its values look like one. */
-    static boolean looksAt(SelectedColumns.Feature feature, int element, int length) {
+    static boolean looksAt(Feature feature, int element, int length) {
         return feature.stated().of(element) == StatedKinds.Kind.DETECTED
                 && !feature.isDate()
-                && length <= NumberFitter.LONGEST_BINNED;
+                && length <= BinFitter.LONGEST_BINNED;
     }
 
     /** Returns the numbers that are stated or found to be codes. */
     List<Slot> codes() {
         List<Slot> codes = new ArrayList<>();
         for (int i = 0; i < columns.features().size(); i++) {
-            SelectedColumns.Feature feature = columns.features().get(i);
-            boolean isNumeric =
-                    feature.kind() == SelectedColumns.Kind.NUMBER || feature.kind() == SelectedColumns.Kind.NUMBERS;
-            int length = isNumeric ? sample.values()[i].length : 0;
+            Feature feature = columns.features().get(i);
+            int length = feature.kind().hasNumbers() ? sample.values()[i].length : 0;
             for (int j = 0; j < length; j++) {
                 if (feature.stated().of(j).isCategorical()
                         || (looksAt(feature, j, length) && isCode(new Slot(i, j), feature.name()))) {

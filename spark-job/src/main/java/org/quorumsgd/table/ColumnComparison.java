@@ -60,7 +60,7 @@ final class ColumnComparison {
         }
         Column was = earlier.columns().get(index);
         String name = is.nameOf(slot.element());
-        if (!(isText(was) && isText(is)) && (was.kind() != is.kind() || length(was) != length(is))) {
+        if (!(isText(was) && isText(is)) && (was.kind() != is.kind() || was.length() != is.length())) {
             return Map.of(name, "another type or length");
         }
         if (was.transform() instanceof Transform.Standardize) {
@@ -86,12 +86,8 @@ final class ColumnComparison {
         return changes;
     }
 
-    private static int length(Column column) {
-        return column.transform() instanceof Transform.Entries entries ? entries.dimension() : column.numbers();
-    }
-
     private static boolean isText(Column column) {
-        return column.kind() == Column.Kind.TEXT || column.kind() == Column.Kind.CATEGORY;
+        return ColumnKind.of(column, NumberStorage.FLOAT) instanceof TextKind;
     }
 
     private static boolean hasOtherRange(Column was, Column is, int j) {

@@ -1,7 +1,6 @@
 package org.quorumsgd.table;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,8 +11,6 @@ import java.util.stream.IntStream;
 import org.quorumsgd.config.Behaviour;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.Keys;
-import org.quorumsgd.features.BinFitter;
-import org.quorumsgd.features.BinnedNumber;
 import org.quorumsgd.features.CalendarPart;
 import org.quorumsgd.features.Code;
 import org.quorumsgd.features.Column;
@@ -27,9 +24,6 @@ import org.quorumsgd.run.Part;
 final class ColumnFitter {
     /** The name of a code is that of its number, followed by this. */
     static final String CODE = " (code)";
-
-    private static final int FEWEST_WORD_BUCKETS = 1 << 10;
-    private static final int MOST_WORD_BUCKETS = 1 << 18;
 
     /** Days that are further from the median date count as unseen. */
     private static final int FURTHEST_DAY = 7305;
@@ -79,15 +73,8 @@ final class ColumnFitter {
     private void addColumns(Configuration configuration) {
         NumberFitter numbers = new NumberFitter(
                 selected, statistics.scan(), statistics.detection().sample(), earlier, configuration);
-        for (SelectedColumns.Feature feature : selected.features()) {
-            int i = columns.size();
-            columns.add(
-                    switch (feature.kind()) {
-                        case NUMBER, NUMBERS -> numbers.column(i, derived);
-                        case TEXT ->
-                            isFreeText(i) ? text(feature.name(), i) : category(feature.name(), new Slot(i, 0), i);
-                        case SPARSE -> sparse(feature.name(), i);
-                    });
+        for (Feature feature : selected.features()) {
+            columns.add(feature.kind().fit(feature, fitting(feature.name(), columns.size(), numbers)));
         }
     }
 
@@ -108,7 +95,7 @@ final class ColumnFitter {
     }
 
     private void addDay(int feature) {
-        SelectedColumns.Feature date = selected.features().get(feature);
+        Feature date = selected.features().get(feature);
         if (!date.isDate()
                 || date.stated().of(0) != StatedKinds.Kind.DETECTED
                 || !categories.rule().coversAllClasses()) {
@@ -138,9 +125,9 @@ final class ColumnFitter {
     }
 
     private void addExceptionalDays(int feature) {
-        SelectedColumns.Feature date = selected.features().get(feature);
+        Feature date = selected.features().get(feature);
         if (date.isDate()
-                && date.stated().of(0) != StatedKinds.Kind.NUMBER
+                && !date.stated().of(0).isPlainNumber()
                 && date.stated().of(0).direction() == 0) {
             CodeDetection detection = statistics.detection();
             ExceptionalDays.of(detection.sample().of(new Slot(feature, 0)), detection.targets())
@@ -175,40 +162,18 @@ final class ColumnFitter {
         encoded.forEach(sources -> derived.add(categories.statistics(all, sources)));
     }
 
-    /** A column is free text if most of its values are rare and they have several words. */
-    private boolean isFreeText(int feature) {
-        SelectedColumns.Feature of = selected.features().get(feature);
-        if (of.stated().of(0) != StatedKinds.Kind.DETECTED) {
-            return of.stated().of(0) == StatedKinds.Kind.TEXT;
-        }
-        ColumnScan scan = statistics.scan().column(feature);
+    private Fitting fitting(String name, int index, NumberFitter numbers) {
+        Slot slot = new Slot(index, 0);
+        ColumnScan scan = statistics.scan().column(index);
         double rows = statistics.scan().count(Part.TRAINING);
-        return earlier.named(of.name())
-                .filter(was -> was.kind() == Column.Kind.TEXT || was.kind() == Column.Kind.CATEGORY)
-                .map(was -> was.kind() == Column.Kind.TEXT)
+        return new Fitting(
+                scan,
+                () -> statistics.detection().sample().floats(slot, 0),
+                earlier.named(name),
                 // At exactly half, stored runs depend on how the share is rounded.
-                .orElseGet(() -> scan.words(selected.derives()) >= 2 * scan.present()
-                        && categories.rareRows(feature) / rows * rows > scan.present() / 2.0);
-    }
-
-    private Column text(String name, int feature) {
-        long words = statistics.scan().column(feature).words(selected.derives());
-        int buckets = (int) Math.max(FEWEST_WORD_BUCKETS, Math.min(MOST_WORD_BUCKETS, Long.highestOneBit(words / 4)));
-        return earlier.named(name)
-                .filter(was -> was.kind() == Column.Kind.TEXT)
-                .orElse(Column.of(name, Column.Kind.TEXT, 0, new Transform.Entries(buckets, 1, selected.derives())));
-    }
-
-    private Column sparse(String name, int feature) {
-        int length = statistics.scan().column(feature).length();
-        float[] magnitudes = statistics.detection().sample().floats(new Slot(feature, 0), 0);
-        float scale = BinFitter.fit(0, CalendarPart.NONE, Arrays.copyOf(magnitudes, magnitudes.length + 1), 0)
-                .map(BinnedNumber::median)
-                .filter(median -> median > 0)
-                .orElse(1f);
-        return earlier.named(name)
-                .filter(was ->
-                        was.kind() == Column.Kind.SPARSE && ((Transform.Entries) was.transform()).dimension() == length)
-                .orElse(Column.of(name, Column.Kind.SPARSE, 0, new Transform.Entries(length, scale)));
+                () -> categories.rareRows(index) / rows * rows > scan.present() / 2.0,
+                selected.derives(),
+                () -> numbers.column(index, derived),
+                () -> category(name, slot, index));
     }
 }

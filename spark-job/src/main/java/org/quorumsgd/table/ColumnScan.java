@@ -5,9 +5,8 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
-import org.apache.spark.sql.catalyst.InternalRow;
-import org.apache.spark.sql.catalyst.util.ArrayData;
 import org.apache.spark.unsafe.Platform;
 import org.apache.spark.unsafe.types.UTF8String;
 import org.quorumsgd.features.HashedWords;
@@ -19,9 +18,16 @@ final class ColumnScan implements Serializable {
     /** The texts of a column travel to the driver in one piece, so no more bytes of them are kept. */
     private static final int MOST_TEXT_BYTES = 1 << 22;
 
-    private final SelectedColumns.Kind kind;
-    private final NumberStorage storage;
-    private final int mostTexts;
+    /** The largest number of classes, and of the categories that are one-hot encoded. */
+    static final int MOST_CATEGORIES = 1000;
+
+    /** The table preset counts a column with more different texts than this by a shuffle. */
+    static final int MOST_COUNTED = 50_000;
+
+    private final boolean isOneHot;
+
+    /** Takes the texts that there is no room to count, while one partition is read. */
+    private final transient Consumer<UTF8String> uncounted;
 
     private final HashMap<UTF8String, long[]> texts = new HashMap<>();
     private long textBytes;
@@ -35,48 +41,24 @@ final class ColumnScan implements Serializable {
     private float[] minimum = new float[0];
     private float[] maximum = new float[0];
 
-    /** Counts up to {@code mostTexts} different texts, and one more to show that there are too many. */
-    ColumnScan(SelectedColumns.Feature feature, int mostTexts) {
-        this.kind = feature.kind();
-        this.storage = feature.storage();
-        this.mostTexts = mostTexts;
-        if (kind == SelectedColumns.Kind.NUMBER) {
-            length(1);
-        }
+    /** Counts different texts up to their limit, and one more to show that there are too many. */
+    ColumnScan(Feature feature, boolean isOneHot, Consumer<UTF8String> uncounted) {
+        this.isOneHot = isOneHot;
+        this.uncounted = uncounted;
+        addLength(feature.kind().hasNumbers() && !feature.isArray() ? 1 : 0);
     }
 
-    /** Takes in a value that is not null. Lengths count in all rows, everything else in training rows only. */
-    void add(InternalRow row, int place, boolean training) {
-        switch (kind) {
-            case NUMBER -> {
-                if (training) {
-                    range(0, (float) storage.number(row, place));
-                }
-            }
-            case NUMBERS -> add(row.getArray(place), training);
-            case SPARSE -> {
-                SparseValue vector = SparseValue.at(row, place);
-                uneven |= length != 0 && length != vector.size();
-                length = Math.max(length, vector.size());
-                present += training ? vector.entries() : 0;
-            }
-            case TEXT -> {
-                if (training) {
-                    add(row.getUTF8String(place));
-                }
-            }
-        }
+    boolean isOneHot() {
+        return isOneHot;
     }
 
-    private void add(ArrayData array, boolean training) {
-        length(array.numElements());
-        for (int j = 0; training && j < array.numElements(); j++) {
-            range(j, (float) storage.number(array, j));
-        }
+    void addVector(int size, int entries) {
+        uneven |= length != 0 && length != size;
+        length = Math.max(length, size);
+        present += entries;
     }
 
-    private void add(UTF8String text) {
-        present++;
+    void addText(UTF8String text) {
         Object base = text.getBaseObject();
         int bits = 0;
         for (int i = 0; i < text.numBytes(); i++) {
@@ -88,22 +70,34 @@ final class ColumnScan implements Serializable {
             unspaced +=
                     text.toString().codePoints().filter(HashedWords::isUnspaced).count();
         }
-        count(text, 1);
+        addKey(text);
     }
 
-    private void count(UTF8String text, long rows) {
+    /** Counts a text whose words do not matter. One partition's scan counts all rows of a text or none. */
+    void addKey(UTF8String text) {
+        present++;
+        if (!count(text, 1) && !isOneHot) {
+            uncounted.accept(text);
+        }
+    }
+
+    private boolean count(UTF8String text, long rows) {
         long[] count = texts.get(text);
         if (count != null) {
             count[0] += rows;
         } else if (complete) {
             texts.put(text.copy(), new long[] {rows});
             textBytes += text.numBytes();
-            complete = texts.size() <= mostTexts
-                    && (mostTexts == TableScan.MOST_CATEGORIES || textBytes <= MOST_TEXT_BYTES);
+            complete = isOneHot
+                    ? texts.size() <= MOST_CATEGORIES
+                    : texts.size() <= MOST_COUNTED && textBytes <= MOST_TEXT_BYTES;
+        } else {
+            return false;
         }
+        return true;
     }
 
-    private void range(int number, float x) {
+    void addNumber(int number, float x) {
         if (Float.isFinite(x)) {
             finite[number]++;
             minimum[number] = Math.min(minimum[number], x);
@@ -111,14 +105,19 @@ final class ColumnScan implements Serializable {
         }
     }
 
-    private void length(int found) {
+    void addLength(int found) {
+        length(found, found);
+    }
+
+    private void length(int found, int numbers) {
+        int known = finite.length;
         uneven |= length != 0 && found != 0 && length != found;
-        if (found > length && kind != SelectedColumns.Kind.SPARSE) {
-            finite = Arrays.copyOf(finite, found);
-            minimum = Arrays.copyOf(minimum, found);
-            maximum = Arrays.copyOf(maximum, found);
-            Arrays.fill(minimum, length, found, Float.MAX_VALUE);
-            Arrays.fill(maximum, length, found, -Float.MAX_VALUE);
+        if (numbers > known) {
+            finite = Arrays.copyOf(finite, numbers);
+            minimum = Arrays.copyOf(minimum, numbers);
+            maximum = Arrays.copyOf(maximum, numbers);
+            Arrays.fill(minimum, known, numbers, Float.MAX_VALUE);
+            Arrays.fill(maximum, known, numbers, -Float.MAX_VALUE);
         }
         length = Math.max(length, found);
     }
@@ -126,14 +125,14 @@ final class ColumnScan implements Serializable {
     void add(ColumnScan other) {
         other.texts.forEach((text, count) -> count(text, count[0]));
         complete &= other.complete;
-        if (!complete && mostTexts == TableScan.MOST_COUNTED) {
+        if (!complete && !isOneHot) {
             texts.clear(); // a shuffle counts them from the partitions' own scans
         }
         present += other.present;
         blanks += other.blanks;
         unspaced += other.unspaced;
         uneven |= other.uneven;
-        length(other.length);
+        length(other.length, other.finite.length);
         for (int j = 0; j < other.minimum.length; j++) {
             finite[j] += other.finite[j];
             minimum[j] = Math.min(minimum[j], other.minimum[j]);
@@ -144,11 +143,6 @@ final class ColumnScan implements Serializable {
     /** Returns whether {@link #counts} has all texts. If not, which of them it has depends on the order of the rows. */
     boolean isComplete() {
         return complete;
-    }
-
-    /** Returns whether the scan of one partition has counted a text that it was given. It counts all rows of a text or none. */
-    boolean hasCounted(UTF8String text) {
-        return texts.containsKey(text);
     }
 
     void forEachText(ObjLongConsumer<UTF8String> withRows) {
@@ -169,7 +163,7 @@ final class ColumnScan implements Serializable {
 
     /** Returns the number of training rows that have a text, or a finite number at this place. */
     long present(int element) {
-        return kind == SelectedColumns.Kind.TEXT ? present : finite[element];
+        return finite.length == 0 ? present : finite[element];
     }
 
     /** Estimates the number of words in the training rows from their blanks, and optionally from the characters of scripts without blanks. */

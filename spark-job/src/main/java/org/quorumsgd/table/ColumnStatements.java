@@ -29,7 +29,7 @@ final class ColumnStatements {
     private static final Pattern ELEMENT = Pattern.compile("(?s)(.+)\\[(\\d{1,9})]");
 
     private final StructType schema;
-    private final Map<String, SelectedColumns.Feature> features = new LinkedHashMap<>();
+    private final Map<String, Feature> features = new LinkedHashMap<>();
     private final Map<String, StatedKinds> kinds = new HashMap<>();
 
     /** Elements such as {@code features[3]} by the names that they had before they were assembled. */
@@ -38,19 +38,18 @@ final class ColumnStatements {
     private final Problems problems = new Problems();
 
     /** @param element -1 for the whole column */
-    private record Entry(String text, SelectedColumns.Feature feature, int element, String value) {}
+    private record Entry(String text, Feature feature, int element, String value) {}
 
     /** @throws InvalidInputException if a key names an unknown column, or something that the column cannot be */
-    ColumnStatements(
-            StructType schema, List<SelectedColumns.Feature> learnt, Configuration configuration, String offset) {
+    ColumnStatements(StructType schema, List<Feature> learnt, Configuration configuration, String offset) {
         this.schema = schema;
         learnt.forEach(feature -> features.put(feature.name(), feature));
-        for (SelectedColumns.Feature feature : learnt) {
+        for (Feature feature : learnt) {
             StructField field = schema.apply(feature.name());
             kinds.put(
                     feature.name(),
-                    feature.kind() == SelectedColumns.Kind.SPARSE ? StatedKinds.NONE : ofMetadata(field));
-            if (feature.kind() == SelectedColumns.Kind.NUMBERS) {
+                    feature.kind().treatments().contains(Kind.ID) ? ofMetadata(field) : StatedKinds.NONE);
+            if (feature.isArray()) {
                 addElements(field);
             }
         }
@@ -90,19 +89,13 @@ final class ColumnStatements {
             String target = features.containsKey(name) ? name : elements.getOrDefault(name, name);
             Matcher element = ELEMENT.matcher(target);
             boolean isElement = !features.containsKey(target) && element.matches();
-            SelectedColumns.Feature feature = features.get(isElement ? element.group(1) : target);
+            Feature feature = features.get(isElement ? element.group(1) : target);
             if (feature == null) {
                 List<String> names = Stream.concat(
                                 features.keySet().stream(),
                                 elements.keySet().stream().sorted())
                         .toList();
-                problems.invalid(
-                        key.name(),
-                        text,
-                        "a feature column"
-                                + NearestName.to(target, names)
-                                        .map(near -> "; did you mean " + near + "?")
-                                        .orElse(": " + String.join(", ", features.keySet())));
+                problems.invalid(key.name(), text, "a feature column" + NearestName.hint(target, names));
             } else if (!seen.add(target)) {
                 problems.invalid(key.name(), text, "each column once");
             } else {
@@ -120,11 +113,11 @@ final class ColumnStatements {
     private void addKind(Entry entry) {
         String name = entry.feature.name();
         Kind kind = Kind.valueOf(entry.value.toUpperCase(Locale.ROOT));
-        if (!possible(entry.feature).contains(kind)) {
+        if (!entry.feature.kind().treatments().contains(kind)) {
             problems.invalid(
                     Keys.DATA_COLUMN_KINDS.name(),
                     entry.text,
-                    possible(entry.feature).stream()
+                    entry.feature.kind().treatments().stream()
                                     .map(each -> each.name().toLowerCase(Locale.ROOT))
                                     .collect(Collectors.joining(" or "))
                             + ", because the column is read as "
@@ -148,29 +141,19 @@ final class ColumnStatements {
                     entry.text,
                     "a column that is a feature once; it is also " + elements.get(entry.feature.name()));
         }
+        ColumnKind kind = entry.feature.kind().as(known.of(0), NumberStorage.FLOAT);
         boolean isCategorical = known.of(entry.element).isCategorical()
                 || (entry.element < 0 && known.elements().values().stream().anyMatch(Kind::isCategorical))
-                || (entry.feature.kind() == SelectedColumns.Kind.TEXT && known.of(0) != Kind.NUMBER);
-        if (isCategorical || entry.feature.kind() == SelectedColumns.Kind.SPARSE) {
+                || kind instanceof TextKind;
+        if (isCategorical || !kind.hasNumbers()) {
             problems.invalid(
                     Keys.DATA_MONOTONE_CONSTRAINTS.name(),
                     entry.text,
                     "a column of numbers or dates; this one is "
-                            + (isCategorical ? "categorical, so its values have no order" : "a sparse vector"));
+                            + (isCategorical ? "categorical, so its values have no order" : kind.expected()));
         }
         kinds.put(
                 entry.feature.name(), known.with(entry.element, entry.value.equals("-1") ? Kind.FALLING : Kind.RISING));
-    }
-
-    private static List<Kind> possible(SelectedColumns.Feature feature) {
-        return switch (feature.kind()) {
-            case SPARSE -> List.of(Kind.NUMBER);
-            case TEXT -> List.of(Kind.NUMBER, Kind.CATEGORY, Kind.ID, Kind.TEXT);
-            case NUMBER, NUMBERS ->
-                feature.isDate()
-                        ? List.of(Kind.NUMBER, Kind.CATEGORY, Kind.ID, Kind.DATE)
-                        : List.of(Kind.NUMBER, Kind.CATEGORY, Kind.ID);
-        };
     }
 
     /** {@code StringIndexer} and {@code VectorIndexer} mark values as nominal. So does {@code Bucketizer}, but its values are ordered. */

@@ -26,7 +26,7 @@ public final class FeatureCoder implements Serializable {
     private static final long serialVersionUID = 1L;
 
     private final Preprocessing preprocessing;
-    private final NumberStorage[] storages;
+    private final ColumnKind[] kinds;
     private final Column[] columns;
 
     private final boolean hasExactOffset;
@@ -47,9 +47,11 @@ public final class FeatureCoder implements Serializable {
 
     public FeatureCoder(Preprocessing preprocessing, List<NumberStorage> storages) {
         this.preprocessing = preprocessing;
-        this.storages = storages.toArray(NumberStorage[]::new);
+
         columns = preprocessing.columns().toArray(Column[]::new);
 
+        kinds = new ColumnKind[columns.length];
+        Arrays.setAll(kinds, i -> ColumnKind.of(columns[i], storages.get(i)));
         hasExactOffset = ExactOffset.of(preprocessing).isPresent();
     }
 
@@ -65,7 +67,7 @@ public final class FeatureCoder implements Serializable {
 
     /** Returns the types in which it reads numbers. With them, a task makes the same coder from its own copy of the model. */
     public List<NumberStorage> storages() {
-        return List.of(storages);
+        return Stream.of(kinds).map(ColumnKind::storage).toList();
     }
 
     /**
@@ -77,37 +79,20 @@ public final class FeatureCoder implements Serializable {
         Problems problems = new Problems();
         List<org.apache.spark.sql.Column> selected = new ArrayList<>();
         for (int i = 0; i < columns.length; i++) {
-            Column column = columns[i];
-            SelectedColumns.Kind kind = kind(column);
+            Feature feature = new Feature(columns[i].name(), kinds[i]);
+            Feature array = new Feature(feature.name(), new ArrayKind(feature.storage()));
             // Version 1 of the preprocessing does not tell a number from an array of one.
-            if (kind == SelectedColumns.Kind.NUMBER && isArray(schema, column.name())) {
-                SelectedColumns.Feature array =
-                        new SelectedColumns.Feature(column.name(), SelectedColumns.Kind.NUMBERS, storages[i]);
-                selected.add(functions.get(ColumnCasts.column(schema, array), functions.lit(0)));
-            } else if (ColumnCasts.fits(schema, column.name(), kind, problems)) {
-                selected.add(ColumnCasts.column(schema, new SelectedColumns.Feature(column.name(), kind, storages[i])));
+            if (kinds[i] instanceof NumberKind && array.fits(schema, new Problems())) {
+                selected.add(functions.get(array.kind().select(schema.apply(feature.name())), functions.lit(0)));
+            } else if (feature.fits(schema, problems)) {
+                selected.add(kinds[i].select(schema.apply(feature.name())));
             }
         }
         problems.throwIfAny();
         if (hasExactOffset) {
-            selected.add(ColumnCasts.number(schema, columns[columns.length - 1].name(), "double"));
+            selected.add(ColumnCasts.number(schema.apply(columns[columns.length - 1].name()), "double"));
         }
         return selected;
-    }
-
-    private static boolean isArray(StructType schema, String name) {
-        return Arrays.stream(schema.fields())
-                .anyMatch(field -> field.name().equals(name)
-                        && ColumnCasts.kind(field.dataType()) == SelectedColumns.Kind.NUMBERS);
-    }
-
-    private static SelectedColumns.Kind kind(Column column) {
-        return switch (column.kind()) {
-            case NUMBER, DATE -> SelectedColumns.Kind.NUMBER;
-            case NUMBERS -> SelectedColumns.Kind.NUMBERS;
-            case CATEGORY, TEXT -> SelectedColumns.Kind.TEXT;
-            case SPARSE -> SelectedColumns.Kind.SPARSE;
-        };
     }
 
     /**
@@ -125,7 +110,7 @@ public final class FeatureCoder implements Serializable {
                     Stream.of(columns).map(FeatureCoder::indices).toList());
             prepared = here;
         }
-        return here.writer.record(new SparkRow(row, first, columns, storages, here.indices), header);
+        return here.writer.record(new SparkRow(row, first, kinds, here.indices), header);
     }
 
     private static Map<UTF8String, Integer> indices(Column column) {

@@ -12,7 +12,6 @@ import java.util.stream.IntStream;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.PlainLine;
 import org.quorumsgd.features.Code;
-import org.quorumsgd.features.Column;
 import org.quorumsgd.features.Day;
 import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.run.SplitRule;
@@ -44,7 +43,7 @@ final class IdLeaks {
                                 .findings()));
         int given = preprocessing.columns().size();
         for (int i = 0; i < given; i++) {
-            if (preprocessing.columns().get(i).kind() == Column.Kind.CATEGORY) {
+            if (preprocessing.columns().get(i).isCategory()) {
                 check(i, new Slot(i, 0));
             }
         }
@@ -105,7 +104,7 @@ final class IdLeaks {
                     + " have nearly the same label; the validation and test figures are too good for"
                     + " new values, unless you set " + Keys.DATA_ENTITY_COLUMN.name() + " = " + name);
         }
-        List<SelectedColumns.Feature> features = source.columns().features();
+        List<Feature> features = source.columns().features();
         return IntStream.range(0, features.size())
                 .filter(feature -> features.get(feature).isDate())
                 .mapToObj(feature -> new Slot(feature, 0))

@@ -60,9 +60,7 @@ record LabelTargets(Link link, Roles roles, double meanWeight, List<Target> targ
         Map<Double, Integer> indices = new HashMap<>();
         scan.labels()
                 .forEach(name -> indices.put(
-                        columns.labelIsText()
-                                ? RowSample.ofText(UTF8String.fromString(name))
-                                : Double.parseDouble(name),
+                        columns.labelIsText() ? TextKind.sample(UTF8String.fromString(name)) : Double.parseDouble(name),
                         indices.size()));
         return Stream.of(sample.labels())
                 .map(label -> new double[] {indices.getOrDefault(label[0] + 0.0, -1)})

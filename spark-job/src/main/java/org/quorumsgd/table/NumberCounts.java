@@ -24,18 +24,18 @@ final class NumberCounts implements Serializable {
     /** Takes in a row of {@link SelectedColumns#select}. */
     void add(InternalRow row, SelectedColumns columns) {
         for (int i = 0; i < counts.length; i++) {
-            SelectedColumns.Feature feature = columns.features().get(i);
+            Feature feature = columns.features().get(i);
             int place = SelectedColumns.FIRST_FEATURE + i;
-            if (feature.kind() == SelectedColumns.Kind.NUMBER) {
+            if (feature.kind().hasNumbers() && !feature.isArray()) {
                 add(feature, i, row, place, 1);
-            } else if (feature.kind() == SelectedColumns.Kind.NUMBERS && !row.isNullAt(place)) {
+            } else if (feature.isArray() && !row.isNullAt(place)) {
                 ArrayData array = row.getArray(place);
                 add(feature, i, array, 0, array.numElements());
             }
         }
     }
 
-    private void add(SelectedColumns.Feature feature, int index, SpecializedGetters values, int first, int length) {
+    private void add(Feature feature, int index, SpecializedGetters values, int first, int length) {
         for (int element = 0; element < length; element++) {
             double x = feature.storage().number(values, first + element);
             if (Double.isFinite(x)

@@ -1,5 +1,8 @@
 package org.quorumsgd.table;
 
+import static org.quorumsgd.features.BinFitter.BINS;
+import static org.quorumsgd.features.BinFitter.LONGEST_BINNED;
+
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -27,16 +30,12 @@ record NumberFitter(
         SampleColumns sample,
         EarlierColumns earlier,
         Configuration configuration) {
-    static final int BINS = 16;
 
     /** Every step takes time for every bin, so the numbers of a wide table share so many. */
     private static final int MOST_BINS = 8192;
 
     /** Two for each week, so that a holiday stands out. */
     private static final int BINS_OF_A_YEAR = 104;
-
-    /** Longer arrays are taken for embeddings or pixels, which are scaled but not binned. */
-    static final int LONGEST_BINNED = 256;
 
     /** A number is shifted if floats would divide its interquartile range into fewer steps. */
     private static final int FEWEST_STEPS = 4096;
@@ -48,7 +47,7 @@ record NumberFitter(
 
     /** Fits a column, and adds its {@link ShiftedNumber}s to a list. */
     Column column(int feature, List<Derived> derived) {
-        SelectedColumns.Feature of = selected.features().get(feature);
+        Feature of = selected.features().get(feature);
         Column column = of.numeric(scan.column(feature), new Transform.Bins(List.of()));
         List<BinnedNumber> known = earlier.bins(column).stream()
                 .filter(number -> number.index() >= 0
@@ -61,10 +60,10 @@ record NumberFitter(
                 continue;
             }
             Slot slot = new Slot(feature, j);
-            boolean isDate = of.isDate() && of.stated().of(j) != StatedKinds.Kind.NUMBER;
+            boolean isDate = of.isDate() && !of.stated().of(j).isPlainNumber();
             boolean isTime = isDate
                     || (isFromV4()
-                            && of.stated().of(j) != StatedKinds.Kind.NUMBER
+                            && !of.stated().of(j).isPlainNumber()
                             && configuration
                                     .value(Keys.DATA_TIME_COLUMN)
                                     .map(ComposedText::of)

@@ -5,6 +5,7 @@ import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.DecimalType;
 import org.apache.spark.sql.types.IntegralType;
 import org.quorumsgd.features.Code;
+import org.quorumsgd.random.RandomStreams;
 
 /** The type in which a column's numbers are selected from a table. */
 public enum NumberStorage {
@@ -57,5 +58,17 @@ public enum NumberStorage {
             case LONG -> values.getLong(place);
             case DECIMAL -> values.getDecimal(place, 38, 0).toJavaBigDecimal().longValue();
         };
+    }
+
+    /** @param exact whether numbers beyond 2^24 count with all their digits */
+    long hash(long hash, SpecializedGetters values, int place, boolean exact) {
+        double x = number(values, place);
+        long rounded = hash(hash, (float) x);
+        return exact && Math.abs(x) >= 0x1p24 ? RandomStreams.absorb(rounded, key(values, place)) : rounded;
+    }
+
+    /** Hashes 0 and -0 alike, and NaN as any missing value. */
+    static long hash(long hash, float x) {
+        return RandomStreams.absorb(hash, Float.isNaN(x) ? 0x6d697373696e67L : Float.floatToIntBits(x + 0f));
     }
 }

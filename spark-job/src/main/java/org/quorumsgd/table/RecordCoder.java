@@ -39,10 +39,7 @@ final class RecordCoder implements Serializable {
         this.preprocessing = preprocessing;
         this.columns = columns;
         this.features = new FeatureCoder(
-                preprocessing,
-                columns.features().stream()
-                        .map(SelectedColumns.Feature::storage)
-                        .toList());
+                preprocessing, columns.features().stream().map(Feature::storage).toList());
         this.classWeights =
                 classWeights.stream().mapToDouble(Double::doubleValue).toArray();
         preprocessing.classes().forEach(name -> classes.put(name, classes.size()));

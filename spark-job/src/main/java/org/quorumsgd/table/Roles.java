@@ -15,8 +15,10 @@ import org.quorumsgd.config.Key;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.data.ComposedText;
+import org.quorumsgd.reading.SparkColumn;
 import org.quorumsgd.task.Link;
 import org.quorumsgd.task.Losses;
+import org.quorumsgd.values.ColumnType;
 
 /**
  * The columns that say what is predicted for a row and how much it counts. An empty name stands for no column.
@@ -95,11 +97,11 @@ record Roles(
     }
 
     private static void checkLabel(String label, DataType type, boolean isOneOfSeveral, Problems problems) {
-        SelectedColumns.Kind kind = ColumnCasts.kind(type);
+
         if (isOneOfSeveral && !(type instanceof NumericType || type instanceof BooleanType)) {
             problems.invalid(
                     "type of label " + label, type.catalogString(), "a number or a boolean with several labels");
-        } else if (kind == null || kind == SelectedColumns.Kind.NUMBERS) {
+        } else if (SparkColumn.typeOf(type) == ColumnType.OTHER) {
             problems.invalid("type of label " + label, type.catalogString(), "text or a number");
         }
     }

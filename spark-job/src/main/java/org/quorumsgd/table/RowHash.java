@@ -7,11 +7,8 @@ import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.catalyst.InternalRow;
-import org.apache.spark.sql.catalyst.expressions.SpecializedGetters;
-import org.apache.spark.sql.catalyst.util.ArrayData;
 import org.apache.spark.sql.expressions.Window;
 import org.apache.spark.sql.functions;
-import org.apache.spark.unsafe.types.UTF8String;
 import org.quorumsgd.random.RandomStreams;
 
 /**
@@ -25,7 +22,6 @@ import org.quorumsgd.random.RandomStreams;
  */
 record RowHash(long key, SelectedColumns columns, boolean numbered, boolean exact, List<Integer> features)
         implements Serializable {
-    private static final long MISSING = 0x6d697373696e67L;
 
     RowHash withCopiesNumbered() {
         return new RowHash(key, columns, true, exact, features);
@@ -34,18 +30,14 @@ record RowHash(long key, SelectedColumns columns, boolean numbered, boolean exac
     /** @param row whose label is there */
     long of(InternalRow row) {
         long hash = columns.labelIsText()
-                ? text(key, row.getUTF8String(SelectedColumns.LABEL))
-                : RandomStreams.absorb(key, bits((float) columns.number(row, 0)));
-        hash = number(hash, row, SelectedColumns.WEIGHT, NumberStorage.FLOAT);
+                ? TextKind.hash(key, row.getUTF8String(SelectedColumns.LABEL))
+                : NumberStorage.hash(key, (float) columns.number(row, 0));
+        hash = NumberStorage.FLOAT.hash(hash, row, SelectedColumns.WEIGHT, exact);
         for (int i : features) {
             int place = SelectedColumns.FIRST_FEATURE + i;
-            NumberStorage storage = columns.features().get(i).storage();
-            hash = switch (columns.features().get(i).kind()) {
-                case NUMBER -> number(hash, row, place, storage);
-                case NUMBERS -> row.isNullAt(place) ? missing(hash) : numbers(hash, row.getArray(place), storage);
-                case SPARSE -> row.isNullAt(place) ? missing(hash) : entries(hash, SparseValue.at(row, place));
-                case TEXT -> row.isNullAt(place) ? missing(hash) : text(hash, row.getUTF8String(place));
-            };
+            hash = row.isNullAt(place)
+                    ? NumberStorage.hash(hash, Float.NaN)
+                    : columns.features().get(i).kind().hash(hash, row, place, exact);
         }
         return numbered ? RandomStreams.absorb(hash, row.getInt(row.numFields() - 1)) : hash;
     }
@@ -60,51 +52,5 @@ record RowHash(long key, SelectedColumns columns, boolean numbered, boolean exac
                 .toArray(Column[]::new);
         return selected.withColumn(
                 "copy", functions.row_number().over(Window.partitionBy(others).orderBy(time)));
-    }
-
-    private static long missing(long hash) {
-        return RandomStreams.absorb(hash, MISSING);
-    }
-
-    private long number(long hash, SpecializedGetters values, int place, NumberStorage storage) {
-        double x = storage.number(values, place);
-        long rounded = RandomStreams.absorb(hash, bits((float) x));
-        return exact && Math.abs(x) >= 0x1p24 ? RandomStreams.absorb(rounded, storage.key(values, place)) : rounded;
-    }
-
-    private long numbers(long hash, ArrayData numbers, NumberStorage storage) {
-        long all = RandomStreams.absorb(hash, numbers.numElements());
-        for (int j = 0; j < numbers.numElements(); j++) {
-            all = number(all, numbers, j, storage);
-        }
-        return all;
-    }
-
-    private static long entries(long hash, SparseValue vector) {
-        long all = RandomStreams.absorb(hash, vector.size());
-        for (int j = 0; j < vector.stored(); j++) {
-            if (vector.value(j) != 0) {
-                all = RandomStreams.absorb(RandomStreams.absorb(all, vector.index(j)), bits(vector.value(j)));
-            }
-        }
-        return all;
-    }
-
-    static long text(long hash, UTF8String text) {
-        byte[] bytes = text.getBytes();
-        long all = RandomStreams.absorb(hash, bytes.length);
-        for (int begin = 0; begin < bytes.length; begin += Long.BYTES) {
-            long word = 0;
-            for (int i = begin; i < Math.min(bytes.length, begin + Long.BYTES); i++) {
-                word = word << Byte.SIZE | bytes[i] & 0xff;
-            }
-            all = RandomStreams.absorb(all, word);
-        }
-        return all;
-    }
-
-    /** Of 0 and -0 the same, and of all NaN those of a missing number. */
-    private static long bits(float number) {
-        return Float.isNaN(number) ? MISSING : Float.floatToIntBits(number + 0f);
     }
 }

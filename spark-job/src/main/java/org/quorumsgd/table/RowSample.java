@@ -9,7 +9,6 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.util.ArrayData;
-import org.apache.spark.unsafe.types.UTF8String;
 
 /**
  * The numbers of the training rows with the smallest hashes, from which quantiles are taken. It is a random sample that depends on neither
@@ -49,23 +48,16 @@ final class RowSample implements Serializable {
         numbers[at++] = NumberStorage.FLOAT.number(row, SelectedColumns.WEIGHT);
         for (int label = 0; label < columns.labels().size(); label++) {
             numbers[at++] = columns.labelIsText()
-                    ? ofText(row.getUTF8String(SelectedColumns.LABEL))
+                    ? TextKind.sample(row.getUTF8String(SelectedColumns.LABEL))
                     : columns.number(row, label);
         }
         int place = SelectedColumns.FIRST_FEATURE;
-        for (SelectedColumns.Feature feature : columns.features()) {
+        for (Feature feature : columns.features()) {
             boolean missing = row.isNullAt(place);
-            numbers[at++] = missing
-                    ? Double.NaN
-                    : switch (feature.kind()) {
-                        case NUMBER -> feature.storage().number(row, place);
-                        case NUMBERS -> row.getArray(place).numElements();
-                        case TEXT -> ofText(row.getUTF8String(place));
-                        case SPARSE -> SparseValue.at(row, place).meanMagnitude();
-                    };
+            numbers[at++] = missing ? Double.NaN : feature.kind().sample(row, place);
             if (feature.storage().isIntegral()) {
                 numbers[at++] = missing ? 0 : (int) feature.storage().key(row, place);
-            } else if (feature.kind() == SelectedColumns.Kind.NUMBERS && !missing) {
+            } else if (feature.isArray() && !missing) {
                 ArrayData array = row.getArray(place);
                 width += array.numElements();
                 numbers = Arrays.copyOf(numbers, numbers.length + array.numElements());
@@ -80,11 +72,6 @@ final class RowSample implements Serializable {
         add(hash, Arrays.copyOf(numbers, at));
     }
 
-    /** Returns the number that stands for a text. */
-    static double ofText(UTF8String text) {
-        return (double) (RowHash.text(0, text) >>> 11);
-    }
-
     void add(RowSample other) {
         widest = Math.max(widest, other.widest);
         largest = Math.min(largest, other.largest);
@@ -97,20 +84,15 @@ final class RowSample implements Serializable {
     }
 
     SampleColumns byColumn(SelectedColumns columns, TableScan scan) {
-        List<SelectedColumns.Feature> features = columns.features();
+        List<Feature> features = columns.features();
         int[] lengths = new int[features.size()];
-        Arrays.setAll(
-                lengths,
-                i -> features.get(i).kind() == SelectedColumns.Kind.SPARSE
-                        ? 1
-                        : scan.column(i).length());
+        Arrays.setAll(lengths, i -> features.get(i).kind().sampleCost(scan.column(i)));
         // How many rows are left so far may depend on when the widest one came, but it is at least this many.
         int most = Math.max(
                 1, MOST_NUMBERS / (2 * lengths.length + IntStream.of(lengths).sum()));
         int size = Math.min(most, rows.size());
         double[][][] values = new double[lengths.length][][];
-        Arrays.setAll(
-                values, i -> new double[features.get(i).kind() == SelectedColumns.Kind.TEXT ? 1 : lengths[i]][size]);
+        Arrays.setAll(values, i -> new double[features.get(i).isArray() ? lengths[i] : 1][size]);
         SampleColumns sample = new SampleColumns(
                 new double[size], new double[size], new double[size][], values, new int[lengths.length][size]);
         Iterator<double[]> each = rows.values().iterator();
@@ -121,7 +103,7 @@ final class RowSample implements Serializable {
             sample.times()[row] = numbers[numbers.length - 1];
             sample.labels()[row] = Arrays.copyOfRange(numbers, 1, at);
             for (int i = 0; i < values.length; i++) {
-                int count = features.get(i).kind() == SelectedColumns.Kind.NUMBERS ? (int) numbers[at++] : 1;
+                int count = features.get(i).isArray() ? (int) numbers[at++] : 1;
                 for (int j = 0; j < values[i].length; j++) {
                     values[i][j][row] = j < count ? numbers[at + j] : Double.NaN;
                 }

@@ -27,7 +27,6 @@ import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.NearestName;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.data.ComposedText;
-import org.quorumsgd.features.Transform;
 import org.quorumsgd.reading.TableReading;
 import org.quorumsgd.split.TableSplit;
 
@@ -49,34 +48,6 @@ record SelectedColumns(
         boolean derives,
         Map<String, String> elementNames)
         implements Serializable {
-    /** One column. */
-    record Feature(String name, Kind kind, boolean isDate, NumberStorage storage, StatedKinds stated)
-            implements Serializable {
-        Feature(String name, Kind kind) {
-            this(name, kind, NumberStorage.FLOAT);
-        }
-
-        Feature(String name, Kind kind, NumberStorage storage) {
-            this(name, kind, false, storage, StatedKinds.NONE);
-        }
-
-        /** Describes this column of numbers or dates for a model. */
-        org.quorumsgd.features.Column numeric(ColumnScan scan, Transform transform) {
-            org.quorumsgd.features.Column.Kind of = kind == Kind.NUMBERS
-                    ? org.quorumsgd.features.Column.Kind.NUMBERS
-                    : isDate ? org.quorumsgd.features.Column.Kind.DATE : org.quorumsgd.features.Column.Kind.NUMBER;
-            return new org.quorumsgd.features.Column(
-                    name, of, scan.length(), List.of(), 0, scan.minimum(), scan.maximum(), transform);
-        }
-    }
-
-    enum Kind {
-        NUMBER,
-        NUMBERS,
-        TEXT,
-        /** A Spark ML vector that is too long to be made dense. */
-        SPARSE
-    }
 
     /** The largest number of dense features. */
     static final int MOST_DENSE = 4096;
@@ -135,15 +106,14 @@ record SelectedColumns(
         List<Feature> features = new ArrayList<>();
         for (String name : chosen) {
             StructField field = schema.apply(name);
-            Kind kind = ColumnCasts.kind(field.dataType());
+            ColumnKind kind = ColumnKind.of(field.dataType()).orElse(null);
             if (kind == null) {
                 problems.invalid(
                         "type of column " + name,
                         field.dataType().catalogString(),
                         "numbers, text, a date or a time; \"!" + name + "\" in data.features leaves it out");
             } else {
-                features.add(new Feature(
-                        name, kind, ColumnCasts.isDate(field.dataType()), NumberStorage.FLOAT, StatedKinds.NONE));
+                features.add(new Feature(name, kind));
             }
         }
         if (features.isEmpty() && problems.isEmpty()) {
@@ -151,7 +121,7 @@ record SelectedColumns(
         }
         problems.throwIfAny();
         if (!roles.offset().isEmpty()) {
-            features.add(new Feature(roles.offset(), Kind.NUMBER));
+            features.add(new Feature(roles.offset(), NumberKind.FLOAT));
         }
         boolean isText = schema.apply(roles.labels().get(0)).dataType() instanceof StringType;
         return new SelectedColumns(roles, isText, split, features, false, false, Map.of());
@@ -179,7 +149,7 @@ record SelectedColumns(
     SelectedColumns binned(Dataset<Row> table) {
         List<Feature> kept = features.stream()
                 .map(feature ->
-                        isLongVector(table, feature.name()) ? new Feature(feature.name(), Kind.SPARSE) : feature)
+                        isLongVector(table, feature.name()) ? new Feature(feature.name(), new SparseKind()) : feature)
                 .toList();
         return new SelectedColumns(roles, labelIsText, split, kept, true, false, Map.of());
     }
@@ -193,15 +163,13 @@ record SelectedColumns(
         List<Feature> exact = new ArrayList<>();
         for (Feature feature : features) {
             StatedKinds stated = statements.of(feature.name());
-            boolean parsed = feature.kind() == Kind.TEXT
-                    && (stated.of(0) == StatedKinds.Kind.NUMBER || stated.of(0).direction() != 0);
+
             StructField field = schema.apply(feature.name());
             NumberStorage storage = NumberStorage.exact(field.dataType())
                     .widened(NumberStorage.exact(TableReading.find(test, feature.name())
                             .orElse(field)
                             .dataType()));
-            exact.add(new Feature(
-                    feature.name(), parsed ? Kind.NUMBER : feature.kind(), feature.isDate(), storage, stated));
+            exact.add(new Feature(feature.name(), feature.kind().as(stated.of(0), storage), stated));
         }
         return new SelectedColumns(roles, labelIsText, split, exact, true, true, statements.elementNames());
     }
@@ -215,8 +183,8 @@ record SelectedColumns(
     private static boolean isLongVector(Dataset<Row> table, String name) {
         return ColumnCasts.isVector(table.schema().apply(name).dataType())
                 && table
-                        .select(ColumnCasts.quoted(name))
-                        .filter(ColumnCasts.quoted(name).isNotNull())
+                        .select(TableReading.quoted(name))
+                        .filter(TableReading.quoted(name).isNotNull())
                         .takeAsList(1)
                         .stream()
                         .anyMatch(row -> ((org.apache.spark.ml.linalg.Vector) row.get(0)).size() > MOST_DENSE);
@@ -229,15 +197,7 @@ record SelectedColumns(
 
     static void isThere(List<String> names, String key, String name, Problems problems) {
         if (!names.contains(name)) {
-            String near = NearestName.to(name, names)
-                    .map(found -> "did you mean " + found + "?")
-                    .orElse("");
-            problems.invalid(
-                    key,
-                    name,
-                    near.isEmpty()
-                            ? "a column of the table: " + String.join(", ", names)
-                            : "a column of the table; " + near);
+            problems.invalid(key, name, "a column of the table" + NearestName.hint(name, names));
         }
     }
 
@@ -255,18 +215,19 @@ record SelectedColumns(
     /** Rows of these columns alone, each in one type whatever the table has. */
     Dataset<Row> select(Dataset<Row> table) {
         List<Column> columns = new ArrayList<>();
-        Column weight = weight().isEmpty() ? lit(1f) : ColumnCasts.number(table.schema(), weight(), "float");
-        Column learnt = labelIsText ? ColumnCasts.text(label()) : numbers(table.schema());
+        Column weight =
+                weight().isEmpty() ? lit(1f) : ColumnCasts.number(table.schema().apply(weight()), "float");
+        Column learnt = labelIsText ? ColumnCasts.text(TableReading.quoted(label())) : numbers(table.schema());
         columns.add(roles.skipsWeightless() && !weight().isEmpty() ? when(not(weight.eqNullSafe(0f)), learnt) : learnt);
         columns.add(weight);
         columns.add(TableSplit.part(table));
         columns.add(TableSplit.time(table));
         columns.add(TableSplit.position(table));
         for (Feature feature : features) {
-            columns.add(ColumnCasts.column(table.schema(), feature));
+            columns.add(feature.kind().select(table.schema().apply(feature.name())));
         }
         if (roles.subtractsOffset()) {
-            columns.add(ColumnCasts.number(table.schema(), roles.offset(), "double"));
+            columns.add(ColumnCasts.number(table.schema().apply(roles.offset()), "double"));
         }
         List<Column> named = new ArrayList<>();
         for (int i = 0; i < columns.size(); i++) {
@@ -278,7 +239,7 @@ record SelectedColumns(
     /** Returns the label as a double, or several as an array. It is null unless all are finite. */
     private Column numbers(StructType schema) {
         Column[] each = labels().stream()
-                .map(name -> ColumnCasts.number(schema, name, "double"))
+                .map(name -> ColumnCasts.number(schema.apply(name), "double"))
                 .toArray(Column[]::new);
         Column finite = Arrays.stream(each)
                 .map(label -> abs(label).lt(lit(Double.POSITIVE_INFINITY)))
@@ -290,13 +251,13 @@ record SelectedColumns(
     /** The same columns of a table for test, in whose files some may look like another type. */
     Dataset<Row> ofTest(Dataset<Row> table) {
         Problems problems = new Problems();
-        Map<String, Kind> kinds = new LinkedHashMap<>();
-        labels().forEach(label -> kinds.put(label, labelIsText ? Kind.TEXT : Kind.NUMBER));
+        Map<String, ColumnKind> kinds = new LinkedHashMap<>();
+        labels().forEach(label -> kinds.put(label, labelIsText ? new TextKind() : NumberKind.FLOAT));
         if (!weight().isEmpty()) {
-            kinds.put(weight(), Kind.NUMBER);
+            kinds.put(weight(), NumberKind.FLOAT);
         }
         features.forEach(feature -> kinds.put(feature.name(), feature.kind()));
-        kinds.forEach((name, kind) -> ColumnCasts.fits(table.schema(), name, kind, problems));
+        kinds.forEach((name, kind) -> new Feature(name, kind).fits(table.schema(), problems));
         problems.throwIfAny();
         return select(table);
     }

@@ -13,8 +13,7 @@ import org.quorumsgd.features.RawRow;
 final class SparkRow implements RawRow {
     private final InternalRow row;
     private final int first;
-    private final Column[] columns;
-    private final NumberStorage[] storages;
+    private final ColumnKind[] kinds;
     private final List<Map<UTF8String, Integer>> indices;
 
     /** The array that was read last, and its column. */
@@ -22,16 +21,10 @@ final class SparkRow implements RawRow {
 
     private int arrayColumn;
 
-    SparkRow(
-            InternalRow row,
-            int first,
-            Column[] columns,
-            NumberStorage[] storages,
-            List<Map<UTF8String, Integer>> indices) {
+    SparkRow(InternalRow row, int first, ColumnKind[] kinds, List<Map<UTF8String, Integer>> indices) {
         this.row = row;
         this.first = first;
-        this.columns = columns;
-        this.storages = storages;
+        this.kinds = kinds;
         this.indices = indices;
     }
 
@@ -49,20 +42,22 @@ final class SparkRow implements RawRow {
 
     @Override
     public double number(int column, int element) {
-        if (columns[column].kind() != Column.Kind.NUMBERS) {
-            return storages[column].number(row, first + column);
+        if (kinds[column] instanceof NumberKind number) {
+            return number.storage().number(row, first + column);
         }
-        return length(column) == 0 ? Double.NaN : storages[column].number(array(column), element);
+        return isMissing(column) || array(column).numElements() == 0
+                ? Double.NaN
+                : kinds[column].storage().number(array(column), element);
     }
 
     @Override
     public boolean isInteger(int column) {
-        return storages[column].isIntegral();
+        return kinds[column].storage().isIntegral();
     }
 
     @Override
     public long key(int column, int element) {
-        return isInteger(column) ? storages[column].key(row, first + column) : RawRow.super.key(column, element);
+        return isInteger(column) ? kinds[column].storage().key(row, first + column) : RawRow.super.key(column, element);
     }
 
     @Override
@@ -79,32 +74,16 @@ final class SparkRow implements RawRow {
 
     @Override
     public int length(int column) {
-        if (isMissing(column)) {
-            return 0;
-        }
-        return columns[column].kind() == Column.Kind.SPARSE
-                ? SparseValue.at(row, first + column).size()
-                : array(column).numElements();
+        return isMissing(column) ? 0 : kinds[column].length(row, first + column);
     }
 
     @Override
     public float[] entries(int column) {
-        if (isMissing(column)) {
-            return new float[0];
-        }
-        SparseValue vector = SparseValue.at(row, first + column);
-        float[] entries = new float[2 * vector.entries()];
-        for (int j = 0, at = 0; j < vector.stored(); j++) {
-            if (vector.value(j) != 0) {
-                entries[at++] = vector.index(j);
-                entries[at++] = vector.value(j);
-            }
-        }
-        return entries;
+        return isMissing(column) ? new float[0] : kinds[column].entries(row, first + column, indices.get(column));
     }
 
     @Override
     public double offset() {
-        return NumberStorage.DOUBLE.number(row, first + columns.length);
+        return NumberStorage.DOUBLE.number(row, first + kinds.length);
     }
 }

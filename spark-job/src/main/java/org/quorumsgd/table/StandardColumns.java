@@ -17,8 +17,8 @@ final class StandardColumns {
     static List<Column> of(SelectedColumns selected, TableScan scan) {
         List<Column> columns = new ArrayList<>();
         for (int i = 0; i < selected.features().size(); i++) {
-            SelectedColumns.Feature feature = selected.features().get(i);
-            if (feature.kind() == SelectedColumns.Kind.TEXT) {
+            Feature feature = selected.features().get(i);
+            if (!feature.kind().hasNumbers()) {
                 columns.add(oneHot(feature.name(), scan.categories(i)));
             } else {
                 float[] ones = new float[scan.column(i).length()];
@@ -43,7 +43,7 @@ final class StandardColumns {
             if (column.transform() instanceof Transform.OneHot
                     && added > 0
                     && added <= room
-                    && all.size() <= TableScan.MOST_CATEGORIES) {
+                    && all.size() <= ColumnScan.MOST_CATEGORIES) {
                 room -= added;
                 joined.add(oneHot(column.name(), List.copyOf(all)));
             } else {

@@ -2,7 +2,9 @@ package org.quorumsgd.table;
 
 import java.io.Serializable;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * The kinds that the configuration or Spark ML's metadata give a column.
@@ -22,6 +24,16 @@ record StatedKinds(Kind ofColumn, Map<Integer, Kind> elements) implements Serial
         /** A number with a monotone constraint. */
         RISING,
         FALLING;
+
+        /** Returns what any single value can be, and some more. */
+        static List<Kind> scalarAnd(Kind... more) {
+            return Stream.concat(Stream.of(NUMBER, CATEGORY, ID), Stream.of(more))
+                    .toList();
+        }
+
+        boolean isPlainNumber() {
+            return this == NUMBER;
+        }
 
         boolean isCategorical() {
             return this == CATEGORY || this == ID;

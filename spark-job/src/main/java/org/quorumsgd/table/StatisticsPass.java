@@ -41,7 +41,7 @@ record StatisticsPass(
                     .persist(StorageLevel.MEMORY_AND_DISK());
             try {
                 TableScan scan = found.treeAggregate(
-                        new TableScan(columns),
+                        new TableScan(columns, (text, column) -> {}),
                         (sum, each) -> each instanceof TableScan part ? sum.plus(part) : sum,
                         TableScan::plus,
                         MergeTree.depth(found));
@@ -70,7 +70,8 @@ record StatisticsPass(
     }
 
     private final class Partition implements Iterator<Serializable> {
-        private final TableScan scan = new TableScan(columns);
+        private TextCounts uncounted = new TextCounts();
+        private final TableScan scan = new TableScan(columns, (text, column) -> uncounted.add(column, text, 1));
         private final Iterator<InternalRow> rows;
         private final Deque<Serializable> blocks = new ArrayDeque<>();
         private boolean ended;
@@ -87,10 +88,10 @@ record StatisticsPass(
         @Override
         public Serializable next() {
             if (blocks.isEmpty()) {
-                TextCounts uncounted = new TextCounts();
+                uncounted = new TextCounts();
                 NumberCounts numbers = new NumberCounts(columns.features().size());
                 while (uncounted.bytes() < BLOCK_BYTES && !numbers.isFull() && rows.hasNext()) {
-                    scan.add(rows.next(), StatisticsPass.this, uncounted, numbers);
+                    scan.add(rows.next(), StatisticsPass.this, numbers);
                 }
                 ended = !rows.hasNext();
                 blocks.addAll(ended ? List.of(uncounted, numbers, scan) : List.of(uncounted, numbers));

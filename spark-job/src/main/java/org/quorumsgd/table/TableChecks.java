@@ -71,16 +71,16 @@ record TableChecks(SelectedColumns columns, TableScan scan, TrainingLoss loss, L
         int classes = scan.labels().size();
         if (classes == 1) {
             problems.invalid(label, "only " + scan.labels().get(0), "at least 2 different values");
-        } else if (classes > TableScan.MOST_CATEGORIES) {
+        } else if (classes > ColumnScan.MOST_CATEGORIES) {
             problems.invalid(
                     label,
-                    "more than " + TableScan.MOST_CATEGORIES + " different values",
+                    "more than " + ColumnScan.MOST_CATEGORIES + " different values",
                     "at most that many classes; for regression, set model.loss = squared");
         }
     }
 
     private void checkFeature(int i, Problems problems) {
-        SelectedColumns.Feature feature = columns.features().get(i);
+        Feature feature = columns.features().get(i);
         String column = "column " + feature.name();
         String without = "\"!" + feature.name() + "\" in data.features leaves it out";
 
@@ -94,16 +94,7 @@ record TableChecks(SelectedColumns columns, TableScan scan, TrainingLoss loss, L
                                 .name(),
                         feature.name() + "[" + element + "]",
                         "an index below " + length));
-        boolean isCategory = feature.kind() == SelectedColumns.Kind.TEXT;
-        String why = isCategory && columns.binned() ? "" : scan.unfitness(i, feature.kind());
-        if (!why.isEmpty()) {
-            problems.invalid(
-                    column,
-                    why,
-                    (isCategory ? "at most " + TableScan.MOST_CATEGORIES + " categories; " : "one length; ") + without);
-        }
-        if (feature.kind() == SelectedColumns.Kind.SPARSE && scan.column(i).length() > SparseValue.LONGEST) {
-            problems.invalid(column, "vectors of length " + scan.column(i).length(), "at most " + SparseValue.LONGEST);
-        }
+        feature.kind()
+                .check(scan.column(i), (found, expected) -> problems.invalid(column, found, expected + "; " + without));
     }
 }

@@ -6,6 +6,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.ObjIntConsumer;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.unsafe.types.UTF8String;
@@ -18,14 +20,6 @@ import org.quorumsgd.task.Link;
 /** The statistics of a table, from a {@link StatisticsPass}. Those of its partitions are combined by {@link #plus} in any order. */
 final class TableScan implements Serializable {
     private static final long serialVersionUID = 1L;
-
-    /** The largest number of classes, and of the categories that are one-hot encoded. */
-    static final int MOST_CATEGORIES = 1000;
-
-    /** The table preset counts a column with more different texts than this by a shuffle; see {@link Vocabularies}. */
-    static final int MOST_COUNTED = 50_000;
-
-    private static final int FEWEST_NAMES = 20;
 
     private final long[] counts = new long[Part.values().length];
 
@@ -49,15 +43,17 @@ final class TableScan implements Serializable {
     private double lastTime = -Float.MAX_VALUE;
     private String unknownSplit = "";
 
-    TableScan(SelectedColumns selected) {
+    /** @param uncounted takes the texts that there is no room to count, with the index of their column */
+    TableScan(SelectedColumns selected, ObjIntConsumer<UTF8String> uncounted) {
         labelsOutOfRange = new long[selected.labels().size()];
-        columns = selected.features().stream()
-                .map(feature -> new ColumnScan(feature, selected.binned() ? MOST_COUNTED : MOST_CATEGORIES))
+        columns = IntStream.range(0, selected.features().size())
+                .mapToObj(i -> new ColumnScan(
+                        selected.features().get(i), !selected.binned(), text -> uncounted.accept(text, i)))
                 .toArray(ColumnScan[]::new);
     }
 
-    /** Takes in a row of {@link SelectedColumns#select}. Its texts that there is no room to count go to {@code uncounted}. */
-    void add(InternalRow row, StatisticsPass pass, TextCounts uncounted, NumberCounts numbers) {
+    /** Takes in a row of {@link SelectedColumns#select}. */
+    void add(InternalRow row, StatisticsPass pass, NumberCounts numbers) {
         SelectedColumns selected = pass.columns();
         positions.add(row, SelectedColumns.POSITION);
         if (row.isNullAt(SelectedColumns.LABEL)) {
@@ -80,13 +76,7 @@ final class TableScan implements Serializable {
         for (int i = 0; i < columns.length; i++) {
             int place = SelectedColumns.FIRST_FEATURE + i;
             if (!row.isNullAt(place)) {
-                columns[i].add(row, place, training);
-                if (!columns[i].isComplete()
-                        && training
-                        && selected.binned()
-                        && !columns[i].hasCounted(row.getUTF8String(place))) {
-                    uncounted.add(i, row.getUTF8String(place), 1);
-                }
+                selected.features().get(i).kind().scan(row, place, training, columns[i]);
             }
         }
         if (training && selected.derives()) {
@@ -124,7 +114,7 @@ final class TableScan implements Serializable {
 
     private void countClass(Object label, Part part) {
         long[] count = classes.get(label);
-        if (count == null && classes.size() <= MOST_CATEGORIES) {
+        if (count == null && classes.size() <= ColumnScan.MOST_CATEGORIES) {
             count = labels.computeIfAbsent(LabelName.of(label), name -> new long[Part.values().length]);
             classes.put(label instanceof UTF8String text ? text.copy() : label, count);
         }
@@ -134,7 +124,7 @@ final class TableScan implements Serializable {
     }
 
     private void label(String name, long[] rows) {
-        if (labels.size() <= MOST_CATEGORIES || labels.containsKey(name)) {
+        if (labels.size() <= ColumnScan.MOST_CATEGORIES || labels.containsKey(name)) {
             long[] sum = labels.computeIfAbsent(name, first -> new long[rows.length]);
             Arrays.setAll(sum, part -> sum[part] + rows[part]);
         }
@@ -205,28 +195,12 @@ final class TableScan implements Serializable {
         return checksum;
     }
 
-    /** Returns why a column cannot be standardized or one-hot encoded, or an empty text if it can. */
-    String unfitness(int feature, SelectedColumns.Kind kind) {
-        ColumnScan column = columns[feature];
-        if (kind != SelectedColumns.Kind.TEXT) {
-            return column.isUneven() ? "arrays of several lengths" : "";
-        }
-        int values = column.counts().size();
-        if (column.present() >= FEWEST_NAMES && values == column.present()) {
-            return "a different value in each row";
-        }
-        if (values > MOST_CATEGORIES) {
-            return "more than " + MOST_CATEGORIES + " distinct strings";
-        }
-        return values == 0 ? "no text in any training row" : "";
-    }
-
     /** Returns a value of the split column that names no split, if there is one. */
     String unknownSplit() {
         return unknownSplit;
     }
 
-    /** Returns the names of the classes; there are more than {@link #MOST_CATEGORIES} if the label has too many. */
+    /** Returns the names of the classes; there are more than {@link ColumnScan#MOST_CATEGORIES} if the label has too many. */
     List<String> labels() {
         return labels.keySet().stream().sorted(LabelName.ORDER).toList();
     }

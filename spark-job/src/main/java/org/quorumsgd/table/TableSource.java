@@ -56,8 +56,7 @@ record TableSource(
         SplitFitter fitter = new SplitFitter(table, reader.indices(session), configuration, rule);
         SelectedColumns named = SelectedColumns.of(table.schema(), configuration, fitter.notFeatures());
         SelectedColumns columns = ofPreset(named, table, reader.openTest(session), configuration);
-        List<String> features =
-                columns.features().stream().map(SelectedColumns.Feature::name).toList();
+        List<String> features = columns.features().stream().map(Feature::name).toList();
         List<String> always = List.of(columns.label(), columns.weight());
         TableSplit split = fitter.presumed(
                 Stream.concat(always.stream(), features.stream()).toList(),

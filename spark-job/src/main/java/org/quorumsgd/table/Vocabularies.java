@@ -39,14 +39,14 @@ record Vocabularies(
                     rule.scan(), codes, Map.of(), counted.collect(slot -> CountHistogram.Cut.NONE), 1 << 20);
         }
         Vocabularies sizes = new Vocabularies(rule.scan(), codes, counted.histograms(), Map.of(), 0);
-        List<SelectedColumns.Feature> features = rule.selected().features();
+        List<Feature> features = rule.selected().features();
         List<Slot> ids = Stream.concat(
                         IntStream.range(0, features.size()).mapToObj(i -> new Slot(i, 0)), codes.stream())
                 .distinct()
                 .parallel()
                 .filter(slot -> rule.isId(slot, sizes.histogram(slot)))
                 .toList();
-        long days = features.stream().filter(SelectedColumns.Feature::isDate).count();
+        long days = features.stream().filter(Feature::isDate).count();
         // One place is that of missing values.
         int mostIds = TargetEncoding.mostValues(targets, Math.max(1, ids.size() + days)) - 1;
         ToLongFunction<Slot> wanted = slot -> {
@@ -98,7 +98,7 @@ record Vocabularies(
 
     /** Target encoding learns even from one row, which is worth its room in a table that is small enough to count all texts. */
     static long fewestRowsOfAnId(TableScan scan) {
-        return scan.count(Part.TRAINING) <= TableScan.MOST_COUNTED ? 1 : fewestRows(scan);
+        return scan.count(Part.TRAINING) <= ColumnScan.MOST_COUNTED ? 1 : fewestRows(scan);
     }
 
     /** A category needs 2 training rows in a table of up to 100,000, and one more for each further factor of 10. */

@@ -1,0 +1,176 @@
+package org.quorumsgd.features;
+
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.function.IntFunction;
+import java.util.function.IntToDoubleFunction;
+import java.util.function.IntUnaryOperator;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.quorumsgd.config.InvalidInputException;
+
+/** How the values of one {@link Column.Kind} are taken from Java, written into a record and read back. */
+public sealed interface ColumnCodec {
+    /** The ways to read a value that a Java program has given. Null stands for a missing one. */
+    interface Conversions {
+        @Nullable
+        Number number(Object value);
+
+        @Nullable
+        Double days(Object value);
+
+        @Nullable
+        String text(Object value);
+
+        /** Returns the index of a category, or {@link Column#UNSEEN}. */
+        @Nullable
+        Integer category(Object value);
+
+        double[] array(Object value);
+    }
+
+    /** Returns a Java value in the form that {@link #write} asks a row for. */
+    @Nullable
+    Object convert(Object value, Conversions as);
+
+    /** Writes a row's value from a place on, or appends its entries. Returns the record, or a longer copy. */
+    default float[] write(Column column, RawRow row, int index, float[] record, int at) {
+        record[at] = (float) row.number(index, 0);
+        return record;
+    }
+
+    /** Returns a value that gives the same record, or null if it is missing or cannot be restored. */
+    default @Nullable Object read(Column column, IntFunction<@Nullable Number> numbers) {
+        return null;
+    }
+
+    /** Returns the index and the value of each finite number that is not 0. */
+    static float[] nonZero(int count, IntUnaryOperator index, IntToDoubleFunction number) {
+        float[] entries = new float[2 * count];
+        int at = 0;
+        for (int j = 0; j < count; j++) {
+            float value = (float) number.applyAsDouble(j);
+            if (value != 0 && Float.isFinite(value)) {
+                entries[at++] = index.applyAsInt(j);
+                entries[at++] = value;
+            }
+        }
+        return Arrays.copyOf(entries, at);
+    }
+
+    private static void requireLength(Column column, int length) {
+        if (length != 0 && length != column.length()) {
+            throw InvalidInputException.of("Invalid row: " + length + " values in column " + column.name()
+                    + " (expected " + column.length() + " values, as in training)");
+        }
+    }
+
+    record OfNumber() implements ColumnCodec {
+        @Override
+        public @Nullable Object convert(Object value, Conversions as) {
+            return as.number(value);
+        }
+
+        @Override
+        public @Nullable Object read(Column column, IntFunction<@Nullable Number> numbers) {
+            return numbers.apply(0);
+        }
+    }
+
+    record OfDate() implements ColumnCodec {
+        @Override
+        public @Nullable Object convert(Object value, Conversions as) {
+            return as.days(value);
+        }
+
+        @Override
+        public @Nullable Object read(Column column, IntFunction<@Nullable Number> numbers) {
+            Number days = numbers.apply(0);
+            Instant time = days == null ? null : Instant.ofEpochMilli(Math.round(days.doubleValue() * 86_400e3));
+            return time == null ? null : time.toString().replace("T00:00:00Z", "");
+        }
+    }
+
+    record OfCategory() implements ColumnCodec {
+        @Override
+        public @Nullable Object convert(Object value, Conversions as) {
+            return as.category(value);
+        }
+
+        @Override
+        public float[] write(Column column, RawRow row, int index, float[] record, int at) {
+            record[at] = row.category(index);
+            return record;
+        }
+
+        @Override
+        public @Nullable Object read(Column column, IntFunction<@Nullable Number> numbers) {
+            Number x = numbers.apply(0);
+            return x == null
+                    ? null
+                    : x.intValue() < 0 ? "(rare)" : column.categories().get(x.intValue());
+        }
+    }
+
+    record OfArray() implements ColumnCodec {
+        @Override
+        public Object convert(Object value, Conversions as) {
+            return as.array(value);
+        }
+
+        @Override
+        public float[] write(Column column, RawRow row, int index, float[] record, int at) {
+            requireLength(column, row.length(index));
+            for (int j = 0; j < column.numbers(); j++) {
+                record[at + j] = (float) row.number(index, j);
+            }
+            return record;
+        }
+
+        @Override
+        public Object read(Column column, IntFunction<@Nullable Number> numbers) {
+            return IntStream.range(0, column.numbers()).mapToObj(numbers).toList();
+        }
+    }
+
+    /** A column that stands in the second part of a record. */
+    sealed interface OfEntries extends ColumnCodec {
+        /** Returns the index and the value of each entry. */
+        float[] entries(Column column, RawRow row, int index);
+
+        @Override
+        default float[] write(Column column, RawRow row, int index, float[] record, int at) {
+            float[] entries = entries(column, row, index);
+            float[] longer = Arrays.copyOf(record, record.length + 1 + entries.length);
+            longer[record.length] = entries.length / 2f;
+            System.arraycopy(entries, 0, longer, record.length + 1, entries.length);
+            return longer;
+        }
+    }
+
+    record OfText() implements OfEntries {
+        @Override
+        public @Nullable Object convert(Object value, Conversions as) {
+            return as.text(value);
+        }
+
+        @Override
+        public float[] entries(Column column, RawRow row, int index) {
+            int[] words = ((Transform.Entries) column.transform()).words(row.text(index));
+            return ColumnCodec.nonZero(words.length, j -> words[j], j -> HashedWords.value(words.length));
+        }
+    }
+
+    record OfSparse() implements OfEntries {
+        @Override
+        public Object convert(Object value, Conversions as) {
+            return as.array(value);
+        }
+
+        @Override
+        public float[] entries(Column column, RawRow row, int index) {
+            requireLength(column, row.length(index));
+            return row.entries(index);
+        }
+    }
+}

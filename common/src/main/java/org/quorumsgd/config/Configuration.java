@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -211,6 +212,13 @@ public final class Configuration implements Serializable {
         Map<Key<?>, Object> all = new HashMap<>(values);
         all.putAll(others);
         return new Configuration(all);
+    }
+
+    /** Returns the values of some keys, with all others at their defaults. */
+    public Configuration only(Predicate<Key<?>> kept) {
+        Map<Key<?>, Object> some = new HashMap<>(values);
+        some.keySet().removeIf(kept.negate());
+        return new Configuration(some);
     }
 
     /** Returns whether the user has given the key. */

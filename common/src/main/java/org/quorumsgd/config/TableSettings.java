@@ -12,9 +12,9 @@ import java.util.stream.Stream;
 
 /**
  * Chooses the training settings of the table preset from the size of the data and the number of agents. A key that the user gives stays,
- * and the later choices follow it. docs/tables.md explains the rules.
+ * and the later choices follow it. docs/tables.md explains the rules. These are the rules of new runs; see {@link FormerTableSettings} for the others.
  */
-final class TableSettings {
+sealed class TableSettings permits FormerTableSettings.V2 {
     /** The largest ensemble. Further members gain next to nothing, and each costs time in scoring. */
     private static final int MOST_GROUPS = 8;
 
@@ -55,34 +55,33 @@ final class TableSettings {
 
     private final Map<Key<?>, Object> values;
     private final TableSize size;
-    private final int agents;
-    private final double rows;
-    private final boolean isFromV3;
+    final int agents;
+    final double rows;
+
     private final Effort effort;
     private final Set<Key<?>> stated;
 
-    private TableSettings(Map<Key<?>, Object> stated, TableSize size) {
+    TableSettings(Map<Key<?>, Object> stated, TableSize size) {
         this.values = new HashMap<>(stated);
         this.stated = stated.keySet();
         this.size = size;
         this.effort = value(Keys.EFFORT);
         this.agents = value(Keys.AGENTS);
         this.rows = size.trainingRows();
-        this.isFromV3 = Behaviour.of(value(Keys.BEHAVIOUR)).isAtLeast(Behaviour.V3);
     }
 
     /** Returns the stated values and the chosen ones. */
     static Map<Key<?>, Object> choose(Map<Key<?>, Object> stated, TableSize size) {
-        TableSettings settings = new TableSettings(stated, size);
+        TableSettings settings = switch (Behaviour.of(PythonSettings.value(stated, Keys.BEHAVIOUR))) {
+            case V1, V2 -> new FormerTableSettings.V2(stated, size);
+            case V3, V4 -> new TableSettings(stated, size);
+        };
         settings.chooseNetwork();
         settings.chooseGroups();
         settings.chooseLength();
         settings.chooseOptimiser();
         settings.chooseEvaluation();
-        if (settings.isFromV3) {
-            settings.chooseVariation();
-            settings.chooseStopping();
-        }
+        settings.chooseAdaptation();
         return settings.values;
     }
 
@@ -109,16 +108,20 @@ final class TableSettings {
         }
         choose(Keys.ALGORITHM, groupSize() > 2 ? Algorithm.DILOCO : Algorithm.LOCAL_SGD);
         if (groupSize() > 2) {
-            if (isFromV3 && OWN_ROUNDS.stream().noneMatch(values::containsKey)) {
-                choose(Keys.COUPLING_PERIOD_RULE, PeriodRule.SPREAD);
-            }
+            choosePeriodRule();
             choose(Keys.OUTER_LEARNING_RATE, 1.0);
             choose(Keys.OUTER_MOMENTUM, rounded(Math.min(0.9, 1 - 1 / Math.sqrt(2.0 * groupSize()))));
         }
     }
 
+    void choosePeriodRule() {
+        if (OWN_ROUNDS.stream().noneMatch(values::containsKey)) {
+            choose(Keys.COUPLING_PERIOD_RULE, PeriodRule.SPREAD);
+        }
+    }
+
     /** Returns how often a network of its own should see each row: less often the more rows there are. */
-    private static double passes(double rows) {
+    static double passes(double rows) {
         return Math.max(
                 FEWEST_STEPS * 128 / Math.max(rows, 128), Math.max(2, Math.min(60, 60 * Math.sqrt(5000 / rows))));
     }
@@ -131,27 +134,30 @@ final class TableSettings {
         // A step costs time for every feature, whether the minibatch has it or not.
         double joint = Math.max(
                 128 * StrictMath.cbrt(Math.max(1, rows / 10_000)), Math.min(rows / 50, size.features() / 256.0));
-        // A row says little about one of two classes, so more of them in a step cost no accuracy.
-        if (isFromV3 && size.hasTwoClasses() && rows >= 16_000) {
-            joint = Math.max(joint, 256);
-        }
+        joint = Math.max(joint, smallestJointBatch());
         choose(Keys.BATCH_SIZE, Math.max(groupSize() > 1 && rows < 100_000 ? 64 : 128, Integer.highestOneBit((int)
                 Math.min(1 << 14, joint / Math.sqrt(groupSize())))));
         if (value(Keys.ROUNDS).isEmpty()) {
-            choose(Keys.EPOCHS, isFromV3 ? plannedEpochs() : formerEpochs());
+            choose(Keys.EPOCHS, plannedEpochs());
         }
         double steps = value(Keys.EPOCHS) * rows / examplesPerStep();
         if (!isAsynchronous()) {
-            // A length that is given in rounds keeps its meaning.
-            double period = isFromV3 && value(Keys.ROUNDS).isEmpty()
-                    ? Math.ceil(steps / plannedRounds(steps))
-                    : Math.round(steps / formerRounds());
-            choose(Keys.COUPLING_PERIOD, (int) Math.max(1, Math.min(1 << 20, period)));
+            choose(Keys.COUPLING_PERIOD, (int) Math.max(1, Math.min(1 << 20, period(steps))));
         }
     }
 
+    /** A row says little about one of two classes, so more of them in a step cost no accuracy. */
+    int smallestJointBatch() {
+        return size.hasTwoClasses() && rows >= 16_000 ? 256 : 0;
+    }
+
+    /** A length that is given in rounds keeps its meaning. */
+    double period(double steps) {
+        return value(Keys.ROUNDS).isEmpty() ? Math.ceil(steps / plannedRounds(steps)) : shortPeriod(steps);
+    }
+
     /** More than two agents share the work of a quarter more passes than two, which gives each member of a full ensemble all of its own. */
-    private double plannedEpochs() {
+    double plannedEpochs() {
         double passes = Math.rint(Math.min(passes(rows), Math.max(2, MOST_EXAMPLES / rows)));
         passes = switch (effort) {
             case FAST -> Math.ceil(passes / 4);
@@ -163,7 +169,7 @@ final class TableSettings {
         return isWarm() ? Math.max(WARM_SHARE * cold, value(Keys.GROUPS)) : cold;
     }
 
-    private int networks() {
+    int networks() {
         return Math.max(value(Keys.GROUPS), affordableGroups(rows));
     }
 
@@ -178,14 +184,8 @@ final class TableSettings {
                 : MOST_ROUNDS;
     }
 
-    private double formerEpochs() {
-        return Math.round(passes(rows))
-                * Math.round(Math.max(2, networks()) * Math.max(1, Math.min(2, Math.sqrt(agents / 2.0))))
-                / 2.0;
-    }
-
-    private double formerRounds() {
-        return groupSize() == 1 ? 120 : groupSize() <= 4 ? 300 : 600;
+    double shortPeriod(double steps) {
+        return Math.round(steps / (groupSize() == 1 ? 120 : groupSize() <= 4 ? 300 : 600));
     }
 
     private void chooseOptimiser() {
@@ -242,15 +242,23 @@ final class TableSettings {
         if (!isAsynchronous() && choose(Keys.QUORUM_AVERAGE, AverageName.EXPONENTIAL) == AverageName.EXPONENTIAL) {
             // The average reaches back over a fifteenth of the run.
             choose(Keys.QUORUM_AVERAGE_WEIGHT, Math.floor(1000 * Math.max(0, 1 - 15 / rounds)) / 1000);
-            if (isFromV3 && !isWarm()) {
-                // The random start must not be a part of it, because a table with text is often best after a few
-                // rounds.
-                choose(Keys.QUORUM_AVERAGE_FROM_EPOCH, rounded(1.5 * epochs() / rounds));
-            }
+            chooseStartOfAverage(rounds);
         }
         choose(Keys.LOG_EVERY_ROUNDS, (int) Math.max(1, Math.min(100, rounds / 100)));
         choose(Keys.PROBE_EVERY_EPOCHS, 0.0);
         choose(Keys.THEORY_LANCZOS_STEPS, 0);
+    }
+
+    /** The random start must not be a part of it, because a table with text is often best after a few rounds. */
+    void chooseStartOfAverage(double rounds) {
+        if (!isWarm()) {
+            choose(Keys.QUORUM_AVERAGE_FROM_EPOCH, rounded(1.5 * epochs() / rounds));
+        }
+    }
+
+    void chooseAdaptation() {
+        chooseVariation();
+        chooseStopping();
     }
 
     /** What the user has tuned applies to every group. */
@@ -290,8 +298,8 @@ final class TableSettings {
     }
 
     /** A warm start begins gently and keeps the weight decay of a cold one. Otherwise it would lose a part of the model every night. */
-    private boolean isWarm() {
-        return isFromV3 && value(Keys.START_FROM).isPresent();
+    boolean isWarm() {
+        return value(Keys.START_FROM).isPresent();
     }
 
     private boolean isAsynchronous() {

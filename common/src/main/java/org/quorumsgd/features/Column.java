@@ -88,6 +88,10 @@ public record Column(
         return new Column(name, kind, numbers, List.of(), 0, new float[0], new float[0], transform);
     }
 
+    public static Column ofCategories(String name, List<String> categories, double pooledShare, Transform transform) {
+        return new Column(name, Kind.CATEGORY, 1, categories, pooledShare, new float[0], new float[0], transform);
+    }
+
     public boolean isCategory() {
         return kind == Kind.CATEGORY;
     }

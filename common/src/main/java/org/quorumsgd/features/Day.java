@@ -16,8 +16,7 @@ public record Day(Column column, int source, int first) implements Derived {
                 .mapToObj(day -> LocalDate.ofEpochDay(day).toString())
                 .toList();
         Transform nothing = new Transform.Lookup(0, false, false, false);
-        return new Day(
-                new Column(name, Column.Kind.CATEGORY, 1, days, 0, new float[0], new float[0], nothing), source, first);
+        return new Day(Column.ofCategories(name, days, 0, nothing), source, first);
     }
 
     /** Returns a column with weights for one day, which no other day gets. */

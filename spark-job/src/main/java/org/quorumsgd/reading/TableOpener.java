@@ -257,7 +257,8 @@ public final class TableOpener {
         return configuration.value(key).map(ComposedText::of).equals(Optional.of(name));
     }
 
-    private static boolean matches(String pattern, String name) {
+    /** Returns whether an entry of {@code data.features} means a column, to select it or to leave it out. */
+    public static boolean matches(String pattern, String name) {
         String glob = ComposedText.of(pattern.startsWith("!") ? pattern.substring(1) : pattern);
         return glob.equals(name)
                 || (glob.contains("*")

@@ -35,6 +35,7 @@ import org.quorumsgd.reading.OpenedTable;
 import org.quorumsgd.reading.TableOpener;
 import org.quorumsgd.reading.TaskErrors;
 import org.quorumsgd.table.TableData;
+import org.quorumsgd.table.TablePartitioner;
 import org.quorumsgd.task.Task;
 
 /** Finds the rows that a finished run's model is applied to. */
@@ -52,18 +53,20 @@ public record RunRows(SavedRun run) {
             Task task = run.preparation().task();
             Dataset<Row> rows = TableData.open(session, configuration, run.reading(), run.split())
                     .test(session, run.preparation());
-            List<String> names = TableData.testLabels(task);
+            List<String> names = TablePartitioner.testLabels(task);
             Label label = new Label(
                     String.join(", ", names),
                     names.stream()
                             .flatMap(name -> Labels.columns(rows.schema().apply(name), lit(null)).stream())
                             .toList(),
-                    task.weightColumn().isEmpty() ? Optional.empty() : Optional.of(Names.column(TableData.WEIGHT)));
+                    task.weightColumn().isEmpty()
+                            ? Optional.empty()
+                            : Optional.of(Names.column(TablePartitioner.WEIGHT)));
             return new Rows(
                     rows,
-                    ModelColumns.ofRecords(rows.schema(), TableData.NUMBERS),
+                    ModelColumns.ofRecords(rows.schema(), TablePartitioner.NUMBERS),
                     Optional.of(label),
-                    Rows.byName(rows.drop(TableData.WEIGHT)),
+                    Rows.byName(rows.drop(TablePartitioner.WEIGHT)),
                     names);
         }
         return new ImageRows(run, session).test();

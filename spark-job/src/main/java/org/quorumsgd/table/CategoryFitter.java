@@ -89,17 +89,7 @@ record CategoryFitter(
                 .mapToLong(Map.Entry::getValue)
                 .sum();
         double pooled = (double) (present - indexed) / rows;
-        return new Fitted(
-                new Column(
-                        name,
-                        Column.Kind.CATEGORY,
-                        1,
-                        List.copyOf(categories),
-                        pooled,
-                        new float[0],
-                        new float[0],
-                        lookup),
-                isId);
+        return new Fitted(Column.ofCategories(name, List.copyOf(categories), pooled, lookup), isId);
     }
 
     /** The code of an earlier model that these rows do not show to be one has only been counted in the sample. */

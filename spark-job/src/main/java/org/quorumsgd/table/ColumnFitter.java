@@ -9,8 +9,6 @@ import java.util.Optional;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 import org.quorumsgd.config.Behaviour;
-import org.quorumsgd.config.Configuration;
-import org.quorumsgd.config.Keys;
 import org.quorumsgd.features.CalendarPart;
 import org.quorumsgd.features.Code;
 import org.quorumsgd.features.Column;
@@ -50,18 +48,17 @@ final class ColumnFitter {
     }
 
     /** Returns a preprocessing with its columns. Those that an earlier model has keep its transforms, so that its weights keep their meaning. */
-    static Preprocessing fit(
-            Preprocessing empty, TableSource source, EarlierColumns earlier, Configuration configuration) {
-        ColumnFitter fitter =
-                new ColumnFitter(source.columns(), source.statistics(), earlier, configuration.behaviour());
-        fitter.addColumns(configuration);
+    static Preprocessing fit(Preprocessing empty, TableSource source, EarlierColumns earlier) {
+        TablePlan plan = source.plan();
+        ColumnFitter fitter = new ColumnFitter(source.columns(), source.statistics(), earlier, plan.behaviour());
+        fitter.addColumns(plan);
         if (source.columns().derives()) {
             fitter.addCodes();
             // A forecast never meets a known day, and its tuning run would calibrate on such days.
-            if (configuration.value(Keys.DATA_TIME_COLUMN).isEmpty()) {
+            if (plan.roles().time().isEmpty()) {
                 IntStream.range(0, fitter.columns.size()).forEach(fitter::addDay);
             }
-            if (configuration.behaviour().isAtLeast(Behaviour.V4)) {
+            if (plan.isPresetFromV4()) {
                 IntStream.range(0, fitter.columns.size()).forEach(fitter::addExceptionalDays);
             }
             fitter.addStatistics(
@@ -70,9 +67,9 @@ final class ColumnFitter {
         return empty.with(fitter.columns).withDerived(fitter.derived);
     }
 
-    private void addColumns(Configuration configuration) {
+    private void addColumns(TablePlan plan) {
         NumberFitter numbers = new NumberFitter(
-                selected, statistics.scan(), statistics.detection().sample(), earlier, configuration);
+                selected, statistics.scan(), statistics.detection().sample(), earlier, plan);
         for (Feature feature : selected.features()) {
             columns.add(feature.kind().fit(feature, fitting(feature.name(), columns.size(), numbers)));
         }

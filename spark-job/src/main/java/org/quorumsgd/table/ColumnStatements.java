@@ -16,7 +16,6 @@ import java.util.stream.Stream;
 import org.apache.spark.sql.types.Metadata;
 import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
-import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.Key;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.NearestName;
@@ -41,7 +40,7 @@ final class ColumnStatements {
     private record Entry(String text, Feature feature, int element, String value) {}
 
     /** @throws InvalidInputException if a key names an unknown column, or something that the column cannot be */
-    ColumnStatements(StructType schema, List<Feature> learnt, Configuration configuration, String offset) {
+    ColumnStatements(StructType schema, List<Feature> learnt, TablePlan plan) {
         this.schema = schema;
         learnt.forEach(feature -> features.put(feature.name(), feature));
         for (Feature feature : learnt) {
@@ -54,9 +53,11 @@ final class ColumnStatements {
             }
         }
 
-        entries(configuration, Keys.DATA_COLUMN_KINDS).forEach(this::addKind);
-        entries(configuration, Keys.DATA_MONOTONE_CONSTRAINTS).forEach(this::addConstraint);
-        elements.keySet().removeIf(name -> features.containsKey(name) || name.equals(offset));
+        entries(plan.kinds(), Keys.DATA_COLUMN_KINDS).forEach(this::addKind);
+        entries(plan.constraints(), Keys.DATA_MONOTONE_CONSTRAINTS).forEach(this::addConstraint);
+        elements.keySet()
+                .removeIf(name ->
+                        features.containsKey(name) || name.equals(plan.roles().offset()));
         problems.throwIfAny();
     }
 
@@ -80,10 +81,10 @@ final class ColumnStatements {
                         elements.putIfAbsent(slot.getString("name"), field.name() + "[" + slot.getLong("idx") + "]"));
     }
 
-    private List<Entry> entries(Configuration configuration, Key<List<String>> key) {
+    private List<Entry> entries(List<String> texts, Key<List<String>> key) {
         List<Entry> entries = new ArrayList<>();
         Set<String> seen = new HashSet<>();
-        for (String text : configuration.value(key)) {
+        for (String text : texts) {
             String written = ComposedText.of(text.substring(0, text.lastIndexOf('=')));
             String name = features.containsKey(written) ? written : written.strip();
             String target = features.containsKey(name) ? name : elements.getOrDefault(name, name);

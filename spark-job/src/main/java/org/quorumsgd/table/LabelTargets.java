@@ -24,6 +24,9 @@ record LabelTargets(Link link, Roles roles, double meanWeight, List<Target> targ
     /** Further classes or labels get no statistics. */
     static final int MOST = 16;
 
+    /** All statistics together keep at most so many numbers, those of the most frequent values. */
+    private static final int MOST_NUMBERS = 1 << 21;
+
     /** This keeps sums in fixed point from overflowing. */
     private static final double HEAVIEST = 1000;
 
@@ -102,6 +105,11 @@ record LabelTargets(Link link, Roles roles, double meanWeight, List<Target> targ
 
     int count() {
         return targets.size();
+    }
+
+    /** Returns how many values each of so many statistics keeps. Single columns share one half of the room, and pairs the other. */
+    int mostValues(long sharing) {
+        return MOST_NUMBERS / 2 / (1 + count()) / (int) sharing;
     }
 
     /** Returns the variance of a target's {@link #value}. */

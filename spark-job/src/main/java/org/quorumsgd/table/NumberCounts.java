@@ -25,7 +25,7 @@ final class NumberCounts implements Serializable {
     void add(InternalRow row, SelectedColumns columns) {
         for (int i = 0; i < counts.length; i++) {
             Feature feature = columns.features().get(i);
-            int place = SelectedColumns.FIRST_FEATURE + i;
+            int place = Role.placeOfFeature(i);
             if (feature.kind().hasNumbers() && !feature.isArray()) {
                 add(feature, i, row, place, 1);
             } else if (feature.isArray() && !row.isNullAt(place)) {

@@ -11,10 +11,6 @@ import java.util.function.IntFunction;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.quorumsgd.config.Behaviour;
-import org.quorumsgd.config.Configuration;
-import org.quorumsgd.config.Keys;
-import org.quorumsgd.data.ComposedText;
 import org.quorumsgd.features.BinFitter;
 import org.quorumsgd.features.BinnedNumber;
 import org.quorumsgd.features.CalendarPart;
@@ -25,11 +21,7 @@ import org.quorumsgd.features.Transform;
 
 /** Chooses the scaling and the bins of numbers and dates. Those that an earlier model has are kept, so that its weights keep their meaning. */
 record NumberFitter(
-        SelectedColumns selected,
-        TableScan scan,
-        SampleColumns sample,
-        EarlierColumns earlier,
-        Configuration configuration) {
+        SelectedColumns selected, TableScan scan, SampleColumns sample, EarlierColumns earlier, TablePlan plan) {
 
     /** Every step takes time for every bin, so the numbers of a wide table share so many. */
     private static final int MOST_BINS = 8192;
@@ -62,12 +54,9 @@ record NumberFitter(
             Slot slot = new Slot(feature, j);
             boolean isDate = of.isDate() && !of.stated().of(j).isPlainNumber();
             boolean isTime = isDate
-                    || (isFromV4()
+                    || (plan.isPresetFromV4()
                             && !of.stated().of(j).isPlainNumber()
-                            && configuration
-                                    .value(Keys.DATA_TIME_COLUMN)
-                                    .map(ComposedText::of)
-                                    .equals(Optional.of(of.name())));
+                            && plan.roles().time().equals(of.name()));
             boolean isKnown = known.stream()
                     .anyMatch(number -> number.index() == slot.element() && number.part() == CalendarPart.NONE);
             Optional<ShiftedNumber> shifted = selected.derives()
@@ -84,10 +73,6 @@ record NumberFitter(
             }
         }
         return column.with(continued(column, known, binned, element -> sample.floats(new Slot(feature, element), 0)));
-    }
-
-    private boolean isFromV4() {
-        return configuration.behaviour().isAtLeast(Behaviour.V4);
     }
 
     /** Gives the newest times one value. Later times get its level, which a single holiday must not set. */
@@ -117,7 +102,7 @@ record NumberFitter(
     }
 
     private Optional<BinnedNumber> fit(Column column, int index, CalendarPart part, float[] sampled, boolean isTime) {
-        float[] values = isTime && part == CalendarPart.NONE && isFromV4()
+        float[] values = isTime && part == CalendarPart.NONE && plan.isPresetFromV4()
                 ? levelled(sampled, column.kind() == Column.Kind.DATE)
                 : sampled;
         return BinFitter.fit(
@@ -233,11 +218,11 @@ record NumberFitter(
     private Transform continued(
             Column column, List<BinnedNumber> known, List<BinnedNumber> fitted, IntFunction<float[]> values) {
         List<BinnedNumber> all = new ArrayList<>(known);
-        if (isFromV4() || (selected.derives() && column.numbers() <= LONGEST_BINNED)) {
+        if (plan.isPresetFromV4() || (selected.derives() && column.numbers() <= LONGEST_BINNED)) {
             all.replaceAll(was -> fitted.stream()
                     .filter(was::hasSourceOf)
                     .findFirst()
-                    .map(is -> isFromV4()
+                    .map(is -> plan.isPresetFromV4()
                             ? BinFitter.grown(was, is)
                             : BinFitter.extended(was, is, values.apply(was.index())))
                     .orElse(was));

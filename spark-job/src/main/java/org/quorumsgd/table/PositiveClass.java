@@ -7,7 +7,6 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
 import org.quorumsgd.config.Behaviour;
-import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.PlainLine;
@@ -28,14 +27,14 @@ final class PositiveClass {
      * @throws InvalidInputException if the name is that of no class
      */
     static Optional<String> of(
-            Configuration configuration, List<String> classes, ToLongFunction<String> rows, Optional<Task> earlier) {
+            TablePlan plan, List<String> classes, ToLongFunction<String> rows, Optional<Task> earlier) {
         if (classes.size() != 2) {
             return Optional.empty();
         }
-        Optional<String> named = configuration.value(Keys.DATA_POSITIVE_CLASS).map(name -> find(name, classes));
+        Optional<String> named = plan.target().positiveClass().map(name -> find(name, classes));
         if (named.isPresent()
-                || configuration.value(Keys.SELECTION_THRESHOLD).isPresent()
-                || !configuration.behaviour().isAtLeast(Behaviour.V3)) {
+                || plan.target().threshold().isPresent()
+                || !plan.behaviour().isAtLeast(Behaviour.V3)) {
             return named;
         }
         return earlier.flatMap(Task::chosenClass)

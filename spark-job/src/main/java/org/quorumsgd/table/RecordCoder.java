@@ -73,16 +73,16 @@ final class RecordCoder implements Serializable {
 
     /** Encodes a row of {@link SelectedColumns#select} that has a label. */
     byte[] bytes(InternalRow row) {
-        float[] values = features.record(row, SelectedColumns.FIRST_FEATURE, header.length());
+        float[] values = features.record(row, Role.placeOfFeature(0), header.length());
         RawLabels labels = labels(row);
         for (int label = 0; label < header.labels(); label++) {
             header.put(values, label, preprocessing.task().read(labels, label));
         }
-        double weight = row.getFloat(SelectedColumns.WEIGHT);
+        double weight = row.getFloat(Role.WEIGHT.place());
         values[RecordHeader.WEIGHT] =
                 (float) (classWeights.length == 0 ? weight : weight * classWeights[(int) values[0]]);
         if (header.timed()) {
-            header.putTime(values, row.getDouble(SelectedColumns.TIME));
+            header.putTime(values, row.getDouble(Role.TIME.place()));
         }
         for (int place : oneHot) {
             values[place] = values[place] == Column.UNSEEN ? Float.NaN : values[place];

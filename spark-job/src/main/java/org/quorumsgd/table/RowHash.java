@@ -30,11 +30,11 @@ record RowHash(long key, SelectedColumns columns, boolean numbered, boolean exac
     /** @param row whose label is there */
     long of(InternalRow row) {
         long hash = columns.labelIsText()
-                ? TextKind.hash(key, row.getUTF8String(SelectedColumns.LABEL))
+                ? TextKind.hash(key, row.getUTF8String(Role.LABEL.place()))
                 : NumberStorage.hash(key, (float) columns.number(row, 0));
-        hash = NumberStorage.FLOAT.hash(hash, row, SelectedColumns.WEIGHT, exact);
+        hash = NumberStorage.FLOAT.hash(hash, row, Role.WEIGHT.place(), exact);
         for (int i : features) {
-            int place = SelectedColumns.FIRST_FEATURE + i;
+            int place = Role.placeOfFeature(i);
             hash = row.isNullAt(place)
                     ? NumberStorage.hash(hash, Float.NaN)
                     : columns.features().get(i).kind().hash(hash, row, place, exact);
@@ -44,8 +44,8 @@ record RowHash(long key, SelectedColumns columns, boolean numbered, boolean exac
 
     /** Appends a column that numbers the copies of each row from 1, in the order of time. Otherwise they are alike, so their order cannot matter. */
     static Dataset<Row> withCopyNumbers(Dataset<Row> selected) {
-        String time = selected.columns()[SelectedColumns.TIME];
-        String position = selected.columns()[SelectedColumns.POSITION];
+        String time = Role.TIME.name();
+        String position = Role.POSITION.name();
         Column[] others = Arrays.stream(selected.columns())
                 .filter(name -> !name.equals(time) && !name.equals(position))
                 .map(functions::col)

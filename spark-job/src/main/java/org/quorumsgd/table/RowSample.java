@@ -45,13 +45,13 @@ final class RowSample implements Serializable {
         int width = 2 * columns.features().size();
         double[] numbers = new double[2 + columns.labels().size() + width];
         int at = 0;
-        numbers[at++] = NumberStorage.FLOAT.number(row, SelectedColumns.WEIGHT);
+        numbers[at++] = NumberStorage.FLOAT.number(row, Role.WEIGHT.place());
         for (int label = 0; label < columns.labels().size(); label++) {
             numbers[at++] = columns.labelIsText()
-                    ? TextKind.sample(row.getUTF8String(SelectedColumns.LABEL))
+                    ? TextKind.sample(row.getUTF8String(Role.LABEL.place()))
                     : columns.number(row, label);
         }
-        int place = SelectedColumns.FIRST_FEATURE;
+        int place = Role.placeOfFeature(0);
         for (Feature feature : columns.features()) {
             boolean missing = row.isNullAt(place);
             numbers[at++] = missing ? Double.NaN : feature.kind().sample(row, place);
@@ -67,7 +67,7 @@ final class RowSample implements Serializable {
             }
             place++;
         }
-        numbers[at++] = row.getDouble(SelectedColumns.TIME);
+        numbers[at++] = row.getDouble(Role.TIME.place());
         widest = Math.max(widest, width);
         add(hash, Arrays.copyOf(numbers, at));
     }

@@ -22,13 +22,13 @@ record RowSplit(SplitRule rule) implements Serializable {
     double position(InternalRow row, long hash) {
         return rule.by() == SplitBy.FEATURES
                 ? RandomStreams.uniform(hash, VALIDATION)
-                : row.getDouble(SelectedColumns.POSITION);
+                : row.getDouble(Role.POSITION.place());
     }
 
     /** Returns the name of the part that the row has been given, or an empty text. */
     static String said(InternalRow row) {
-        return row.isNullAt(SelectedColumns.SPLIT)
+        return row.isNullAt(Role.SPLIT.place())
                 ? "null"
-                : row.getUTF8String(SelectedColumns.SPLIT).toString().strip();
+                : row.getUTF8String(Role.SPLIT.place()).toString().strip();
     }
 }

@@ -14,7 +14,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.regex.Pattern;
 import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
@@ -22,11 +21,11 @@ import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.types.StringType;
 import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
-import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.NearestName;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.data.ComposedText;
+import org.quorumsgd.reading.TableOpener;
 import org.quorumsgd.reading.TableReading;
 import org.quorumsgd.split.TableSplit;
 
@@ -34,7 +33,6 @@ import org.quorumsgd.split.TableSplit;
  * Which columns of a table are learnt from, as numbers or as text. Dates and times are days since 1970.
  *
  * @param roles what is learnt; an offset is also the last of the features
- * @param split which split a row belongs to; empty for none
  * @param binned whether the table preset preprocesses the columns
  * @param derives whether it also makes {@link org.quorumsgd.features.Derived} columns, as it does from behaviour 3 on
  * @param elementNames see {@link ColumnStatements#elementNames}
@@ -42,7 +40,6 @@ import org.quorumsgd.split.TableSplit;
 record SelectedColumns(
         Roles roles,
         boolean labelIsText,
-        String split,
         List<Feature> features,
         boolean binned,
         boolean derives,
@@ -52,37 +49,24 @@ record SelectedColumns(
     /** The largest number of dense features. */
     static final int MOST_DENSE = 4096;
 
-    /** Places in a row of {@link #select}; features follow, and then an exact offset as a double. */
-    static final int LABEL = 0;
-
-    static final int WEIGHT = 1;
-    static final int SPLIT = 2;
-    static final int TIME = 3;
-    static final int POSITION = 4;
-    static final int FIRST_FEATURE = 5;
-
     SelectedColumns {
         features = List.copyOf(features);
     }
 
     /** @throws org.quorumsgd.config.InvalidInputException with every column that is not there or cannot be learnt from */
-    static SelectedColumns of(StructType schema, Configuration configuration, List<String> notFeatures) {
+    static SelectedColumns of(StructType schema, TablePlan plan, List<String> notFeatures) {
         Problems problems = new Problems();
-        Roles roles = Roles.of(schema, configuration, problems);
-        String split =
-                ComposedText.of(configuration.value(Keys.DATA_SPLIT_COLUMN).orElse(""));
+        Roles roles = plan.roles();
+        roles.check(schema, plan.target(), problems);
         List<String> names = Arrays.asList(schema.fieldNames());
-        if (!split.isEmpty()) {
-            isThere(names, Keys.DATA_SPLIT_COLUMN.name(), split, problems);
-        }
+
         Set<String> chosen = new LinkedHashSet<>();
-        for (String pattern : configuration.value(Keys.DATA_FEATURES)) {
+        for (String pattern : plan.features()) {
             boolean without = pattern.startsWith("!");
             String glob = ComposedText.of(without ? pattern.substring(1) : pattern);
             List<String> matched = names.stream()
-                    .filter(name -> matches(glob, name))
-                    .filter(name ->
-                            !(roles.has(name) || name.equals(split) || notFeatures.contains(name)) || name.equals(glob))
+                    .filter(name -> TableOpener.matches(pattern, name))
+                    .filter(name -> !(roles.has(name) || notFeatures.contains(name)) || name.equals(glob))
                     .sorted() // JSON has columns in this order, others may have any
                     .toList();
             if (matched.isEmpty()) {
@@ -124,7 +108,7 @@ record SelectedColumns(
             features.add(new Feature(roles.offset(), NumberKind.FLOAT));
         }
         boolean isText = schema.apply(roles.labels().get(0)).dataType() instanceof StringType;
-        return new SelectedColumns(roles, isText, split, features, false, false, Map.of());
+        return new SelectedColumns(roles, isText, features, false, false, Map.of());
     }
 
     List<String> labels() {
@@ -142,7 +126,9 @@ record SelectedColumns(
 
     /** Returns one of the numeric labels in a row of {@link #select}. */
     double number(InternalRow row, int label) {
-        return labels().size() == 1 ? row.getDouble(LABEL) : row.getArray(LABEL).getDouble(label);
+        return labels().size() == 1
+                ? row.getDouble(Role.LABEL.place())
+                : row.getArray(Role.LABEL.place()).getDouble(label);
     }
 
     /** Returns the same columns for the table preset, which keeps long vectors sparse. It reads one value of each vector column. */
@@ -151,15 +137,15 @@ record SelectedColumns(
                 .map(feature ->
                         isLongVector(table, feature.name()) ? new Feature(feature.name(), new SparseKind()) : feature)
                 .toList();
-        return new SelectedColumns(roles, labelIsText, split, kept, true, false, Map.of());
+        return new SelectedColumns(roles, labelIsText, kept, true, false, Map.of());
     }
 
     /** Returns the binned columns with their stated kinds, and with all the digits that the table and its test table have. */
-    SelectedColumns deriving(StructType schema, StructType test, Configuration configuration) {
+    SelectedColumns deriving(StructType schema, StructType test, TablePlan plan) {
         List<Feature> learnt = features.stream()
                 .filter(feature -> !feature.name().equals(roles.offset()))
                 .toList();
-        ColumnStatements statements = new ColumnStatements(schema, learnt, configuration, roles.offset());
+        ColumnStatements statements = new ColumnStatements(schema, learnt, plan);
         List<Feature> exact = new ArrayList<>();
         for (Feature feature : features) {
             StatedKinds stated = statements.of(feature.name());
@@ -171,13 +157,13 @@ record SelectedColumns(
                             .dataType()));
             exact.add(new Feature(feature.name(), feature.kind().as(stated.of(0), storage), stated));
         }
-        return new SelectedColumns(roles, labelIsText, split, exact, true, true, statements.elementNames());
+        return new SelectedColumns(roles, labelIsText, exact, true, true, statements.elementNames());
     }
 
     /** Returns the offset or exposure in a row of {@link #select}, or 0 if there is none. */
     double offset(InternalRow row) {
         int last = features.size() - 1;
-        return roles.offset().isEmpty() ? 0 : features.get(last).storage().number(row, FIRST_FEATURE + last);
+        return roles.offset().isEmpty() ? 0 : features.get(last).storage().number(row, Role.placeOfFeature(last));
     }
 
     private static boolean isLongVector(Dataset<Row> table, String name) {
@@ -192,7 +178,7 @@ record SelectedColumns(
 
     /** Returns the label in a row of {@link #select}, as text or as a Double. */
     Object label(InternalRow row) {
-        return labelIsText ? row.getUTF8String(LABEL) : (Object) row.getDouble(LABEL);
+        return labelIsText ? row.getUTF8String(Role.LABEL.place()) : (Object) row.getDouble(Role.LABEL.place());
     }
 
     static void isThere(List<String> names, String key, String name, Problems problems) {
@@ -201,39 +187,32 @@ record SelectedColumns(
         }
     }
 
-    private static boolean matches(String glob, String name) {
-        if (glob.equals(name)) {
-            return true;
-        }
-        String pattern = Arrays.stream(glob.split("\\*", -1))
-                .map(Pattern::quote)
-                .reduce((a, b) -> a + ".*" + b)
-                .orElse("");
-        return glob.contains("*") && name.matches(pattern);
-    }
-
-    /** Rows of these columns alone, each in one type whatever the table has. */
+    /** Selects each {@link Role}, the features and an exact offset, in types that do not depend on the table. */
     Dataset<Row> select(Dataset<Row> table) {
         List<Column> columns = new ArrayList<>();
         Column weight =
                 weight().isEmpty() ? lit(1f) : ColumnCasts.number(table.schema().apply(weight()), "float");
         Column learnt = labelIsText ? ColumnCasts.text(TableReading.quoted(label())) : numbers(table.schema());
-        columns.add(roles.skipsWeightless() && !weight().isEmpty() ? when(not(weight.eqNullSafe(0f)), learnt) : learnt);
-        columns.add(weight);
-        columns.add(TableSplit.part(table));
-        columns.add(TableSplit.time(table));
-        columns.add(TableSplit.position(table));
+        for (Role role : Role.values()) {
+            Column column = switch (role) {
+                case LABEL ->
+                    roles.skipsWeightless() && !weight().isEmpty() ? when(not(weight.eqNullSafe(0f)), learnt) : learnt;
+                case WEIGHT -> weight;
+                case SPLIT -> TableSplit.part(table);
+                case TIME -> TableSplit.time(table);
+                case POSITION -> TableSplit.position(table);
+            };
+            columns.add(column.as(role.name()));
+        }
         for (Feature feature : features) {
-            columns.add(feature.kind().select(table.schema().apply(feature.name())));
+            columns.add(
+                    feature.kind().select(table.schema().apply(feature.name())).as("c" + columns.size()));
         }
         if (roles.subtractsOffset()) {
-            columns.add(ColumnCasts.number(table.schema().apply(roles.offset()), "double"));
+            columns.add(ColumnCasts.number(table.schema().apply(roles.offset()), "double")
+                    .as("offset"));
         }
-        List<Column> named = new ArrayList<>();
-        for (int i = 0; i < columns.size(); i++) {
-            named.add(columns.get(i).as("c" + i));
-        }
-        return table.select(named.toArray(Column[]::new));
+        return table.select(columns.toArray(Column[]::new));
     }
 
     /** Returns the label as a double, or several as an array. It is null unless all are finite. */

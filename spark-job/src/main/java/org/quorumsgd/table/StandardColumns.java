@@ -54,15 +54,7 @@ final class StandardColumns {
     }
 
     private static Column oneHot(String name, List<String> categories) {
-        return new Column(
-                name,
-                Column.Kind.CATEGORY,
-                1,
-                categories,
-                0,
-                new float[0],
-                new float[0],
-                new Transform.OneHot(categories.size()));
+        return Column.ofCategories(name, categories, 0, new Transform.OneHot(categories.size()));
     }
 
     private static Optional<Column> named(List<Column> columns, Column column) {

@@ -12,7 +12,6 @@ record TableChecks(SelectedColumns columns, TableScan scan, TrainingLoss loss, L
     /**
      * Checks the rows, the label and the features.
      *
-     * @param isText whether the table is a text file, whose types were inferred
      * @throws InvalidInputException with every problem
      */
     void run() {
@@ -46,7 +45,7 @@ record TableChecks(SelectedColumns columns, TableScan scan, TrainingLoss loss, L
                     (isExposure ? "a number above 0" : "a number") + " in every row");
         }
         if (scan.count(Part.UNKNOWN) > 0) {
-            problems.invalid("split " + columns.split(), scan.unknownSplit(), "train, validation or test");
+            problems.invalid("split " + columns.roles().split(), scan.unknownSplit(), "train, validation or test");
         }
         if (training == 0 && problems.isEmpty()) {
             problems.invalid("number of training rows", 0, "at least 1 with a value of " + columns.label());

@@ -1,35 +1,23 @@
 package org.quorumsgd.table;
 
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
-import org.apache.spark.api.java.JavaRDD;
-import org.apache.spark.api.java.JavaSparkContext;
-import org.apache.spark.broadcast.Broadcast;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
-import org.apache.spark.sql.catalyst.InternalRow;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.Behaviour;
 import org.quorumsgd.config.Configuration;
-import org.quorumsgd.config.Detection;
 import org.quorumsgd.config.InvalidInputException;
-import org.quorumsgd.config.Key;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.ModelPreset;
 import org.quorumsgd.config.SplitBy;
 import org.quorumsgd.data.io.HadoopFiles;
 import org.quorumsgd.features.Input;
-import org.quorumsgd.features.LabelMatch;
 import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.features.Transform;
-import org.quorumsgd.predict.Population;
 import org.quorumsgd.reading.TableReading;
 import org.quorumsgd.run.Part;
 import org.quorumsgd.run.SeenRows;
@@ -37,27 +25,9 @@ import org.quorumsgd.run.SplitRule;
 import org.quorumsgd.run.TimeColumn;
 import org.quorumsgd.split.TableSplit;
 import org.quorumsgd.task.NetworkLoss;
-import org.quorumsgd.task.Task;
 
 /** A table after its statistics pass: its preprocessing, and how many rows each split has. The rows stay where they are. */
 public final class TableData {
-    /** The names of the columns of {@link #test}. */
-    public static final String LABEL = "label";
-
-    public static final String NUMBERS = "numbers";
-    public static final String WEIGHT = "_quorum_weight";
-
-    /** The keys outside of {@code data} that the task depends on. */
-    private static final List<Key<?>> OF_TASK = List.of(
-            Keys.BEHAVIOUR,
-            Keys.MODEL_LOSS,
-            Keys.MODEL_QUANTILES,
-            Keys.MODEL_TWEEDIE_POWER,
-            Keys.SELECTION_THRESHOLD,
-            Keys.SELECTION_THRESHOLD_METRIC);
-
-    private static final int ROWS_OF_A_PIECE = 100_000;
-    private static final int MOST_PIECES = 2048;
 
     private final Configuration configuration;
     private final TableSource source;
@@ -93,22 +63,20 @@ public final class TableData {
     /** Does the same, but reads the columns that an earlier run knows as that run did, and inherits its split. */
     public static TableData open(
             SparkSession session, Configuration configuration, Optional<TableReading> known, Optional<SplitRule> rule) {
-        TableSource source = TableSource.scan(session, configuration, known, rule);
-        return new TableData(
-                configuration, source, fit(configuration, source, EarlierColumns.NONE), null, ChangedColumns.NONE);
+        TableSource source = TableSource.scan(session, TablePlan.of(configuration), known, rule);
+        return new TableData(configuration, source, fit(source, EarlierColumns.NONE), null, ChangedColumns.NONE);
     }
 
-    public static boolean isBinned(Configuration configuration) {
-        return configuration.value(Keys.MODEL_PRESET) == ModelPreset.TABLE;
+    public TablePlan plan() {
+        return source.plan();
     }
 
-    private static Preprocessing fit(Configuration configuration, TableSource source, EarlierColumns earlier) {
-        Preprocessing empty = new Preprocessing(
-                configuration.value(Keys.MODEL_LOSS), new TableTask(configuration, source).task(), List.of());
+    private static Preprocessing fit(TableSource source, EarlierColumns earlier) {
+        Preprocessing empty = new Preprocessing(source.plan().target().loss(), new TableTask(source).task(), List.of());
         Preprocessing fitted = source.columns().binned()
-                ? ColumnFitter.fit(empty, source, earlier, configuration)
+                ? ColumnFitter.fit(empty, source, earlier)
                 : empty.with(StandardColumns.withCategoriesOf(
-                        configuration.behaviour().isAtLeast(Behaviour.V4) ? List.of() : earlier.all(),
+                        source.plan().behaviour().isAtLeast(Behaviour.V4) ? List.of() : earlier.all(),
                         StandardColumns.of(source.columns(), source.scan())));
         Roles roles = source.columns().roles();
         Preprocessing preprocessing = fitted.with(fitted.columns().stream()
@@ -123,14 +91,6 @@ public final class TableData {
                             + "; each category counts as one, and so does each element of an array)");
         }
         return preprocessing;
-    }
-
-    /** Returns what the statistics pass depends on. One pass serves all configurations that are equal in it. */
-    public static List<Object> lookOf(Configuration configuration) {
-        Stream<Object> values = Keys.all().stream()
-                .filter(key -> key.name().startsWith("data.") || OF_TASK.contains(key))
-                .map(configuration::value);
-        return Stream.concat(values, Stream.of(isBinned(configuration))).toList();
     }
 
     /** Returns the same table for another run. */
@@ -153,7 +113,7 @@ public final class TableData {
         // A network from a file has no room for categories that have left the table.
         Preprocessing fitted = found.areMost() || configuration.value(Keys.MODEL_PRESET) == ModelPreset.FILE
                 ? preprocessing
-                : fit(configuration, source, found.needFullTraining() ? kept.withoutPairs() : kept);
+                : fit(source, found.needFullTraining() ? kept.withoutPairs() : kept);
         return new TableData(
                 configuration,
                 source,
@@ -169,8 +129,7 @@ public final class TableData {
 
     /** Returns the same table without anything of an earlier model. */
     public TableData withoutEarlier() {
-        return new TableData(
-                configuration, source, fit(configuration, source, EarlierColumns.NONE), null, ChangedColumns.NONE);
+        return new TableData(configuration, source, fit(source, EarlierColumns.NONE), null, ChangedColumns.NONE);
     }
 
     /** Returns what is allowed but probably not meant. */
@@ -223,7 +182,7 @@ public final class TableData {
     }
 
     private TableTask task() {
-        return new TableTask(configuration, source);
+        return new TableTask(source);
     }
 
     /** Returns the label's values in the order of the network's outputs, or none for regression. */
@@ -248,16 +207,7 @@ public final class TableData {
 
     /** Estimates the bytes that a row takes in an agent's files. */
     public long recordBytes() {
-        double floats = task().header().length() + preprocessing.recordNumbers();
-        for (int i = 0; i < preprocessing.columns().size(); i++) {
-            if (preprocessing.columns().get(i).kind().hasEntries()) {
-                floats += 4
-                        + 2.0
-                                * source.scan().column(i).words(true)
-                                / trainingRows(); // with its count, length and position
-            }
-        }
-        return Math.round(Float.BYTES * floats);
+        return partitioner().recordBytes();
     }
 
     public long trainingRows() {
@@ -278,146 +228,17 @@ public final class TableData {
         return source.scan().count(Part.TEST);
     }
 
-    /**
-     * Rows that agents can train on.
-     *
-     * @param sha256 of all their records
-     * @param warnings about ids and days whose gain would not last, and about changed labels
-     */
-    public record Dealt(DealtTable table, String sha256, Population population, List<String> warnings) {}
-
-    /**
-     * Partitions the rows among the agents and writes each one's to files.
-     *
-     * @param directory that all machines see; the caller removes it after the training
-     * @throws InvalidInputException if the rows are not those of the statistics pass
-     */
-    public Dealt deal(SparkSession session, HadoopFiles files, String directory) {
-        RecordHeader header = task().header();
-        int summed = header.length() + (source.columns().binned() ? 0 : preprocessing.numbers());
-        int agents = configuration.value(Keys.AGENTS);
-        List<AgentPart> parts;
-        List<String> warnings = new ArrayList<>();
-        boolean isPresetFromV4 =
-                isBinned(configuration) && configuration.behaviour().isAtLeast(Behaviour.V4);
-        int background = configuration.value(Keys.DATA_BACKGROUND_ROWS);
-        PopulationSample sample = new PopulationSample(
-                isPresetFromV4 && background > 0 ? Math.max(background, Population.size(recordBytes())) : background,
-                isPresetFromV4,
-                task().classWeights());
-        CodeDetection detection = source.statistics().detection();
-        TargetEncoding encoding = new TargetEncoding(
-                preprocessing,
-                header,
-                source.statistics().targets(),
-                task().classWeights(),
-                isPresetFromV4 && header.timed()
-                        ? Folds.byTime(detection, source.scan().lastTime(), header)
-                        : Folds.random(detection),
-                Map.of());
-        try (TableDealer dealer = dealer(session, preprocessing, task().classWeights())) {
-            JavaRDD<InternalRow> shuffled = dealer.shuffled(source.rows(session), agents * piecesPerAgent(agents));
-            Map<Long, LongSums> sums = encoding.count(shuffled, source.scan(), configuration.behaviour());
-            if (isPresetFromV4 && !header.timed()) {
-                IdLeaks leaks = new IdLeaks(source, preprocessing, sums);
-                sums = leaks.kept();
-                warnings.addAll(leaks.warnings());
-            } else if (isPresetFromV4) {
-                // If no value recurs in a later period, training sees only zeros, and so must scoring.
-                sums = new HashMap<>(sums);
-                sums.values().removeIf(ofPeriods -> ofPeriods.merged(Folds.BITS).size() == ofPeriods.size());
-            }
-            encoding = encoding.fitted(sums, source.scan(), configuration.behaviour());
-            Broadcast<TargetEncoding> sent =
-                    JavaSparkContext.fromSparkContext(session.sparkContext()).broadcast(encoding.withoutCategories());
-            try {
-                parts = dealer.deal(
-                        shuffled, sent, summed, sample, DealtTable.length(preprocessing, header), files, directory);
-            } finally {
-                sent.destroy();
-            }
-        }
-        if (parts.stream().mapToLong(AgentPart::checksum).sum() != source.scan().checksum()) {
-            throw TableDealer.changedSource();
-        }
-        Moments moments = new Moments(summed);
-        LabelScaling labels = new LabelScaling(header, preprocessing);
-        StringBuilder sha256 = new StringBuilder();
-        for (AgentPart part : parts) {
-            moments.add(part.moments());
-            labels.add(part.labels());
-            sha256.append(part.sha256());
-        }
-        DealtTable table = DealtTable.of(
-                files,
-                directory,
-                scaled(labels, moments, warnings)
-                        .withDerived(encoding.preprocessing().derived()),
-                header,
-                task().isWeighted(),
-                moments.mean(RecordHeader.WEIGHT),
-                DealtTable.Part.of(parts.stream().map(AgentPart::files).toList(), agents),
-                configuration);
-        return new Dealt(
-                table,
-                AgentPart.sha256(sha256.toString().getBytes(StandardCharsets.US_ASCII)),
-                sample.of(parts, table, source.columns().elementNames()),
-                warnings);
+    /** See {@link TablePartitioner#deal}. */
+    public TablePartitioner.Dealt deal(SparkSession session, HadoopFiles files, String directory) {
+        return partitioner().deal(session, files, directory);
     }
 
-    /**
-     * Returns how many tasks sort and write an agent's rows, so that a few agents do not leave the other task slots idle. It decides the order of
-     * the rows, and so must not depend on the cluster.
-     */
-    private int piecesPerAgent(int agents) {
-        if (!isBinned(configuration) || !configuration.behaviour().isAtLeast(Behaviour.V3)) {
-            return 1;
-        }
-        long rows = trainingRows() + validationRows() + testRows();
-        return (int) Math.max(1, Math.min(MOST_PIECES, rows / ROWS_OF_A_PIECE) / agents);
-    }
-
-    /**
-     * Returns the test rows: the labels, as the name of a class or as numbers, the record and the weight. Each partition holds the rows of one agent, in
-     * the order of their hashes.
-     *
-     * @param saved the preprocessing of a finished run
-     */
+    /** See {@link TablePartitioner#test}. */
     public Dataset<Row> test(SparkSession session, Preprocessing saved) {
-        return dealer(session, preprocessing.with(saved.columns()).withDerived(saved.derived()), List.of())
-                .test(source.rows(session), configuration.value(Keys.AGENTS), preprocessing.task());
+        return partitioner().test(session, saved);
     }
 
-    /** Returns the names of the label columns of {@link #test}. */
-    public static List<String> testLabels(Task task) {
-        return task.labels().size() == 1
-                ? List.of(LABEL)
-                : task.labels().stream()
-                        .map(label -> LABEL + "_" + label.name())
-                        .toList();
-    }
-
-    private TableDealer dealer(SparkSession session, Preprocessing by, List<Double> classWeights) {
-        return new TableDealer(
-                JavaSparkContext.fromSparkContext(session.sparkContext())
-                        .broadcast(new RecordCoder(source.columns(), task().header(), by, classWeights)),
-                source.hash(),
-                source.rowSplit(),
-                configuration.value(Keys.DATA_DETECTION) == Detection.FULL);
-    }
-
-    private Preprocessing scaled(LabelScaling labels, Moments moments, List<String> warnings) {
-        Preprocessing scaled = labels.scaled(preprocessing);
-        if (earlier != null) {
-            LabelMatch match = new LabelMatch(earlier, scaled, configuration.behaviour());
-            match.rescaledLabels()
-                    .forEach(label -> warnings.add("The label " + label
-                            + " has another level or spread than in the earlier model, and is scaled anew"));
-            scaled = match.scaled();
-        }
-        return configuration.value(Keys.DATA_STANDARDIZE)
-                ? scaled.with(StandardColumns.scaled(
-                        scaled.columns(), task().header(), moments, earlier == null ? List.of() : earlier.columns()))
-                : scaled;
+    private TablePartitioner partitioner() {
+        return new TablePartitioner(configuration, source, preprocessing, earlier);
     }
 }

@@ -104,7 +104,7 @@ record TableDealer(Broadcast<RecordCoder> coder, RowHash hash, RowSplit split, b
                 .toJavaRDD()
                 // A filter in SQL would make Spark generate other code than for the statistics pass, which the JVM has
                 // compiled by now.
-                .filter(row -> !row.isNullAt(SelectedColumns.LABEL))
+                .filter(row -> !row.isNullAt(Role.LABEL.place()))
                 .mapPartitions(this::records)
                 .rdd();
         return SparkLine.table(selected.sparkSession(), records, DEALT)
@@ -113,15 +113,15 @@ record TableDealer(Broadcast<RecordCoder> coder, RowHash hash, RowSplit split, b
                         "hash", sortsCopies ? new String[] {"record", "part", "entity"} : new String[] {"record"});
     }
 
-    /** See {@link TableData#test}. */
+    /** See {@link TablePartitioner#test}. */
     Dataset<Row> test(Dataset<Row> selected, int agents, Task task) {
         DataType number = coder.value().header().precise() ? DataTypes.DoubleType : DataTypes.FloatType;
         StructType schema = new StructType();
-        for (String label : TableData.testLabels(task)) {
+        for (String label : TablePartitioner.testLabels(task)) {
             schema = schema.add(label, task.classes().isEmpty() ? number : DataTypes.StringType);
         }
-        schema = schema.add(TableData.NUMBERS, DataTypes.createArrayType(DataTypes.FloatType, false))
-                .add(TableData.WEIGHT, DataTypes.FloatType);
+        schema = schema.add(TablePartitioner.NUMBERS, DataTypes.createArrayType(DataTypes.FloatType, false))
+                .add(TablePartitioner.WEIGHT, DataTypes.FloatType);
         List<String> names = new ArrayList<>(task.classes());
         RecordHeader header = coder.value().header();
         return inTurn(selected, agents)

@@ -55,11 +55,11 @@ final class TableScan implements Serializable {
     /** Takes in a row of {@link SelectedColumns#select}. */
     void add(InternalRow row, StatisticsPass pass, NumberCounts numbers) {
         SelectedColumns selected = pass.columns();
-        positions.add(row, SelectedColumns.POSITION);
-        if (row.isNullAt(SelectedColumns.LABEL)) {
+        positions.add(row, Role.POSITION.place());
+        if (row.isNullAt(Role.LABEL.place())) {
             boolean isSkipped = selected.roles().skipsWeightless()
-                    && !row.isNullAt(SelectedColumns.WEIGHT)
-                    && row.getFloat(SelectedColumns.WEIGHT) == 0;
+                    && !row.isNullAt(Role.WEIGHT.place())
+                    && row.getFloat(Role.WEIGHT.place()) == 0;
             skipped += isSkipped ? 1 : 0;
             withoutLabel += isSkipped ? 0 : 1;
             return;
@@ -74,14 +74,14 @@ final class TableScan implements Serializable {
             countClass(selected.label(row), part);
         }
         for (int i = 0; i < columns.length; i++) {
-            int place = SelectedColumns.FIRST_FEATURE + i;
+            int place = Role.placeOfFeature(i);
             if (!row.isNullAt(place)) {
                 selected.features().get(i).kind().scan(row, place, training, columns[i]);
             }
         }
         if (training && selected.derives()) {
             numbers.add(row, selected);
-            double time = row.getDouble(SelectedColumns.TIME);
+            double time = row.getDouble(Role.TIME.place());
             lastTime = time > lastTime && time < Float.MAX_VALUE ? time : lastTime;
         }
         if (training && selected.binned() && sample.wants(rowHash)) {
@@ -96,7 +96,7 @@ final class TableScan implements Serializable {
 
     private void count(InternalRow row, Part part, SelectedColumns selected, LabelRange range) {
         counts[part.ordinal()]++;
-        float weight = row.isNullAt(SelectedColumns.WEIGHT) ? Float.NaN : row.getFloat(SelectedColumns.WEIGHT);
+        float weight = row.isNullAt(Role.WEIGHT.place()) ? Float.NaN : row.getFloat(Role.WEIGHT.place());
         badWeights += weight >= 0 && Float.isFinite(weight) ? 0 : 1;
         weightless += part == Part.TRAINING && weight == 0 ? 1 : 0;
         if (part == Part.UNKNOWN) {

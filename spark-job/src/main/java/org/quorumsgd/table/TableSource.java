@@ -10,12 +10,10 @@ import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.functions;
 import org.quorumsgd.config.Behaviour;
-import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.PlainLine;
 import org.quorumsgd.config.SplitBy;
-import org.quorumsgd.config.TrainingLoss;
 import org.quorumsgd.random.Purpose;
 import org.quorumsgd.random.RandomStreams;
 import org.quorumsgd.reading.TableOpener;
@@ -34,6 +32,7 @@ import org.quorumsgd.task.LabelRange;
  * @param strayRows their number
  */
 record TableSource(
+        TablePlan plan,
         TableOpener reader,
         SelectedColumns columns,
         TableSplit split,
@@ -45,17 +44,17 @@ record TableSource(
     private static final int MOST_NAMED = 5;
 
     /**
-     * Reads the table that a configuration names.
+     * Reads the table that a plan names.
      *
      * @throws InvalidInputException with every problem of the table
      */
     static TableSource scan(
-            SparkSession session, Configuration configuration, Optional<TableReading> known, Optional<SplitRule> rule) {
-        TableOpener reader = new TableOpener(configuration, known);
+            SparkSession session, TablePlan plan, Optional<TableReading> known, Optional<SplitRule> rule) {
+        TableOpener reader = new TableOpener(plan.source(), known);
         Dataset<Row> table = reader.open(session);
-        SplitFitter fitter = new SplitFitter(table, reader.indices(session), configuration, rule);
-        SelectedColumns named = SelectedColumns.of(table.schema(), configuration, fitter.notFeatures());
-        SelectedColumns columns = ofPreset(named, table, reader.openTest(session), configuration);
+        SplitFitter fitter = new SplitFitter(table, reader.indices(session), plan.source(), rule);
+        SelectedColumns named = SelectedColumns.of(table.schema(), plan, fitter.notFeatures());
+        SelectedColumns columns = ofPreset(named, table, reader.openTest(session), plan);
         List<String> features = columns.features().stream().map(Feature::name).toList();
         List<String> always = List.of(columns.label(), columns.weight());
         TableSplit split = fitter.presumed(
@@ -72,39 +71,34 @@ record TableSource(
                 false,
                 columns.derives() && split.rule().by() != SplitBy.FEATURES,
                 hashed.stream().map(features::indexOf).toList());
-        TrainingLoss loss = configuration.value(Keys.MODEL_LOSS);
-        LabelRange range = TableTask.range(configuration);
+
         Dataset<Row> rows = select(columns, split, table, reader.openTest(session));
-        StatisticsPass.Result first = new StatisticsPass(
-                        columns,
-                        TableTask.link(configuration),
-                        range,
-                        hash,
-                        new RowSplit(split.rule()),
-                        configuration.behaviour())
-                .over(rows);
+        StatisticsPass.Result first = pass(plan, columns, hash, split).over(rows);
         TableSplit confirmed = first.scan().positions().showsDistinctRows() ? split : fitter.confirmed(split);
-        TableSource source = new TableSource(reader, columns, confirmed, rows, hash, first, List.of(), 0);
+        TableSource source = new TableSource(plan, reader, columns, confirmed, rows, hash, first, List.of(), 0);
         if (!confirmed.equals(split)) {
-            source = source.again(
-                    select(columns, confirmed, table, reader.openTest(session)), hash, List.of(), configuration);
+            source = source.again(select(columns, confirmed, table, reader.openTest(session)), hash, List.of());
         }
-        new TableChecks(columns, source.scan(), loss, range).run();
+        new TableChecks(
+                        columns,
+                        source.scan(),
+                        plan.target().loss(),
+                        plan.target().range())
+                .run();
         // Copies have one hash, which would give them all to one agent.
         if (columns.binned() && source.scan().isMostlyCopies()) {
-            source = source.again(
-                    RowHash.withCopyNumbers(source.rows), hash.withCopiesNumbered(), List.of(), configuration);
+            source = source.again(RowHash.withCopyNumbers(source.rows), hash.withCopiesNumbered(), List.of());
         }
-        return configuration.behaviour().isAtLeast(Behaviour.V2) ? source.withoutStrays(configuration) : source;
+        return plan.behaviour().isAtLeast(Behaviour.V2) ? source.withoutStrays() : source;
     }
 
     private static SelectedColumns ofPreset(
-            SelectedColumns named, Dataset<Row> table, Optional<Dataset<Row>> test, Configuration configuration) {
-        if (TableData.isBinned(configuration) && configuration.behaviour().isAtLeast(Behaviour.V3)) {
+            SelectedColumns named, Dataset<Row> table, Optional<Dataset<Row>> test, TablePlan plan) {
+        if (plan.derives()) {
             return named.binned(table)
-                    .deriving(table.schema(), test.orElse(table).schema(), configuration);
+                    .deriving(table.schema(), test.orElse(table).schema(), plan);
         }
-        return TableData.isBinned(configuration) ? named.binned(table) : named;
+        return plan.binned() ? named.binned(table) : named;
     }
 
     private static Dataset<Row> select(
@@ -114,41 +108,42 @@ record TableSource(
                 .orElse(rows);
     }
 
-    private TableSource again(Dataset<Row> others, RowHash by, List<String> without, Configuration configuration) {
+    private static StatisticsPass pass(TablePlan plan, SelectedColumns columns, RowHash hash, TableSplit split) {
+        return new StatisticsPass(
+                columns,
+                plan.target().link(),
+                plan.target().range(),
+                hash,
+                new RowSplit(split.rule()),
+                plan.behaviour());
+    }
 
-        StatisticsPass.Result next = new StatisticsPass(
-                        columns,
-                        TableTask.link(configuration),
-                        TableTask.range(configuration),
-                        by,
-                        rowSplit(),
-                        configuration.behaviour())
-                .over(others);
+    private TableSource again(Dataset<Row> others, RowHash by, List<String> without) {
+
+        StatisticsPass.Result next = pass(plan, columns, by, split).over(others);
         long lost =
                 without.isEmpty() ? 0 : scan().count(Part.TEST) - next.scan().count(Part.TEST);
-        return new TableSource(reader, columns, split, others, by, next, without, lost);
+        return new TableSource(plan, reader, columns, split, others, by, next, without, lost);
     }
 
     /** A label that only test rows have is no class, because the test rows must not shape the model. */
-    private TableSource withoutStrays(Configuration configuration) {
+    private TableSource withoutStrays() {
         List<String> found = scan().labelsOnlyInTest();
         if (found.isEmpty()) {
             return this;
         }
-        boolean hasThreshold = configuration.value(Keys.SELECTION_THRESHOLD).isPresent()
-                || configuration.value(Keys.SELECTION_THRESHOLD_METRIC).isPresent();
-        if (hasThreshold && configuration.value(Keys.SELECTION_REFIT)) {
+        if (plan.target().refitsWithThreshold()) {
             throw InvalidInputException.of("Invalid label " + columns.label() + " of the test rows: " + some(found)
                     + " (expected a class of the training rows, because " + Keys.SELECTION_REFIT.name()
                     + " also trains on the test rows, and a decision threshold needs 2 classes)");
         }
-        TableSource rest = again(without(rows, found), hash, found, configuration);
+        TableSource rest = again(without(rows, found), hash, found);
         if (rest.scan().count(Part.TEST) == 0) {
             throw InvalidInputException.of("Invalid label " + columns.label() + " of the test rows: " + some(found)
                     + " (expected the classes of the training rows: "
                     + some(rest.scan().labels()) + ")");
         }
-        new TableChecks(columns, rest.scan(), configuration.value(Keys.MODEL_LOSS), LabelRange.ANY).run();
+        new TableChecks(columns, rest.scan(), plan.target().loss(), LabelRange.ANY).run();
         return rest;
     }
 
@@ -159,7 +154,7 @@ record TableSource(
         Object[] values = labels.stream()
                 .map(name -> columns.labelIsText() ? name : (Object) Double.valueOf(name))
                 .toArray();
-        var label = functions.col("c" + SelectedColumns.LABEL);
+        var label = functions.col(Role.LABEL.name());
         return selected.filter(label.isNull().or(functions.not(label.isin(values))));
     }
 

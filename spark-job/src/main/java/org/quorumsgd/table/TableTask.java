@@ -3,43 +3,23 @@ package org.quorumsgd.table;
 import java.util.List;
 import java.util.Optional;
 import org.quorumsgd.config.Behaviour;
-import org.quorumsgd.config.ClassWeights;
-import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
-import org.quorumsgd.config.Key;
-import org.quorumsgd.config.Keys;
 import org.quorumsgd.run.Part;
 import org.quorumsgd.task.Classification;
 import org.quorumsgd.task.CrossEntropy;
 import org.quorumsgd.task.Label;
-import org.quorumsgd.task.LabelRange;
-import org.quorumsgd.task.Link;
-import org.quorumsgd.task.Losses;
 import org.quorumsgd.task.NetworkLoss;
 import org.quorumsgd.task.Regression;
 import org.quorumsgd.task.Task;
 
-/** What a configuration asks a model to predict for a scanned table. Under the first behaviour version, only training is weighted. */
-record TableTask(Configuration configuration, SelectedColumns columns, TableScan scan, boolean timed) {
-    TableTask(Configuration configuration, TableSource source) {
+/** What a plan asks a model to predict for a scanned table. Under the first behaviour version, only training is weighted. */
+record TableTask(TablePlan plan, SelectedColumns columns, TableScan scan, boolean timed) {
+    TableTask(TableSource source) {
         this(
-                configuration,
+                source.plan(),
                 source.columns(),
                 source.scan(),
                 source.split().time().isPresent());
-    }
-
-    /** Returns the labels that a configuration's loss is defined for. */
-    static LabelRange range(Configuration configuration) {
-        return configuration.value(Keys.MODEL_LOSS).isOfClasses()
-                ? LabelRange.ANY
-                : Losses.of(configuration).range();
-    }
-
-    static Link link(Configuration configuration) {
-        return configuration.value(Keys.MODEL_LOSS).isOfClasses()
-                ? Link.SOFTMAX
-                : Losses.of(configuration).link();
     }
 
     /** Returns the task, with its labels not scaled yet. */
@@ -52,31 +32,29 @@ record TableTask(Configuration configuration, SelectedColumns columns, TableScan
         String weight = isCurrent() ? columns.weight() : "";
         if (!isOfClasses()) {
             // LabelScaling takes the floor from a label that has a negative training row.
-            boolean mayHaveFloor = configuration.behaviour().isAtLeast(Behaviour.V3);
+            boolean mayHaveFloor = plan.behaviour().isAtLeast(Behaviour.V3);
             List<Label> labels = columns.labels().stream()
                     .map(name -> new Label(name, 0, 1, mayHaveFloor))
                     .toList();
             return new Regression(
-                    Losses.of(configuration),
+                    plan.target().ofNumbers().orElseThrow(),
                     labels,
                     weight,
                     List.of(),
                     columns.roles().subtractsOffset());
         }
-        for (Key<?> key : List.of(Keys.SELECTION_THRESHOLD, Keys.SELECTION_THRESHOLD_METRIC)) {
-            if (scan.labels().size() != 2 && !configuration.value(key).equals(key.defaultValue())) {
-                throw InvalidInputException.of("Invalid number of classes in " + columns.label() + ": "
-                        + scan.labels().size() + " (expected 2 with " + key.name() + ")");
-            }
+        if (scan.labels().size() != 2 && plan.target().thresholdKey().isPresent()) {
+            throw InvalidInputException.of("Invalid number of classes in " + columns.label() + ": "
+                    + scan.labels().size() + " (expected 2 with "
+                    + plan.target().thresholdKey().get() + ")");
         }
         return new Classification(
                 columns.label(),
                 scan.labels(),
                 weight,
                 isCurrent() ? classWeights() : List.of(),
-                configuration.value(Keys.SELECTION_THRESHOLD).orElse(null),
-                PositiveClass.of(configuration, scan.labels(), scan::rows, earlier)
-                        .orElse(null));
+                plan.target().threshold().orElse(null),
+                PositiveClass.of(plan, scan.labels(), scan::rows, earlier).orElse(null));
     }
 
     /** Returns the loss that agents train by. */
@@ -95,7 +73,7 @@ record TableTask(Configuration configuration, SelectedColumns columns, TableScan
 
     /** Returns n / (k n_c) for each class c if the classes are to be balanced, and otherwise nothing. A class without training rows gets 1. */
     List<Double> classWeights() {
-        if (!isOfClasses() || configuration.value(Keys.DATA_CLASS_WEIGHTS) != ClassWeights.BALANCED) {
+        if (!isOfClasses() || !plan.target().balancesClasses()) {
             return List.of();
         }
         List<String> classes = scan.labels();
@@ -108,10 +86,10 @@ record TableTask(Configuration configuration, SelectedColumns columns, TableScan
     }
 
     private boolean isOfClasses() {
-        return configuration.value(Keys.MODEL_LOSS).isOfClasses();
+        return plan.target().loss().isOfClasses();
     }
 
     private boolean isCurrent() {
-        return configuration.behaviour().isAtLeast(Behaviour.V2);
+        return plan.behaviour().isAtLeast(Behaviour.V2);
     }
 }

@@ -49,9 +49,6 @@ record TargetEncoding(
     /** Weights and labels are summed as multiples of its inverse. */
     static final double FIXED_POINT = 1 << 24;
 
-    /** All statistics together keep at most so many numbers, those of the most frequent values. */
-    private static final int MOST_NUMBERS = 1 << 21;
-
     private static final int ENTRIES_OF_A_BLOCK = 1 << 19;
 
     /** The rows, the weight and the weighted targets of each value, and the part of them that is {@link Folds#hidden hidden} from each fold. */
@@ -116,17 +113,10 @@ record TargetEncoding(
         return new TargetEncoding(bare.withDerived(derived), header, targets, classWeights, folding, sums);
     }
 
-    /** Single columns share one half of the room, and pairs the other. */
-    static int mostValues(LabelTargets targets, long sharing) {
-        return MOST_NUMBERS / 2 / (1 + targets.count()) / (int) sharing;
-    }
-
     private int mostValues(LabelStatistics of) {
-        return mostValues(
-                targets,
-                IntStream.of(columns())
-                        .filter(i -> column(i).sources().size() == of.sources().size())
-                        .count());
+        return targets.mostValues(IntStream.of(columns())
+                .filter(i -> column(i).sources().size() == of.sources().size())
+                .count());
     }
 
     /** A limit holds for each bucket of {@link FrequentSums}, and so could drop values for which there is room. */

@@ -48,7 +48,7 @@ record Vocabularies(
                 .toList();
         long days = features.stream().filter(Feature::isDate).count();
         // One place is that of missing values.
-        int mostIds = TargetEncoding.mostValues(targets, Math.max(1, ids.size() + days)) - 1;
+        int mostIds = targets.mostValues(Math.max(1, ids.size() + days)) - 1;
         ToLongFunction<Slot> wanted = slot -> {
             CountHistogram all = sizes.histogram(slot);
             long used = ids.contains(slot) ? Math.max(mostIds, all.valuesFrom(IdRule.MANY_ROWS)) : Long.MAX_VALUE;

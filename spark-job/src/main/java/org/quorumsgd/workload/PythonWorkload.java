@@ -41,7 +41,7 @@ import org.quorumsgd.run.Manifest;
 import org.quorumsgd.run.SeenRows;
 import org.quorumsgd.run.SplitRule;
 import org.quorumsgd.schedule.Schedule;
-import org.quorumsgd.table.TableData;
+import org.quorumsgd.table.TablePlan;
 
 /**
  * A PyTorch model from {@code model.python} on the rows of a table.
@@ -76,7 +76,7 @@ record PythonWorkload(
         Optional<TableReading> reading = earlier.flatMap(SavedRun::reading);
         Optional<SplitRule> split = from.flatMap(EarlierRun::split);
         return TableSession.with(session -> {
-            List<Object> look = List.of(TableData.lookOf(given), reading, split);
+            List<Object> look = List.of(TablePlan.of(given), reading, split);
             ArrowTable table = TABLES.get(hadoop, look, keys -> new ArrowTable(session, given, reading, split));
             JavaSparkContext context = JavaSparkContext.fromSparkContext(session.sparkContext());
             Interpreter interpreter = Interpreter.of(context.sc(), given);

@@ -43,6 +43,8 @@ import org.quorumsgd.run.TimeColumn;
 import org.quorumsgd.selection.SelectionFigure;
 import org.quorumsgd.table.ChangedColumns;
 import org.quorumsgd.table.TableData;
+import org.quorumsgd.table.TablePartitioner;
+import org.quorumsgd.table.TablePlan;
 import org.quorumsgd.table.VocabularyMemory;
 
 /**
@@ -60,7 +62,7 @@ record TableWorkload(
         org.apache.hadoop.conf.Configuration hadoop)
         implements Workload {
     private static final PerCommand<List<Object>, TableData> LOOKS = new PerCommand<>();
-    private static final PerCommand<List<Object>, TableData.Dealt> DEALT = new PerCommand<>();
+    private static final PerCommand<List<Object>, TablePartitioner.Dealt> DEALT = new PerCommand<>();
 
     /** Looks at the table, once for all runs of a command, in the Spark application that is there, or in one for the look alone. */
     static TableWorkload prepare(Configuration configuration, org.apache.hadoop.conf.Configuration hadoop) {
@@ -69,7 +71,7 @@ record TableWorkload(
         Optional<SplitRule> split = earlier.flatMap(EarlierRun::split);
         TableData look = LOOKS.get(
                 hadoop,
-                List.of(TableData.lookOf(configuration), reading, split),
+                List.of(TablePlan.of(configuration), reading, split),
                 keys -> TableSession.with(session -> TableData.open(session, configuration, reading, split)));
         return of(configuration, look, hadoop);
     }
@@ -99,7 +101,7 @@ record TableWorkload(
         if (run == null || earlier == null) {
             return byArrays(configuration, table, hadoop);
         }
-        if (TableData.isBinned(run.configuration()) != TableData.isBinned(configuration)) {
+        if (TablePlan.of(run.configuration()).binned() != table.plan().binned()) {
             throw InvalidInputException.of("Invalid " + Keys.MODEL_PRESET.name() + ": "
                     + configuration.value(Keys.MODEL_PRESET).label() + " (expected "
                     + run.configuration().value(Keys.MODEL_PRESET).label() + ", as in the run in "
@@ -266,9 +268,9 @@ record TableWorkload(
     public LoadedWorkload load(JavaSparkContext context, String scratch) {
         context.setJobDescription("quorum · partitioning the table's rows among agents");
         SparkSession session = SparkSession.builder().sparkContext(context.sc()).getOrCreate();
-        TableData.Dealt dealt = DEALT.get(
+        TablePartitioner.Dealt dealt = DEALT.get(
                 hadoop,
-                List.of(TableData.lookOf(configuration), configuration.value(Keys.AGENTS), scratch, earlierSha256),
+                List.of(table.plan(), configuration.value(Keys.AGENTS), scratch, earlierSha256),
                 keys -> table.deal(session, HadoopFiles.of(context.hadoopConfiguration()), scratch));
         LearningProblem problem = new LearningProblem(
                 trained(),
@@ -328,9 +330,7 @@ record TableWorkload(
         files.put(TableReading.NAME, (out, parameters, statistics) -> out.write(reading));
         files.put(Preprocessing.FILE, (out, parameters, statistics) -> out.write(preparation));
         Optional<MonotoneWeights> constraints = constraints();
-        if (TableData.isBinned(configuration)
-                && configuration.behaviour().isAtLeast(Behaviour.V3)
-                && !population.records().isEmpty()) {
+        if (table.plan().derives() && !population.records().isEmpty()) {
             ModelWriter background = background(preprocessing, population);
             files.put(Background.FILE, constraints.map(background::under).orElse(background));
         }

@@ -27,6 +27,7 @@ import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.data.io.HadoopFiles;
 import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.table.TableData;
+import org.quorumsgd.table.TablePartitioner;
 
 /** One small table, saved as people, Windows and spreadsheets save it. */
 final class TextFilesTest {
@@ -300,7 +301,8 @@ final class TextFilesTest {
                 .table()
                 .preprocessing();
         for (Dataset<Row> rows : List.of(
-                data.test(session, preparation).select(TableData.NUMBERS), scored(test.toString(), preparation))) {
+                data.test(session, preparation).select(TablePartitioner.NUMBERS),
+                scored(test.toString(), preparation))) {
             assertThat(rows.first().getList(0)).isEqualTo(List.of(1f, Float.NaN));
         }
         Files.writeString(test, "postcode,rooms,rent\n80331,two,7\n");

@@ -63,11 +63,11 @@ final class ChangingTableTest {
                         List.of(keys)));
     }
 
-    private TableData.Dealt deal(TableData table) {
+    private TablePartitioner.Dealt deal(TableData table) {
         return table.deal(session, HadoopFiles.ofClassPath(), directory.toString());
     }
 
-    private static LabelStatistics statistics(TableData.Dealt dealt) {
+    private static LabelStatistics statistics(TablePartitioner.Dealt dealt) {
         return dealt.table().preprocessing().derived().stream()
                 .filter(LabelStatistics.class::isInstance)
                 .map(LabelStatistics.class::cast)
@@ -110,7 +110,7 @@ final class ChangingTableTest {
     @ParameterizedTest
     @CsvSource({"y, cross-entropy", "1 - y, cross-entropy", "y, squared"})
     void anIdWhoseRowsEndWithTheEventHasNoStatistics(String label, String loss) {
-        TableData.Dealt dealt =
+        TablePartitioner.Dealt dealt =
                 deal(scan("SELECT subscriber, x, " + label + " y FROM (" + CHURN + ")", "model.loss=" + loss));
 
         assertThat(statistics(dealt).keys()).isEmpty();
@@ -129,7 +129,7 @@ final class ChangingTableTest {
                 "id % 600 | pmod(hash(id div 100), 5) + pmod(hash(id, 1), 5) | data.time-column = day"
             })
     void otherIdsKeepTheirStatisticsAndAGainThatMayNotLastIsNamed(String user, String label, @Nullable String warning) {
-        TableData.Dealt dealt = deal(scan(
+        TablePartitioner.Dealt dealt = deal(scan(
                 "SELECT concat('u', n) user, sin(id) x, date_add('2025-01-01', int(id / 100)) day, %s y FROM (SELECT id, %s n FROM range(6000))"
                         .formatted(label, user)));
 
@@ -200,7 +200,7 @@ final class ChangingTableTest {
                 .table()
                 .preprocessing();
         TableData tonight = scan(NIGHT.formatted("a, b, 100 * y y", 0, 500)).continuing(before);
-        TableData.Dealt dealt = deal(tonight);
+        TablePartitioner.Dealt dealt = deal(tonight);
 
         assertThat(tonight.warnings()).singleElement().asString().contains("monotone constraint on a");
         assertThat(dealt.warnings()).singleElement().asString().contains("label y", "scaled anew");

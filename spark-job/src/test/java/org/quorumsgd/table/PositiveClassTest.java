@@ -36,7 +36,7 @@ final class PositiveClassTest {
         var configuration =
                 ConfigurationLoader.fromText("data { format = table, table = rows }\n" + setting, "test", List.of());
 
-        assertThat(PositiveClass.of(configuration, classes, name -> name.equals(rare) ? 1 : 9, earlier)
+        assertThat(PositiveClass.of(TablePlan.of(configuration), classes, name -> name.equals(rare) ? 1 : 9, earlier)
                         .orElse("second"))
                 .isEqualTo(expected);
     }

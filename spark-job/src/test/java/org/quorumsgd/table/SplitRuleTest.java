@@ -60,7 +60,7 @@ final class SplitRuleTest {
     }
 
     private static Set<Integer> testRows(TableData data) {
-        return labels(data.test(session, data.preprocessing()).select(TableData.LABEL));
+        return labels(data.test(session, data.preprocessing()).select(TablePartitioner.LABEL));
     }
 
     private static Set<Integer> labels(Dataset<Row> labels) {

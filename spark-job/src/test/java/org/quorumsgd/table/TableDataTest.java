@@ -294,7 +294,7 @@ final class TableDataTest {
                     session,
                     configuration(
                             "model.preset = table, agents = 1, data { table = ids, features = [a, b, x], test-fraction = 0, validation-fraction = 1e-12 }"));
-            TableData.Dealt dealt = data.deal(
+            TablePartitioner.Dealt dealt = data.deal(
                     session,
                     HadoopFiles.ofClassPath(),
                     directory.resolve("rows" + partitions).toString());

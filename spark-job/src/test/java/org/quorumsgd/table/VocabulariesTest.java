@@ -31,7 +31,7 @@ final class VocabulariesTest {
                     model.preset = table, agents = 2
                     data { table = ids, label-column = y, test-fraction = 0, validation-fraction = 0, column-kinds = ["b=id", "code=id"] }
                     """, "test", List.of());
-            Vocabularies found = TableSource.scan(session, configuration, Optional.empty(), Optional.empty())
+            Vocabularies found = TableSource.scan(session, TablePlan.of(configuration), Optional.empty(), Optional.empty())
                     .statistics()
                     .vocabularies();
             session.table("ids").repartition(2).localCheckpoint().createOrReplaceTempView("ids");

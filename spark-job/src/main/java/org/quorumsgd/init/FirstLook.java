@@ -24,7 +24,7 @@ import org.quorumsgd.reading.SparkColumn;
 import org.quorumsgd.reading.SurveyedTable;
 import org.quorumsgd.reading.TableOpener;
 import org.quorumsgd.reading.UnclearColumn;
-import org.quorumsgd.table.ColumnKind;
+import org.quorumsgd.table.column.ColumnKind;
 import org.quorumsgd.values.ColumnType;
 
 /**

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.quorumsgd.features.HashedWords;
 import org.quorumsgd.reading.SparkColumn;
 import org.quorumsgd.run.Part;
-import org.quorumsgd.table.IdRule;
+import org.quorumsgd.table.scan.IdRule;
 import org.quorumsgd.values.ColumnType;
 import org.quorumsgd.values.MissingValues;
 

@@ -11,6 +11,7 @@ import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.features.Input;
 import org.quorumsgd.files.RunDirectory;
+import org.quorumsgd.model.onnx.OnnxModel;
 import org.quorumsgd.network.Architecture;
 import org.quorumsgd.network.ArchitectureJson;
 import org.quorumsgd.predict.Members;

@@ -254,7 +254,7 @@ public record SavedRun(
     }
 
     /** Returns the description of the network, if it has one. */
-    Optional<Architecture> description() {
+    public Optional<Architecture> description() {
         return ModelFamily.of(this).description(this, loss());
     }
 

@@ -18,8 +18,8 @@ import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.features.RecordLayout;
 import org.quorumsgd.model.ModelInput;
 import org.quorumsgd.model.TrainedModel;
-import org.quorumsgd.table.FeatureCoder;
-import org.quorumsgd.table.NumberStorage;
+import org.quorumsgd.table.column.FeatureCoder;
+import org.quorumsgd.table.column.NumberStorage;
 
 /** The columns that a model reads, and how a task turns their values into the model's record. */
 public record ModelColumns(List<Column> columns, Reader reader) {

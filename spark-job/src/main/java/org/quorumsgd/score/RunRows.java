@@ -35,7 +35,7 @@ import org.quorumsgd.reading.OpenedTable;
 import org.quorumsgd.reading.TableOpener;
 import org.quorumsgd.reading.TaskErrors;
 import org.quorumsgd.table.TableData;
-import org.quorumsgd.table.TablePartitioner;
+import org.quorumsgd.table.partition.TablePartitioner;
 import org.quorumsgd.task.Task;
 
 /** Finds the rows that a finished run's model is applied to. */

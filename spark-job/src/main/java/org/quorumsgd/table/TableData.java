@@ -24,6 +24,17 @@ import org.quorumsgd.run.SeenRows;
 import org.quorumsgd.run.SplitRule;
 import org.quorumsgd.run.TimeColumn;
 import org.quorumsgd.split.TableSplit;
+import org.quorumsgd.table.fit.ChangedColumns;
+import org.quorumsgd.table.fit.ColumnFitter;
+import org.quorumsgd.table.fit.EarlierColumns;
+import org.quorumsgd.table.fit.StandardColumns;
+import org.quorumsgd.table.fit.TableTask;
+import org.quorumsgd.table.partition.TablePartitioner;
+import org.quorumsgd.table.scan.TableScan;
+import org.quorumsgd.table.scan.TableSource;
+import org.quorumsgd.table.select.Roles;
+import org.quorumsgd.table.select.SelectedColumns;
+import org.quorumsgd.table.select.TablePlan;
 import org.quorumsgd.task.NetworkLoss;
 
 /** A table after its statistics pass: its preprocessing, and how many rows each split has. The rows stay where they are. */

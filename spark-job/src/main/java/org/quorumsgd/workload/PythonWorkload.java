@@ -41,7 +41,7 @@ import org.quorumsgd.run.Manifest;
 import org.quorumsgd.run.SeenRows;
 import org.quorumsgd.run.SplitRule;
 import org.quorumsgd.schedule.Schedule;
-import org.quorumsgd.table.TablePlan;
+import org.quorumsgd.table.select.TablePlan;
 
 /**
  * A PyTorch model from {@code model.python} on the rows of a table.

@@ -41,11 +41,11 @@ import org.quorumsgd.run.SeenRows;
 import org.quorumsgd.run.SplitRule;
 import org.quorumsgd.run.TimeColumn;
 import org.quorumsgd.selection.SelectionFigure;
-import org.quorumsgd.table.ChangedColumns;
 import org.quorumsgd.table.TableData;
-import org.quorumsgd.table.TablePartitioner;
-import org.quorumsgd.table.TablePlan;
-import org.quorumsgd.table.VocabularyMemory;
+import org.quorumsgd.table.fit.ChangedColumns;
+import org.quorumsgd.table.partition.TablePartitioner;
+import org.quorumsgd.table.scan.VocabularyMemory;
+import org.quorumsgd.table.select.TablePlan;
 
 /**
  * A network on the rows of a table.

@@ -13,13 +13,16 @@ import java.nio.FloatBuffer;
 import java.nio.file.Path;
 import java.util.Map;
 import onnx.Onnx.ModelProto;
+import org.quorumsgd.model.onnx.OnnxGraph;
+import org.quorumsgd.model.onnx.OnnxModel;
+import org.quorumsgd.model.onnx.OnnxProto;
 
 /** Computes ONNX files by a library that shares nothing with ours. */
 public final class OnnxRuntime {
     private OnnxRuntime() {}
 
     /** Returns the file of a graph whose last node is its output, and checks that Protocol Buffers would write the same bytes. */
-    static byte[] bytes(OnnxGraph graph, int outputs) {
+    public static byte[] bytes(OnnxGraph graph, int outputs) {
         graph.output(OnnxModel.OUTPUT, OnnxProto.Type.FLOAT, outputs);
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         try {

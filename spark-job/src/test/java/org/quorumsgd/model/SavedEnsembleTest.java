@@ -28,6 +28,7 @@ import org.quorumsgd.cli.InProcess;
 import org.quorumsgd.cli.RunFiles;
 import org.quorumsgd.features.Column;
 import org.quorumsgd.features.RecordLayout;
+import org.quorumsgd.model.onnx.OnnxModel;
 import org.quorumsgd.predict.Members;
 import org.quorumsgd.task.Regression;
 

@@ -27,7 +27,7 @@ import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.data.io.HadoopFiles;
 import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.table.TableData;
-import org.quorumsgd.table.TablePartitioner;
+import org.quorumsgd.table.partition.TablePartitioner;
 
 /** One small table, saved as people, Windows and spreadsheets save it. */
 final class TextFilesTest {

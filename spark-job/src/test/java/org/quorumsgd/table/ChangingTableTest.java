@@ -23,6 +23,8 @@ import org.quorumsgd.features.InputBatch;
 import org.quorumsgd.features.LabelStatistics;
 import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.features.Transform;
+import org.quorumsgd.table.partition.DealtTable;
+import org.quorumsgd.table.partition.TablePartitioner;
 
 /** What is learnt from ids and days must last, and a warm start must follow the table. */
 final class ChangingTableTest {

@@ -31,6 +31,7 @@ import org.quorumsgd.features.LabelStatistics;
 import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.ml.QuorumRegressionModel;
 import org.quorumsgd.ml.QuorumRegressor;
+import org.quorumsgd.table.partition.DealtTable;
 
 /** Codes, ids, dates and large numbers in the table preset. */
 final class CodesTest {

@@ -33,6 +33,8 @@ import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.model.ModelInput;
 import org.quorumsgd.random.RandomStreams;
 import org.quorumsgd.score.Table;
+import org.quorumsgd.table.column.FeatureCoder;
+import org.quorumsgd.table.partition.DealtTable;
 
 /** Training and scoring compute the same features, for random tables in every pair of file formats and for both kinds of preprocessing. */
 final class FeatureAgreementTest {

@@ -9,6 +9,7 @@ import org.apache.spark.sql.functions;
 import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructType;
 import org.quorumsgd.features.Preprocessing;
+import org.quorumsgd.table.column.FeatureCoder;
 
 /** New rows as records, by the names of their columns. */
 public final class RowNumbers {

@@ -22,6 +22,7 @@ import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.features.Column;
 import org.quorumsgd.run.SplitRule;
+import org.quorumsgd.table.partition.TablePartitioner;
 
 /** The label y numbers the rows, so the labels of the test rows say which rows those are. Each day has 10 rows and each customer 20. */
 final class SplitRuleTest {

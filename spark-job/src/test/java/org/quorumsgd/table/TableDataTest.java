@@ -36,6 +36,8 @@ import org.quorumsgd.data.io.HadoopFiles;
 import org.quorumsgd.features.InputBatch;
 import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.init.FirstLook;
+import org.quorumsgd.table.partition.DealtTable;
+import org.quorumsgd.table.partition.TablePartitioner;
 
 final class TableDataTest {
     private static final int ROWS = 500;

@@ -1,0 +1,80 @@
+package org.quorumsgd.table.column;
+
+import static org.apache.spark.sql.functions.length;
+import static org.apache.spark.sql.functions.lit;
+import static org.apache.spark.sql.functions.octet_length;
+import static org.apache.spark.sql.functions.udf;
+import static org.apache.spark.sql.functions.when;
+import static org.quorumsgd.reading.TableReading.quoted;
+
+import org.apache.spark.sql.Column;
+import org.apache.spark.sql.api.java.UDF1;
+import org.apache.spark.sql.api.java.UDF2;
+import org.apache.spark.sql.expressions.UserDefinedFunction;
+import org.apache.spark.sql.functions;
+import org.apache.spark.sql.types.DataType;
+import org.apache.spark.sql.types.DataTypes;
+import org.apache.spark.sql.types.DateType;
+import org.apache.spark.sql.types.StringType;
+import org.apache.spark.sql.types.StructField;
+import org.apache.spark.sql.types.TimestampNTZType;
+import org.apache.spark.sql.types.TimestampType;
+import org.jspecify.annotations.Nullable;
+import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.data.ComposedText;
+
+/** Converts the columns of a table to the few types that are learnt from. Dates and times become days since 1970. */
+public final class ColumnCasts {
+    private static final UserDefinedFunction COMPOSED = udf(
+            (UDF1<String, @Nullable String>) text -> text == null ? null : ComposedText.of(text), DataTypes.StringType);
+
+    private static final UserDefinedFunction NUMBER_IN_TEXT =
+            udf((UDF2<String, String, @Nullable Double>) ColumnCasts::numberInText, DataTypes.DoubleType);
+
+    private ColumnCasts() {}
+
+    static boolean isDate(DataType type) {
+        return type instanceof DateType || type instanceof TimestampType || type instanceof TimestampNTZType;
+    }
+
+    public static Column text(Column value) {
+        Column text = value.cast("string");
+        Column isAscii = length(text).equalTo(octet_length(text));
+        return when(isAscii, text).otherwise(COMPOSED.apply(text));
+    }
+
+    /** Spark ML's, dense or sparse. */
+    public static boolean isVector(DataType type) {
+        return type.typeName().equals("vector");
+    }
+
+    public static Column number(StructField field, String type) {
+        String name = field.name();
+        DataType found = field.dataType();
+        if (found instanceof StringType) {
+            return NUMBER_IN_TEXT.apply(quoted(name), lit(name)).cast(type);
+        }
+        if (found instanceof DateType) {
+            return functions.unix_date(quoted(name)).cast(type);
+        }
+        if (found instanceof TimestampType || found instanceof TimestampNTZType) {
+            return functions
+                    .unix_micros(quoted(name).cast("timestamp"))
+                    .divide(lit(86_400e6))
+                    .cast(type);
+        }
+        return quoted(name).cast(type);
+    }
+
+    private static @Nullable Double numberInText(@Nullable String text, String column) {
+        if (text == null || text.isBlank()) {
+            return null;
+        }
+        try {
+            return Double.valueOf(text);
+        } catch (NumberFormatException e) {
+            throw InvalidInputException.of(
+                    "Invalid value of column " + column + ": " + text + " (expected a number, as in training)");
+        }
+    }
+}

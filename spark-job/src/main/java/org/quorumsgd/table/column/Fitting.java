@@ -1,0 +1,25 @@
+package org.quorumsgd.table.column;
+
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.quorumsgd.features.Column;
+
+/**
+ * What a {@link ColumnKind} fits one column from.
+ *
+ * @param sample what {@link ColumnKind#sample} gave for the sampled rows
+ * @param earlier the column of the same name in the model that a warm start continues
+ * @param isMostlyRare whether most of its texts are too rare to be categories
+ * @param splitsAnyScript whether words are found in scripts without blanks too
+ * @param numbers fits it as numbers
+ * @param category fits it as a category or an id
+ */
+public record Fitting(
+        ColumnScan scan,
+        Supplier<float[]> sample,
+        Optional<Column> earlier,
+        BooleanSupplier isMostlyRare,
+        boolean splitsAnyScript,
+        Supplier<Column> numbers,
+        Supplier<Column> category) {}

@@ -1,0 +1,99 @@
+package org.quorumsgd.table.fit;
+
+import java.util.List;
+import java.util.Optional;
+import org.quorumsgd.config.Behaviour;
+import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.run.Part;
+import org.quorumsgd.table.scan.TableScan;
+import org.quorumsgd.table.scan.TableSource;
+import org.quorumsgd.table.select.SelectedColumns;
+import org.quorumsgd.table.select.TablePlan;
+import org.quorumsgd.task.Classification;
+import org.quorumsgd.task.CrossEntropy;
+import org.quorumsgd.task.Label;
+import org.quorumsgd.task.NetworkLoss;
+import org.quorumsgd.task.Regression;
+import org.quorumsgd.task.Task;
+
+/** What a plan asks a model to predict for a scanned table. Under the first behaviour version, only training is weighted. */
+public record TableTask(TablePlan plan, SelectedColumns columns, TableScan scan, boolean timed) {
+    public TableTask(TableSource source) {
+        this(
+                source.plan(),
+                source.columns(),
+                source.scan(),
+                source.split().time().isPresent());
+    }
+
+    /** Returns the task, with its labels not scaled yet. */
+    public Task task() {
+        return task(Optional.empty());
+    }
+
+    /** Does the same for a run that may continue an earlier task, whose positive class it keeps. */
+    public Task task(Optional<Task> earlier) {
+        String weight = isCurrent() ? columns.weight() : "";
+        if (!isOfClasses()) {
+            // LabelScaling takes the floor from a label that has a negative training row.
+            boolean mayHaveFloor = plan.behaviour().isAtLeast(Behaviour.V3);
+            List<Label> labels = columns.labels().stream()
+                    .map(name -> new Label(name, 0, 1, mayHaveFloor))
+                    .toList();
+            return new Regression(
+                    plan.target().ofNumbers().orElseThrow(),
+                    labels,
+                    weight,
+                    List.of(),
+                    columns.roles().subtractsOffset());
+        }
+        if (scan.labels().size() != 2 && plan.target().thresholdKey().isPresent()) {
+            throw InvalidInputException.of("Invalid number of classes in " + columns.label() + ": "
+                    + scan.labels().size() + " (expected 2 with "
+                    + plan.target().thresholdKey().get() + ")");
+        }
+        return new Classification(
+                columns.label(),
+                scan.labels(),
+                weight,
+                isCurrent() ? classWeights() : List.of(),
+                plan.target().threshold().orElse(null),
+                PositiveClass.of(plan, scan.labels(), scan::rows, earlier).orElse(null));
+    }
+
+    /** Returns the loss that agents train by. */
+    public NetworkLoss loss() {
+        return isOfClasses() ? new CrossEntropy(scan.labels().size(), isWeighted()) : task().loss();
+    }
+
+    public RecordHeader header() {
+        return new RecordHeader(columns.labels().size(), isCurrent() && !isOfClasses(), timed);
+    }
+
+    /** Returns whether rows count differently in training. */
+    public boolean isWeighted() {
+        return !columns.weight().isEmpty() || !classWeights().isEmpty();
+    }
+
+    /** Returns n / (k n_c) for each class c if the classes are to be balanced, and otherwise nothing. A class without training rows gets 1. */
+    public List<Double> classWeights() {
+        if (!isOfClasses() || !plan.target().balancesClasses()) {
+            return List.of();
+        }
+        List<String> classes = scan.labels();
+        double rows = scan.count(Part.TRAINING);
+        return classes.stream()
+                .map(label -> isCurrent() && scan.rows(label) == 0
+                        ? 1
+                        : rows / classes.size() / Math.max(1, scan.rows(label)))
+                .toList();
+    }
+
+    private boolean isOfClasses() {
+        return plan.target().loss().isOfClasses();
+    }
+
+    private boolean isCurrent() {
+        return plan.behaviour().isAtLeast(Behaviour.V2);
+    }
+}

@@ -1,0 +1,210 @@
+package org.quorumsgd.table.partition;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.apache.spark.api.java.JavaRDD;
+import org.apache.spark.api.java.JavaSparkContext;
+import org.apache.spark.broadcast.Broadcast;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Row;
+import org.apache.spark.sql.SparkSession;
+import org.apache.spark.sql.catalyst.InternalRow;
+import org.jspecify.annotations.Nullable;
+import org.quorumsgd.config.Configuration;
+import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.config.Keys;
+import org.quorumsgd.data.io.HadoopFiles;
+import org.quorumsgd.features.LabelMatch;
+import org.quorumsgd.features.Preprocessing;
+import org.quorumsgd.predict.Population;
+import org.quorumsgd.run.Part;
+import org.quorumsgd.table.fit.RecordHeader;
+import org.quorumsgd.table.fit.StandardColumns;
+import org.quorumsgd.table.fit.TableTask;
+import org.quorumsgd.table.scan.CodeDetection;
+import org.quorumsgd.table.scan.LongSums;
+import org.quorumsgd.table.scan.Moments;
+import org.quorumsgd.table.scan.TableSource;
+import org.quorumsgd.task.Task;
+
+/**
+ * Turns a scanned table into the agents' records, and completes its preprocessing with what only the records show.
+ *
+ * @param earlier the model whose scaling is kept, if there is one
+ */
+public record TablePartitioner(
+        Configuration configuration,
+        TableSource source,
+        Preprocessing preprocessing,
+        @Nullable Preprocessing earlier) {
+    /** The names of the columns of {@link #test}. */
+    public static final String LABEL = "label";
+
+    public static final String NUMBERS = "numbers";
+    public static final String WEIGHT = "_quorum_weight";
+
+    private static final int ROWS_OF_A_PIECE = 100_000;
+    private static final int MOST_PIECES = 2048;
+
+    private TableTask task() {
+        return new TableTask(source);
+    }
+
+    /**
+     * Rows that agents can train on.
+     *
+     * @param sha256 of all their records
+     * @param warnings about ids and days whose gain would not last, and about changed labels
+     */
+    public record Dealt(DealtTable table, String sha256, Population population, List<String> warnings) {}
+
+    /**
+     * Partitions the rows among the agents and writes each one's to files.
+     *
+     * @param directory that all machines see; the caller removes it after the training
+     * @throws InvalidInputException if the rows are not those of the statistics pass
+     */
+    public Dealt deal(SparkSession session, HadoopFiles files, String directory) {
+        RecordHeader header = task().header();
+        int summed = header.length() + (source.columns().binned() ? 0 : preprocessing.numbers());
+        int agents = configuration.value(Keys.AGENTS);
+        List<AgentPart> parts;
+        List<String> warnings = new ArrayList<>();
+        boolean isPresetFromV4 = source.plan().isPresetFromV4();
+        int background = source.plan().backgroundRows();
+        PopulationSample sample = new PopulationSample(
+                isPresetFromV4 && background > 0 ? Math.max(background, Population.size(recordBytes())) : background,
+                isPresetFromV4,
+                task().classWeights());
+        CodeDetection detection = source.statistics().detection();
+        TargetEncoding encoding = new TargetEncoding(
+                preprocessing,
+                header,
+                source.statistics().targets(),
+                task().classWeights(),
+                isPresetFromV4 && header.timed()
+                        ? Folds.byTime(detection, source.scan().lastTime(), header)
+                        : Folds.random(detection),
+                Map.of());
+        try (TableDealer dealer = dealer(session, preprocessing, task().classWeights())) {
+            JavaRDD<InternalRow> shuffled = dealer.shuffled(source.rows(session), agents * piecesPerAgent(agents));
+            Map<Long, LongSums> sums = encoding.count(shuffled, source.scan(), configuration.behaviour());
+            if (isPresetFromV4 && !header.timed()) {
+                IdLeaks leaks = new IdLeaks(source, preprocessing, sums);
+                sums = leaks.kept();
+                warnings.addAll(leaks.warnings());
+            } else if (isPresetFromV4) {
+                // If no value recurs in a later period, training sees only zeros, and so must scoring.
+                sums = new HashMap<>(sums);
+                sums.values().removeIf(ofPeriods -> ofPeriods.merged(Folds.BITS).size() == ofPeriods.size());
+            }
+            encoding = encoding.fitted(sums, source.scan(), configuration.behaviour());
+            Broadcast<TargetEncoding> sent =
+                    JavaSparkContext.fromSparkContext(session.sparkContext()).broadcast(encoding.withoutCategories());
+            try {
+                parts = dealer.deal(
+                        shuffled, sent, summed, sample, DealtTable.length(preprocessing, header), files, directory);
+            } finally {
+                sent.destroy();
+            }
+        }
+        if (parts.stream().mapToLong(AgentPart::checksum).sum() != source.scan().checksum()) {
+            throw TableDealer.changedSource();
+        }
+        Moments moments = new Moments(summed);
+        LabelScaling labels = new LabelScaling(header, preprocessing);
+        StringBuilder sha256 = new StringBuilder();
+        for (AgentPart part : parts) {
+            moments.add(part.moments());
+            labels.add(part.labels());
+            sha256.append(part.sha256());
+        }
+        DealtTable table = DealtTable.of(
+                files,
+                directory,
+                scaled(labels, moments, warnings)
+                        .withDerived(encoding.preprocessing().derived()),
+                header,
+                task().isWeighted(),
+                moments.mean(RecordHeader.WEIGHT),
+                DealtTable.Part.of(parts.stream().map(AgentPart::files).toList(), agents),
+                configuration);
+        return new Dealt(
+                table,
+                AgentPart.sha256(sha256.toString().getBytes(StandardCharsets.US_ASCII)),
+                sample.of(parts, table, source.columns().elementNames()),
+                warnings);
+    }
+
+    /**
+     * Returns how many tasks sort and write an agent's rows, so that a few agents do not leave the other task slots idle. It decides the order of
+     * the rows, and so must not depend on the cluster.
+     */
+    private int piecesPerAgent(int agents) {
+        if (!source.plan().derives()) {
+            return 1;
+        }
+        long rows = Stream.of(Part.values()).mapToLong(source.scan()::count).sum();
+        return (int) Math.max(1, Math.min(MOST_PIECES, rows / ROWS_OF_A_PIECE) / agents);
+    }
+
+    /**
+     * Returns the test rows: the labels, as the name of a class or as numbers, the record and the weight. Each partition holds the rows of one agent, in
+     * the order of their hashes.
+     *
+     * @param saved the preprocessing of a finished run
+     */
+    public Dataset<Row> test(SparkSession session, Preprocessing saved) {
+        return dealer(session, preprocessing.with(saved.columns()).withDerived(saved.derived()), List.of())
+                .test(source.rows(session), configuration.value(Keys.AGENTS), preprocessing.task());
+    }
+
+    /** Returns the names of the label columns of {@link #test}. */
+    public static List<String> testLabels(Task task) {
+        return task.labels().size() == 1
+                ? List.of(LABEL)
+                : task.labels().stream()
+                        .map(label -> LABEL + "_" + label.name())
+                        .toList();
+    }
+
+    /** Estimates the bytes that a row takes in an agent's files. Entries come with their count, and the record's length and position. */
+    public long recordBytes() {
+        double floats = task().header().length() + preprocessing.recordNumbers();
+        long rows = source.scan().count(Part.TRAINING);
+        for (int i = 0; i < preprocessing.columns().size(); i++) {
+            if (preprocessing.columns().get(i).kind().hasEntries()) {
+                floats += 4 + 2.0 * source.scan().column(i).words(true) / rows;
+            }
+        }
+        return Math.round(Float.BYTES * floats);
+    }
+
+    private TableDealer dealer(SparkSession session, Preprocessing by, List<Double> classWeights) {
+        return new TableDealer(
+                JavaSparkContext.fromSparkContext(session.sparkContext())
+                        .broadcast(new RecordCoder(source.columns(), task().header(), by, classWeights)),
+                source.hash(),
+                source.rowSplit(),
+                source.plan().sortsCopies());
+    }
+
+    private Preprocessing scaled(LabelScaling labels, Moments moments, List<String> warnings) {
+        Preprocessing scaled = labels.scaled(preprocessing);
+        if (earlier != null) {
+            LabelMatch match = new LabelMatch(earlier, scaled, configuration.behaviour());
+            match.rescaledLabels()
+                    .forEach(label -> warnings.add("The label " + label
+                            + " has another level or spread than in the earlier model, and is scaled anew"));
+            scaled = match.scaled();
+        }
+        return source.plan().standardizes()
+                ? scaled.with(StandardColumns.scaled(
+                        scaled.columns(), task().header(), moments, earlier == null ? List.of() : earlier.columns()))
+                : scaled;
+    }
+}

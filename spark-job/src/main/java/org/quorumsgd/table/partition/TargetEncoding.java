@@ -1,0 +1,260 @@
+package org.quorumsgd.table.partition;
+
+import com.esotericsoftware.kryo.DefaultSerializer;
+import com.esotericsoftware.kryo.serializers.JavaSerializer;
+import java.io.Serializable;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.ToIntBiFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.apache.spark.api.java.JavaRDD;
+import org.apache.spark.sql.catalyst.InternalRow;
+import org.quorumsgd.config.Behaviour;
+import org.quorumsgd.features.Day;
+import org.quorumsgd.features.Derived;
+import org.quorumsgd.features.ExactOffset;
+import org.quorumsgd.features.LabelStatistics;
+import org.quorumsgd.features.Preprocessing;
+import org.quorumsgd.features.RecordLayout;
+import org.quorumsgd.run.Part;
+import org.quorumsgd.table.fit.RecordHeader;
+import org.quorumsgd.table.scan.FrequentSums;
+import org.quorumsgd.table.scan.LabelTargets;
+import org.quorumsgd.table.scan.LongSums;
+import org.quorumsgd.table.scan.TableScan;
+import org.quorumsgd.table.scan.Vocabularies;
+import scala.Tuple2;
+
+/**
+ * Computes the {@link LabelStatistics} from the records of the training rows, and writes them into all records. The {@link Folds} keep a row's own
+ * label, and with a time column all later ones, from its features.
+ *
+ * @param classWeights by which the records' weights have been multiplied
+ * @param sums by the index of their derived column; empty until {@link #fitted}
+ */
+@DefaultSerializer(JavaSerializer.class) // Kryo cannot read unmodifiable lists
+record TargetEncoding(
+        Preprocessing preprocessing,
+        RecordHeader header,
+        LabelTargets targets,
+        List<Double> classWeights,
+        Folds folding,
+        Map<Integer, Sums> sums)
+        implements Serializable {
+
+    /** So many of the folds get no statistics of their day. From them the network learns to predict days that it has not seen. */
+    private static final double WITHOUT_DAY = 0.3;
+
+    /** Weights and labels are summed as multiples of its inverse. */
+    static final double FIXED_POINT = 1 << 24;
+
+    private static final int ENTRIES_OF_A_BLOCK = 1 << 19;
+
+    /** The rows, the weight and the weighted targets of each value, and the part of them that is {@link Folds#hidden hidden} from each fold. */
+    record Sums(LongSums ofValues, LongSums hidden, long fewestRows) implements Serializable {}
+
+    /** Returns the indices of the statistics among the derived columns. */
+    private int[] columns() {
+        return IntStream.range(0, preprocessing.derived().size())
+                .filter(i -> preprocessing.derived().get(i) instanceof LabelStatistics)
+                .toArray();
+    }
+
+    private LabelStatistics column(int index) {
+        return (LabelStatistics) preprocessing.derived().get(index);
+    }
+
+    /**
+     * Returns the sums of each value in each fold, by the index of their derived column.
+     *
+     * @param dealt the sorted rows of {@link TableDealer}
+     */
+    Map<Long, LongSums> count(JavaRDD<InternalRow> dealt, TableScan scan, Behaviour behaviour) {
+        if (columns().length == 0) {
+            return Map.of();
+        }
+        TargetEncoding light = new TargetEncoding(
+                preprocessing.withoutVocabularies(), header, targets, classWeights, folding, Map.of());
+        Map<Long, Integer> most = IntStream.of(columns())
+                .boxed()
+                .collect(Collectors.toMap(
+                        Integer::longValue,
+                        i -> behaviour.isAtLeast(Behaviour.V4) && hasRoomForAll(column(i))
+                                ? Integer.MAX_VALUE
+                                : mostValues(column(i))));
+        return new FrequentSums(scan.count(Part.TRAINING), Folds.BITS, Vocabularies.fewestRowsOfAnId(scan), most)
+                .of(dealt.mapPartitions(light::blocks).flatMapToPair(List::iterator));
+    }
+
+    /**
+     * Returns the encoding with its statistics.
+     *
+     * @param kept what {@link #count} has found. The statistics of a column that is not in it are all 0.
+     * @param behaviour before the fourth version, a warm start keeps the values that have left the table
+     */
+    TargetEncoding fitted(Map<Long, LongSums> kept, TableScan scan, Behaviour behaviour) {
+        Map<Integer, Sums> all = new HashMap<>();
+        List<Derived> derived = new ArrayList<>(preprocessing.derived());
+        for (int i : columns()) {
+            LongSums found = kept.getOrDefault((long) i, new LongSums(2 + targets.count()));
+            Sums own = new Sums(found.merged(Folds.BITS), folding.hidden(found), Vocabularies.fewestRowsOfAnId(scan));
+            all.put(i, own);
+            derived.set(i, table(column(i), own, behaviour));
+        }
+        return new TargetEncoding(preprocessing.withDerived(derived), header, targets, classWeights, folding, all);
+    }
+
+    /** Returns the same without the texts of categories, which {@link #records} does not need. */
+    TargetEncoding withoutCategories() {
+        Preprocessing bare = preprocessing.withoutVocabularies();
+        List<Derived> derived = new ArrayList<>(bare.derived());
+        IntStream.of(columns()).forEach(i -> derived.set(i, column(i)));
+        return new TargetEncoding(bare.withDerived(derived), header, targets, classWeights, folding, sums);
+    }
+
+    private int mostValues(LabelStatistics of) {
+        return targets.mostValues(IntStream.of(columns())
+                .filter(i -> column(i).sources().size() == of.sources().size())
+                .count());
+    }
+
+    /** A limit holds for each bucket of {@link FrequentSums}, and so could drop values for which there is room. */
+    private boolean hasRoomForAll(LabelStatistics of) {
+        return of.sources().size() == 1
+                && preprocessing
+                                .allColumns()
+                                .get(of.sources().get(0))
+                                .categories()
+                                .size()
+                        < mostValues(of);
+    }
+
+    private Iterator<List<Tuple2<Long, LongSums>>> blocks(Iterator<InternalRow> rows) {
+        ToIntBiFunction<InternalRow, float[]> folds = folding.ofPartition();
+        return new Iterator<>() {
+            @Override
+            public boolean hasNext() {
+                return rows.hasNext();
+            }
+
+            @Override
+            public List<Tuple2<Long, LongSums>> next() {
+                return block(rows, folds);
+            }
+        };
+    }
+
+    private List<Tuple2<Long, LongSums>> block(
+            Iterator<InternalRow> rows, ToIntBiFunction<InternalRow, float[]> folds) {
+        RecordLayout layout = preprocessing.layout();
+        List<Tuple2<Long, LongSums>> block = IntStream.of(columns())
+                .mapToObj(i -> new Tuple2<>((long) i, new LongSums(2 + targets.count())))
+                .toList();
+        for (int entries = 0; entries < ENTRIES_OF_A_BLOCK && rows.hasNext(); entries += block.size()) {
+            InternalRow row = rows.next();
+            if (TableDealer.isTraining(row)) {
+                float[] record = RecordCoder.floats(row.getBinary(TableDealer.RECORD));
+                int fold = folds.applyAsInt(row, record);
+                long[] terms = terms(record, layout);
+                for (Tuple2<Long, LongSums> each : block) {
+                    long key = column(each._1().intValue()).key(layout, record, header.length());
+                    if (key != LabelStatistics.UNKNOWN) {
+                        each._2().add(key << Folds.BITS | fold, terms, 0);
+                    }
+                }
+            }
+        }
+        return block;
+    }
+
+    private long[] terms(float[] record, RecordLayout layout) {
+        double[] labels = new double[header.labels()];
+        Arrays.setAll(labels, label -> header.label(record, label));
+        int last = layout.begin(preprocessing.columns().size() - 1, record, header.length());
+        double offset = targets.roles().subtractsOffset()
+                ? ExactOffset.value(record, last)
+                : layout.hasOffset() ? record[last] : 0;
+        double weight = targets.weight(
+                record[RecordHeader.WEIGHT] / (classWeights.isEmpty() ? 1 : classWeights.get((int) labels[0])), offset);
+        long[] terms = new long[2 + targets.count()];
+        Arrays.setAll(
+                terms,
+                j -> j == 0
+                        ? 1
+                        : Math.round(FIXED_POINT * weight * (j == 1 ? 1 : targets.value(j - 2, labels, offset))));
+        return terms;
+    }
+
+    /** A warm start keeps the inherited numbers of the values of which it has less than a quarter of the rows, as far as there is room. */
+    private LabelStatistics table(LabelStatistics inherited, Sums of, Behaviour behaviour) {
+        LongSums own = of.ofValues;
+        long[] keys = LongStream.concat(
+                        IntStream.range(0, own.size()).mapToLong(own::key),
+                        LongStream.of(inherited.keys())
+                                .filter(key -> own.find(key) < 0 && !behaviour.isAtLeast(Behaviour.V4)))
+                .limit(mostValues(inherited))
+                .sorted()
+                .toArray();
+        int width = inherited.column().numbers();
+        float[] values = new float[keys.length * width];
+        for (int i = 0; i < keys.length; i++) {
+            inherited.write(keys[i], values, i * width);
+            int entry = own.find(keys[i]);
+            if (4.0 * own.sum(entry, 0) >= StrictMath.expm1(values[i * width])) {
+                write(of, entry, -1, values, i * width);
+            }
+        }
+        return inherited.with(keys, values);
+    }
+
+    /** Writes the numbers of a value's entry less those of a hidden one. They are rounded, which makes the saved model smaller. */
+    private void write(Sums of, int value, int fold, float[] to, int at) {
+        long rows = of.ofValues.sum(value, 0) - of.hidden.sum(fold, 0);
+        double weight = (of.ofValues.sum(value, 1) - of.hidden.sum(fold, 1)) / FIXED_POINT;
+        for (int j = 0; j <= targets.count(); j++) {
+            double sum = (of.ofValues.sum(value, 1 + j) - of.hidden.sum(fold, 1 + j)) / FIXED_POINT;
+            double number = rows < of.fewestRows
+                    ? 0
+                    : j == 0 ? StrictMath.log1p((double) rows) : targets.statistic(j - 1, sum, weight);
+            to[at + j] = (float) (Math.round(1000 * number) / 1000.0);
+        }
+    }
+
+    /** Returns the function that gives each row of one partition, in their order, its complete record. */
+    Function<InternalRow, byte[]> records() {
+        if (sums.isEmpty()) {
+            return row -> row.getBinary(TableDealer.RECORD);
+        }
+        RecordLayout layout = preprocessing.layout();
+        ToIntBiFunction<InternalRow, float[]> folds = folding.ofPartition();
+        return row -> {
+            float[] record = RecordCoder.floats(row.getBinary(TableDealer.RECORD));
+            int fold = folds.applyAsInt(row, record);
+            sums.forEach((i, of) -> {
+                long key = column(i).key(layout, record, header.length());
+                int at = layout.begin(preprocessing.columns().size() + i, record, header.length());
+                if (fold == Folds.NONE) {
+                    column(i).write(key, record, at);
+                } else if (fold < WITHOUT_DAY * folding.count() && isOfDays(column(i))) {
+                    column(i).write(LabelStatistics.UNKNOWN, record, at);
+                } else {
+                    int value = of.ofValues.find(key);
+                    write(of, value, value < 0 ? -1 : folding.find(of.hidden, key, fold), record, at);
+                }
+            });
+            return RecordCoder.bytes(record);
+        };
+    }
+
+    private boolean isOfDays(LabelStatistics statistics) {
+        int source = statistics.sources().get(0) - preprocessing.columns().size();
+        return source >= 0 && preprocessing.derived().get(source) instanceof Day;
+    }
+}

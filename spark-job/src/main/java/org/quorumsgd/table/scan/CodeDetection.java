@@ -1,0 +1,202 @@
+package org.quorumsgd.table.scan;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.DoubleStream;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.quorumsgd.features.BinFitter;
+import org.quorumsgd.features.CalendarPart;
+import org.quorumsgd.features.Code;
+import org.quorumsgd.random.RandomStreams;
+import org.quorumsgd.table.column.Feature;
+import org.quorumsgd.table.column.StatedKinds;
+import org.quorumsgd.table.select.SelectedColumns;
+
+/**
+ * Decides from the sample which whole numbers are codes, and which pairs of categorical values say more about the label than each alone.
+ *
+ * @param targets the sampled {@link LabelTargets}
+ * @param rows the number of training rows
+ */
+@SuppressWarnings("ArrayRecordComponent") // no one compares detections
+public record CodeDetection(SelectedColumns columns, SampleColumns sample, double[][] targets, long rows) {
+    /** Bins tell so many values apart. */
+    private static final int FEW_VALUES = BinFitter.BINS + 1;
+
+    /** In standard deviations. */
+    private static final double SIGNIFICANT = 4;
+
+    private static final double OVERWHELMING = 40;
+
+    private static final int MOST_PAIRED = 10;
+    private static final int MOST_PAIRS = 24;
+
+    /** Each pair costs time for every row, so weak pairs are added only up to this product of pairs and rows. */
+    private static final long MOST_WEAK_CELLS = 4_000_000;
+
+    private static final Pattern NAME_OF_A_CODE =
+            Pattern.compile("(?i:(.*[_\\W])?(id|key|sku|zip)|.*code)|.*[a-z]I[dD]");
+
+    /** Returns whether an element of a column with so many is a code if its values look like one. */
+    static boolean looksAt(Feature feature, int element, int length) {
+        return feature.stated().of(element) == StatedKinds.Kind.DETECTED
+                && !feature.isDate()
+                && length <= BinFitter.LONGEST_BINNED;
+    }
+
+    /** Returns the numbers that are stated or found to be codes. */
+    List<Slot> codes() {
+        List<Slot> codes = new ArrayList<>();
+        for (int i = 0; i < columns.features().size(); i++) {
+            Feature feature = columns.features().get(i);
+            int length = feature.kind().hasNumbers() ? sample.values()[i].length : 0;
+            for (int j = 0; j < length; j++) {
+                if (feature.stated().of(j).isCategorical()
+                        || (looksAt(feature, j, length) && isCode(new Slot(i, j), feature.name()))) {
+                    codes.add(new Slot(i, j));
+                }
+            }
+        }
+        return codes;
+    }
+
+    /** Rows with the same code have similar labels, and rows with neighbouring codes do not. */
+    private boolean isCode(Slot slot, String name) {
+        double[] x = sample.of(slot);
+        double largest =
+                columns.features().get(slot.feature()).storage().isIntegral() ? Double.MAX_VALUE : Code.LARGEST;
+        if (DoubleStream.of(x)
+                .anyMatch(
+                        value -> Double.isFinite(value) && (value != Math.rint(value) || Math.abs(value) > largest))) {
+            return false;
+        }
+        ValueGroups groups = sample.groups(slot);
+        if (groups.count() <= FEW_VALUES) {
+            return ValueGroups.of(x.length, row -> Double.isFinite(x[row]), row -> Float.floatToIntBits((float) x[row]))
+                            .count()
+                    < groups.count();
+        }
+        ValueGroups.Evidence evidence = groups.evidence(targets);
+        double ofIdentity = evidence.within() - Math.max(0, evidence.nearby());
+        boolean isShown = ofIdentity > OVERWHELMING || ofIdentity > Math.max(SIGNIFICANT, evidence.nearby());
+        // The sample of a large table has too few rows of each id to show a weak effect.
+        return isShown
+                || (isPartial()
+                        && repeats(groups)
+                        && (NAME_OF_A_CODE.matcher(name).matches() || hasErraticSizes(groups)));
+    }
+
+    /** Returns whether rows of one day have more similar labels than rows of neighbouring days, as after a storm or a campaign. */
+    public boolean daysMatter(Slot date) {
+        double[] x = sample.of(date);
+        ValueGroups days = ValueGroups.of(
+                x.length, row -> Math.abs(x[row]) < CalendarPart.FURTHEST_DAYS, row -> (long) Math.floor(x[row]));
+        ValueGroups.Evidence evidence = days.evidence(targets);
+
+        return days.count() > FEW_VALUES && evidence.within() - Math.max(0, evidence.nearby()) > SIGNIFICANT;
+    }
+
+    /** Returns whether most of what a categorical column says about the newest fifth of the rows cannot be learnt from the older ones. */
+    public boolean fades(Slot slot, Slot date) {
+        double[] days = sample.of(date);
+        double[] sorted =
+                DoubleStream.of(days).filter(Double::isFinite).sorted().toArray();
+        ValueGroups groups = sample.groups(slot);
+        if (sorted.length == 0 || groups.count() <= FEW_VALUES) {
+            return false;
+        }
+        double start = Math.max(sorted[4 * sorted.length / 5], Math.nextUp(sorted[0]));
+        return Stream.of(targets).anyMatch(target -> groups.fading(target, row -> days[row] >= start) > SIGNIFICANT);
+    }
+
+    private boolean isPartial() {
+        return rows > 3L * sample.rows();
+    }
+
+    private boolean repeats(ValueGroups groups) {
+        return groups.companions() * rows / sample.rows() >= 0.2;
+    }
+
+    /** Neighbouring values of a quantity are about equally frequent. Round numbers are an exception, and do no harm as codes. */
+    private static boolean hasErraticSizes(ValueGroups groups) {
+        int[] sizes = groups.sizes();
+        return IntStream.range(1, sizes.length - 1)
+                        .filter(i -> sizes[i] > 10 * Math.max(sizes[i - 1], sizes[i + 1]))
+                        .count()
+                >= 10;
+    }
+
+    /** Returns whether rows with the same value have similar labels. */
+    boolean mayMatter(Slot slot) {
+        return sample.groups(slot).evidence(targets).within() > 2;
+    }
+
+    /** Returns whether rows often have the same features and another label. Equal rows are then separate observations, and no duplicates. */
+    public boolean rowsCoincide() {
+        long[] hashes = new long[sample.rows()];
+        for (int i = 0; i < sample.values().length; i++) {
+            int[] lowBits = sample.lowBits()[i];
+            for (double[] x : sample.values()[i]) {
+                Arrays.setAll(
+                        hashes,
+                        row -> RandomStreams.absorb(
+                                RandomStreams.absorb(hashes[row], lowBits[row]), Double.doubleToLongBits(x[row])));
+            }
+        }
+        return ValueGroups.of(hashes.length, row -> true, row -> hashes[row]).companions() * rows / hashes.length
+                >= 0.02;
+    }
+
+    /** Returns the pairs whose rows have similar labels beyond what each of the two values explains, the strongest first. Where one pair
+     * clearly does, the weaker pairs of useful columns help too.
+     */
+    public List<List<Slot>> pairs(List<Slot> categorical) {
+        Map<Slot, Double> single = new LinkedHashMap<>();
+        for (Slot slot : categorical) {
+            ValueGroups groups = sample.groups(slot);
+            if (groups.count() > FEW_VALUES) {
+                single.put(slot, groups.evidence(targets).within());
+            }
+        }
+        List<Slot> slots = strongest(single, MOST_PAIRED);
+        List<ValueGroups> groups = slots.parallelStream().map(sample::groups).toList();
+        Map<List<Slot>, Double> pairs = new LinkedHashMap<>();
+        IntStream.range(0, slots.size())
+                .parallel()
+                .mapToObj(a -> {
+                    Map<List<Slot>, Double> own = new LinkedHashMap<>();
+                    double[][] residuals = groups.get(a).residuals(targets);
+                    for (int b = a + 1; b < slots.size(); b++) {
+                        ValueGroups both = groups.get(a).and(groups.get(b));
+                        double within = both.evidence(groups.get(b).residuals(residuals))
+                                .within();
+                        if ((within > SIGNIFICANT || single.getOrDefault(slots.get(b), 0.0) > SIGNIFICANT)
+                                && both.count()
+                                        > 1.1
+                                                * (groups.get(a).count()
+                                                        + groups.get(b).count())) {
+                            own.put(List.of(slots.get(a), slots.get(b)), within);
+                        }
+                    }
+                    return own;
+                })
+                .forEachOrdered(pairs::putAll);
+        long clear =
+                pairs.values().stream().filter(within -> within > SIGNIFICANT).count();
+        long affordable = Math.min(MOST_PAIRS / targets.length, Math.max(clear, MOST_WEAK_CELLS / Math.max(1, rows)));
+        return clear > 0 ? strongest(pairs, (int) affordable) : List.of();
+    }
+
+    private static <T> List<T> strongest(Map<T, Double> scores, int most) {
+        return scores.entrySet().stream()
+                .sorted(Map.Entry.<T, Double>comparingByValue().reversed())
+                .limit(most)
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+}

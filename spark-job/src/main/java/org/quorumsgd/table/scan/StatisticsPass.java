@@ -1,0 +1,105 @@
+package org.quorumsgd.table.scan;
+
+import java.io.Serializable;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.apache.spark.api.java.JavaRDD;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Row;
+import org.apache.spark.sql.catalyst.InternalRow;
+import org.apache.spark.storage.StorageLevel;
+import org.quorumsgd.config.Behaviour;
+import org.quorumsgd.reading.MergeTree;
+import org.quorumsgd.reading.TaskErrors;
+import org.quorumsgd.run.Part;
+import org.quorumsgd.table.select.RowHash;
+import org.quorumsgd.table.select.RowSplit;
+import org.quorumsgd.table.select.SelectedColumns;
+import org.quorumsgd.task.LabelRange;
+import org.quorumsgd.task.Link;
+
+/**
+ * Reads a table once, for its statistics and the vocabularies of all its columns. Each partition yields the texts that it had no room to
+ * count and its whole numbers, in blocks, and then its {@link TableScan}. These stay on the executors until it is known which columns must be counted by a shuffle.
+ *
+ * @param link {@code SOFTMAX} if the label's values are classes, which are counted
+ * @param range the labels that are valid
+ */
+public record StatisticsPass(
+        SelectedColumns columns, Link link, LabelRange range, RowHash hash, RowSplit split, Behaviour behaviour)
+        implements Serializable {
+    static final int BLOCK_BYTES = 1 << 20;
+
+    public record Result(TableScan scan, Vocabularies vocabularies, LabelTargets targets, CodeDetection detection) {}
+
+    Result over(Dataset<Row> selected) {
+        return TaskErrors.unwrapped(() -> {
+            JavaRDD<Serializable> found = selected.queryExecution()
+                    .toRdd()
+                    .toJavaRDD()
+                    .mapPartitions(Partition::new)
+                    .persist(StorageLevel.MEMORY_AND_DISK());
+            try {
+                TableScan scan = found.treeAggregate(
+                        new TableScan(columns, (text, column) -> {}),
+                        (sum, each) -> each instanceof TableScan part ? sum.plus(part) : sum,
+                        TableScan::plus,
+                        MergeTree.depth(found));
+                SampleColumns sample = scan.sample().byColumn(columns, scan);
+                LabelTargets targets = LabelTargets.of(link, columns, scan, sample);
+                CodeDetection detection = new CodeDetection(
+                        columns, sample, targets.sampled(columns, scan, sample), scan.count(Part.TRAINING));
+                int[] large = IntStream.range(0, columns.features().size())
+                        .filter(feature ->
+                                columns.binned() && !scan.column(feature).isComplete())
+                        .toArray();
+                List<Slot> codes = columns.derives() ? detection.codes() : List.of();
+                try (CountedValues counted =
+                        new ValueCounter(selected.sparkSession(), found, scan, behaviour).count(large, codes)) {
+                    return new Result(
+                            scan,
+                            Vocabularies.of(counted, codes, new IdRule(columns, scan, detection), targets, behaviour),
+                            targets,
+                            detection);
+                }
+            } finally {
+                // A local context that stops during the removal prints a stack trace.
+                found.unpersist(found.context().isLocal());
+            }
+        });
+    }
+
+    private final class Partition implements Iterator<Serializable> {
+        private TextCounts uncounted = new TextCounts();
+        private final TableScan scan = new TableScan(columns, (text, column) -> uncounted.add(column, text, 1));
+        private final Iterator<InternalRow> rows;
+        private final Deque<Serializable> blocks = new ArrayDeque<>();
+        private boolean ended;
+
+        Partition(Iterator<InternalRow> rows) {
+            this.rows = rows;
+        }
+
+        @Override
+        public boolean hasNext() {
+            return !ended || !blocks.isEmpty();
+        }
+
+        @Override
+        public Serializable next() {
+            if (blocks.isEmpty()) {
+                uncounted = new TextCounts();
+                NumberCounts numbers = new NumberCounts(columns.features().size());
+                while (uncounted.bytes() < BLOCK_BYTES && !numbers.isFull() && rows.hasNext()) {
+                    scan.add(rows.next(), StatisticsPass.this, numbers);
+                }
+                ended = !rows.hasNext();
+                blocks.addAll(ended ? List.of(uncounted, numbers, scan) : List.of(uncounted, numbers));
+            }
+            return blocks.remove();
+        }
+    }
+}

@@ -1,0 +1,207 @@
+package org.quorumsgd.table.scan;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Row;
+import org.apache.spark.sql.SparkSession;
+import org.apache.spark.sql.functions;
+import org.quorumsgd.config.Behaviour;
+import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.config.Keys;
+import org.quorumsgd.config.PlainLine;
+import org.quorumsgd.config.SplitBy;
+import org.quorumsgd.random.Purpose;
+import org.quorumsgd.random.RandomStreams;
+import org.quorumsgd.reading.TableOpener;
+import org.quorumsgd.reading.TableReading;
+import org.quorumsgd.run.Part;
+import org.quorumsgd.run.SplitRule;
+import org.quorumsgd.split.SplitFitter;
+import org.quorumsgd.split.TableSplit;
+import org.quorumsgd.table.column.Feature;
+import org.quorumsgd.table.select.Role;
+import org.quorumsgd.table.select.RowHash;
+import org.quorumsgd.table.select.RowSplit;
+import org.quorumsgd.table.select.SelectedColumns;
+import org.quorumsgd.table.select.TablePlan;
+import org.quorumsgd.task.LabelRange;
+
+/**
+ * What the statistics pass has read and found.
+ *
+ * @param rows are kept for the second reading, which then has the same files and, in a query, the same random seeds
+ * @param strays the labels that only test rows have; these rows are left out
+ * @param strayRows their number
+ */
+public record TableSource(
+        TablePlan plan,
+        TableOpener reader,
+        SelectedColumns columns,
+        TableSplit split,
+        Dataset<Row> rows,
+        RowHash hash,
+        StatisticsPass.Result statistics,
+        List<String> strays,
+        long strayRows) {
+    private static final int MOST_NAMED = 5;
+
+    /**
+     * Reads the table that a plan names.
+     *
+     * @throws InvalidInputException with every problem of the table
+     */
+    public static TableSource scan(
+            SparkSession session, TablePlan plan, Optional<TableReading> known, Optional<SplitRule> rule) {
+        TableOpener reader = new TableOpener(plan.source(), known);
+        Dataset<Row> table = reader.open(session);
+        SplitFitter fitter = new SplitFitter(table, reader.indices(session), plan.source(), rule);
+        SelectedColumns named = SelectedColumns.of(table.schema(), plan, fitter.notFeatures());
+        SelectedColumns columns = ofPreset(named, table, reader.openTest(session), plan);
+        List<String> features = columns.features().stream().map(Feature::name).toList();
+        List<String> always = List.of(columns.label(), columns.weight());
+        TableSplit split = fitter.presumed(
+                Stream.concat(always.stream(), features.stream()).toList(),
+                earlier -> earlier.size() > always.size()
+                        && earlier.subList(0, always.size()).equals(always)
+                        && features.containsAll(earlier.subList(always.size(), earlier.size())));
+        List<String> hashed = split.rule().by() == SplitBy.FEATURES
+                ? split.rule().columns().stream().skip(always.size()).toList()
+                : features;
+        RowHash hash = new RowHash(
+                new RandomStreams(0).key(Purpose.SPLIT, 0, 0),
+                columns,
+                false,
+                columns.derives() && split.rule().by() != SplitBy.FEATURES,
+                hashed.stream().map(features::indexOf).toList());
+
+        Dataset<Row> rows = select(columns, split, table, reader.openTest(session));
+        StatisticsPass.Result first = pass(plan, columns, hash, split).over(rows);
+        TableSplit confirmed = first.scan().positions().showsDistinctRows() ? split : fitter.confirmed(split);
+        TableSource source = new TableSource(plan, reader, columns, confirmed, rows, hash, first, List.of(), 0);
+        if (!confirmed.equals(split)) {
+            source = source.again(select(columns, confirmed, table, reader.openTest(session)), hash, List.of());
+        }
+        new TableChecks(
+                        columns,
+                        source.scan(),
+                        plan.target().loss(),
+                        plan.target().range())
+                .run();
+        // Copies have one hash, which would give them all to one agent.
+        if (columns.binned() && source.scan().isMostlyCopies()) {
+            source = source.again(RowHash.withCopyNumbers(source.rows), hash.withCopiesNumbered(), List.of());
+        }
+        return plan.behaviour().isAtLeast(Behaviour.V2) ? source.withoutStrays() : source;
+    }
+
+    private static SelectedColumns ofPreset(
+            SelectedColumns named, Dataset<Row> table, Optional<Dataset<Row>> test, TablePlan plan) {
+        if (plan.derives()) {
+            return named.binned(table)
+                    .deriving(table.schema(), test.orElse(table).schema(), plan);
+        }
+        return plan.binned() ? named.binned(table) : named;
+    }
+
+    private static Dataset<Row> select(
+            SelectedColumns columns, TableSplit split, Dataset<Row> table, Optional<Dataset<Row>> test) {
+        Dataset<Row> rows = columns.select(split.assigned(table));
+        return test.map(other -> rows.unionByName(columns.ofTest(split.assignedToTest(other))))
+                .orElse(rows);
+    }
+
+    private static StatisticsPass pass(TablePlan plan, SelectedColumns columns, RowHash hash, TableSplit split) {
+        return new StatisticsPass(
+                columns,
+                plan.target().link(),
+                plan.target().range(),
+                hash,
+                new RowSplit(split.rule()),
+                plan.behaviour());
+    }
+
+    private TableSource again(Dataset<Row> others, RowHash by, List<String> without) {
+
+        StatisticsPass.Result next = pass(plan, columns, by, split).over(others);
+        long lost =
+                without.isEmpty() ? 0 : scan().count(Part.TEST) - next.scan().count(Part.TEST);
+        return new TableSource(plan, reader, columns, split, others, by, next, without, lost);
+    }
+
+    /** A label that only test rows have is no class, because the test rows must not shape the model. */
+    private TableSource withoutStrays() {
+        List<String> found = scan().labelsOnlyInTest();
+        if (found.isEmpty()) {
+            return this;
+        }
+        if (plan.target().refitsWithThreshold()) {
+            throw InvalidInputException.of("Invalid label " + columns.label() + " of the test rows: " + some(found)
+                    + " (expected a class of the training rows, because " + Keys.SELECTION_REFIT.name()
+                    + " also trains on the test rows, and a decision threshold needs 2 classes)");
+        }
+        TableSource rest = again(without(rows, found), hash, found);
+        if (rest.scan().count(Part.TEST) == 0) {
+            throw InvalidInputException.of("Invalid label " + columns.label() + " of the test rows: " + some(found)
+                    + " (expected the classes of the training rows: "
+                    + some(rest.scan().labels()) + ")");
+        }
+        new TableChecks(columns, rest.scan(), plan.target().loss(), LabelRange.ANY).run();
+        return rest;
+    }
+
+    private Dataset<Row> without(Dataset<Row> selected, List<String> labels) {
+        if (labels.isEmpty()) {
+            return selected;
+        }
+        Object[] values = labels.stream()
+                .map(name -> columns.labelIsText() ? name : (Object) Double.valueOf(name))
+                .toArray();
+        var label = functions.col(Role.LABEL.name());
+        return selected.filter(label.isNull().or(functions.not(label.isin(values))));
+    }
+
+    private static String some(List<String> labels) {
+        return PlainLine.of(String.join(", ", labels.subList(0, Math.min(MOST_NAMED, labels.size())))
+                + (labels.size() > MOST_NAMED ? " and " + (labels.size() - MOST_NAMED) + " more" : ""));
+    }
+
+    public TableScan scan() {
+        return statistics.scan();
+    }
+
+    public RowSplit rowSplit() {
+        return new RowSplit(split.rule());
+    }
+
+    /** Returns the selected rows in a session, which may be a later one. */
+    public Dataset<Row> rows(SparkSession session) {
+        if (!rows.sparkSession().sparkContext().isStopped()) {
+            return rows;
+        }
+        Dataset<Row> again = select(columns, split, reader.open(session), reader.openTest(session));
+        return without(hash.numbered() ? RowHash.withCopyNumbers(again) : again, strays);
+    }
+
+    /** Returns what the user should know about the reading and the split, one line each. */
+    public List<String> notes() {
+        List<String> notes = new ArrayList<>(reader.notes());
+        notes.addAll(
+                split.warningsFor(scan().count(Part.TRAINING), scan().count(Part.VALIDATION), scan().count(Part.TEST)));
+        if (hash.numbered() && hash.features().size() < columns.features().size()) {
+            notes.add("The split of the earlier run is only partly inherited, because most of its rows were copies;"
+                    + " the validation and test figures may be too good");
+        }
+        if (!strays.isEmpty()) {
+            notes.add(String.format(
+                    Locale.ROOT,
+                    "%,d test rows are left out of the test figures, because no other row has their label: %s",
+                    strayRows,
+                    some(strays)));
+        }
+        return notes;
+    }
+}

@@ -1,0 +1,58 @@
+package org.quorumsgd.table.select;
+
+import java.io.Serializable;
+import java.util.Arrays;
+import java.util.List;
+import org.apache.spark.sql.Column;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Row;
+import org.apache.spark.sql.catalyst.InternalRow;
+import org.apache.spark.sql.expressions.Window;
+import org.apache.spark.sql.functions;
+import org.quorumsgd.random.RandomStreams;
+import org.quorumsgd.table.column.NumberStorage;
+import org.quorumsgd.table.column.TextKind;
+
+/**
+ * A hash of what is learnt from a row of {@link SelectedColumns#select}: label, weight and features, numbers as floats. The same row has the
+ * same hash whatever file, order or type its values came in, so it can say which agent holds a row.
+ *
+ * @param key another one partitions the rows anew
+ * @param numbered whether the rows are {@link #withCopyNumbers numbered}, so that equal ones get different hashes
+ * @param exact whether numbers beyond 2^24 count with all their digits; a split by this hash must keep the floats that it has inherited
+ * @param features the indices of the features that are hashed, in order: all, unless the split of an earlier run is inherited
+ */
+public record RowHash(long key, SelectedColumns columns, boolean numbered, boolean exact, List<Integer> features)
+        implements Serializable {
+
+    public RowHash withCopiesNumbered() {
+        return new RowHash(key, columns, true, exact, features);
+    }
+
+    /** @param row whose label is there */
+    public long of(InternalRow row) {
+        long hash = columns.labelIsText()
+                ? TextKind.hash(key, row.getUTF8String(Role.LABEL.place()))
+                : NumberStorage.hash(key, (float) columns.number(row, 0));
+        hash = NumberStorage.FLOAT.hash(hash, row, Role.WEIGHT.place(), exact);
+        for (int i : features) {
+            int place = Role.placeOfFeature(i);
+            hash = row.isNullAt(place)
+                    ? NumberStorage.hash(hash, Float.NaN)
+                    : columns.features().get(i).kind().hash(hash, row, place, exact);
+        }
+        return numbered ? RandomStreams.absorb(hash, row.getInt(row.numFields() - 1)) : hash;
+    }
+
+    /** Appends a column that numbers the copies of each row from 1, in the order of time. Otherwise they are alike, so their order cannot matter. */
+    public static Dataset<Row> withCopyNumbers(Dataset<Row> selected) {
+        String time = Role.TIME.name();
+        String position = Role.POSITION.name();
+        Column[] others = Arrays.stream(selected.columns())
+                .filter(name -> !name.equals(time) && !name.equals(position))
+                .map(functions::col)
+                .toArray(Column[]::new);
+        return selected.withColumn(
+                "copy", functions.row_number().over(Window.partitionBy(others).orderBy(time)));
+    }
+}

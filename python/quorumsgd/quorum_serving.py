@@ -11,7 +11,7 @@ import math
 import re
 import unicodedata
 from collections import Counter
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, field
 from datetime import date, datetime, timedelta, timezone, tzinfo
 from decimal import Decimal
@@ -24,8 +24,10 @@ import onnxruntime
 import pandas as pd
 from numpy.typing import NDArray
 
-_FORMAT = 2
+_FORMAT = 3
 _ROWS_PER_CALL = 1024
+_ENTRIES_PER_CALL = 1 << 18
+_MOST_KEYS = 10_000
 _FEW_ROWS = 8
 _EPOCH = datetime(1970, 1, 1, tzinfo=timezone.utc)
 _UNSEEN = "\uffff"  # Unicode reserves it as a noncharacter, so it is no category.
@@ -108,11 +110,22 @@ class _Column:
     decimal_comma: bool = False
     any_script: bool = False
     code_input: str = ""
+    keys: list[str] = field(default_factory=list)
+    pooled: bool = False
+
+    @functools.cached_property
+    def _entries_of(self) -> Callable[[Any], _Entries] | None:
+        """Converts a value, if the column's input consists of indices and values."""
+        return {"text": self._words, "sparse": self._entries, "list": self._list}.get(self.kind)
+
+    @functools.cached_property
+    def _indices(self) -> dict[str, int]:
+        return {key: index for index, key in enumerate(self.keys, 1)}
 
     def tensors(self, values: pd.Series) -> dict[str, NDArray[Any]]:
         """Returns the inputs of the graph that this column fills."""
-        if self.kind in ("text", "sparse"):
-            return self._padded([self._words(each) if self.kind == "text" else self._entries(each) for each in values])
+        if self._entries_of:
+            return self._padded([self._entries_of(each) for each in values])
         if self.kind == "numbers":
             tensor = np.array([self._array(each) for each in values]).reshape(len(values), self.length)
         elif self.kind == "category":
@@ -131,7 +144,7 @@ class _Column:
 
     def is_plain(self) -> bool:
         """Whether the column takes single values, and fills one input."""
-        return self.kind not in ("text", "sparse", "numbers") and not self.code_input
+        return self.kind != "numbers" and not (self._entries_of or self.code_input)
 
     def few(self, values: NDArray[Any]) -> NDArray[Any]:
         """Returns the input of a plain column, value by value. For a few rows that is much faster than pandas."""
@@ -173,7 +186,9 @@ class _Column:
         text = value.strip().lower() if isinstance(value, str) else ""
         # Where training had decimal commas, the text 1.234 is a thousand times what Python would read.
         if _NUMBER.fullmatch(text) and not (self.decimal_comma and "." in text):
-            return self._unless_missing(float(text))
+            number = self._unless_missing(float(text))
+            if self.kind != "boolean" or number in (0, 1) or math.isnan(number):
+                return number
         spellings = _BOOLEAN if self.kind == "boolean" else _TRUTH
         if text in spellings:
             return spellings[text]
@@ -246,6 +261,25 @@ class _Column:
         indices = [(_fnv1a(word) >> 8) % self.length for word in split(text)]
         return indices, [1 / math.sqrt(len(indices)) for _ in indices]
 
+    def _list(self, value: Any) -> _Entries:
+        if _is_null(value):
+            return [], []
+        if not pd.api.types.is_list_like(value) or isinstance(value, dict):
+            raise self._invalid(value, "a list of ids")
+        indices, ones = self._keyed((key, 1.0) for key in value)
+        return indices, [each / math.sqrt(len(ones)) for each in ones]
+
+    def _keyed(self, pairs: Iterable[tuple[Any, float]]) -> _Entries:
+        """Looks keys up as Quorum's ColumnCodec.OfKeys does. The index 0 stands for all unseen ones."""
+        entries = sorted(
+            (self._indices.get(self._text(key) or "", 0), number)
+            for key, number in pairs
+            if number and math.isfinite(number) and not _is_null(key)
+        )
+        if len(entries) > _MOST_KEYS:
+            raise self._invalid(f"{len(entries)} elements", f"at most {_MOST_KEYS}")
+        return [index for index, _ in entries], [number if index or self.pooled else 0.0 for index, number in entries]
+
     def _padded(self, rows: list[_Entries]) -> dict[str, NDArray[Any]]:
         shape = len(rows), max([1, *(len(indices) for indices, _ in rows)])
         all_indices, all_values = np.zeros(shape, np.int64), np.zeros(shape, np.float32)
@@ -316,7 +350,13 @@ class Model:
                 feeds[column.input] = column.few(few[column.name])
             else:
                 feeds.update(column.tensors(rows[column.name]))
-        return self._session.run(None, feeds)
+        # One long list pads all rows, and the graph looks up weights for every entry.
+        padded = sum(feeds[f"{column.input}.indices"].size for column in self._columns if column.keys)
+        step = max(1, len(rows) * _ENTRIES_PER_CALL // max(1, padded))
+        if step >= len(rows):
+            return self._session.run(None, feeds)
+        parts = [self._run(rows.iloc[row : row + step]) for row in range(0, len(rows), step)]
+        return [np.concatenate(output) for output in zip(*parts, strict=True)]
 
 
 def _load_pyfunc(path: str) -> Model:

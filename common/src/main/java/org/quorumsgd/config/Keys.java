@@ -501,8 +501,8 @@ public final class Keys {
     public static final Key<List<String>> DATA_COLUMN_KINDS = key(
                     "data.column-kinds",
                     listOf(text(
-                            "COLUMN=KIND, where KIND is number, category, id, text or date",
-                            text -> text.matches("(?s).+=\\s*(number|category|id|text|date)\\s*"))),
+                            "COLUMN=KIND, where KIND is number, category, id, text, date or list",
+                            text -> text.matches("(?s).+=\\s*(number|category|id|text|date|list)\\s*"))),
                     List.of())
             .text(
                     "How the table preset treats columns, such as [\"zip=category\", \"features[3]=id\"]; the kinds of all others are detected; table only.")

@@ -7,8 +7,8 @@ import java.util.List;
  * A column of a table as training saw it, with the transform that turns it into features.
  *
  * <p>A row reaches the transforms as a <em>record</em> of floats. It begins with {@link #numbers} values for each column: numbers as they
- * are, dates as days since 1970, a category as its index or {@link #UNSEEN}, and NaN for whatever is missing. The {@link Derived} columns come next. Then each column of kind
- * {@code TEXT} or {@code SPARSE} follows with its number of entries and an index and a value for each of them.
+ * are, dates as days since 1970, a category as its index or {@link #UNSEEN}, and NaN for whatever is missing. The {@link Derived} columns come next. Then each column that
+ * {@link Kind#hasEntries has entries} follows with its number of entries and an index and a value for each of them.
  *
  * @param numbers how many values the column has in the first part of a record
  * @param categories the values that have an index, in the order of the indices
@@ -42,7 +42,9 @@ public record Column(
         /** Free text, whose words are hashed. */
         TEXT("text", new ColumnCodec.OfText()),
         /** A long vector, of which only the values other than 0 are kept. */
-        SPARSE("sparse vector", new ColumnCodec.OfSparse());
+        SPARSE("sparse vector", new ColumnCodec.OfSparse()),
+        /** Ids or words in any number and order. */
+        LIST("list", new ColumnCodec.OfList());
 
         final String description;
 
@@ -52,6 +54,11 @@ public record Column(
         Kind(String description, ColumnCodec codec) {
             this.description = description;
             this.codec = codec;
+        }
+
+        /** Returns whether its entries are those of its categories. */
+        public boolean hasKeys() {
+            return codec instanceof ColumnCodec.OfKeys;
         }
 
         /** Returns whether such a column stands in the second part of a record. */
@@ -121,7 +128,11 @@ public record Column(
      */
     Status status(float[] record, int from) {
         if (kind.hasEntries()) {
-            return record[from] == 0 ? Status.MISSING : Status.KNOWN;
+            // Unseen keys come first, so the one in the middle shows whether most are unseen.
+            int entries = (int) record[from];
+            return entries == 0
+                    ? Status.MISSING
+                    : kind.hasKeys() && record[from + 1 + entries / 2 * 2] == 0 ? Status.UNSEEN : Status.KNOWN;
         }
         Status status = isCategory() && record[from] == UNSEEN ? Status.UNSEEN : Status.KNOWN;
         for (int j = 0; j < numbers; j++) {

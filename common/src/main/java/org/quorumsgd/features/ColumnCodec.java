@@ -1,13 +1,17 @@
 package org.quorumsgd.features;
 
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
 import java.util.function.IntFunction;
 import java.util.function.IntToDoubleFunction;
 import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.config.SqlName;
 
 /** How the values of one {@link Column.Kind} are taken from Java, written into a record and read back. */
 public sealed interface ColumnCodec {
@@ -27,6 +31,10 @@ public sealed interface ColumnCodec {
         Integer category(Object value);
 
         double[] array(Object value);
+
+        List<?> elements(Object value);
+
+        InvalidInputException invalid(Object value, String expected);
     }
 
     /** Returns a Java value in the form that {@link #write} asks a row for. */
@@ -42,6 +50,11 @@ public sealed interface ColumnCodec {
     /** Returns a value that gives the same record, or null if it is missing or cannot be restored. */
     default @Nullable Object read(Column column, IntFunction<@Nullable Number> numbers) {
         return null;
+    }
+
+    /** Returns whether a value consists of words or ids that only count by being there. */
+    default boolean isBag() {
+        return false;
     }
 
     /** Returns the index and the value of each finite number that is not 0. */
@@ -150,6 +163,11 @@ public sealed interface ColumnCodec {
 
     record OfText() implements OfEntries {
         @Override
+        public boolean isBag() {
+            return true;
+        }
+
+        @Override
         public @Nullable Object convert(Object value, Conversions as) {
             return as.text(value);
         }
@@ -171,6 +189,77 @@ public sealed interface ColumnCodec {
         public float[] entries(Column column, RawRow row, int index) {
             requireLength(column, row.length(index));
             return row.entries(index);
+        }
+    }
+
+    /** Keys with numbers. Entry 0 stands for all rare and unseen keys, and the column's categories follow. */
+    sealed interface OfKeys extends OfEntries {
+        int MOST_KEYS = 10_000;
+
+        /** Returns the factor of each number in a row that has so many. */
+        float weight(int keys);
+
+        /** Returns SQL that cuts a column down to {@link #MOST_KEYS}. */
+        String shortened(String column);
+
+        default void requireSize(Column column, int size) {
+            if (size > MOST_KEYS) {
+                throw InvalidInputException.of(
+                        "Invalid row: " + size + " elements in column " + column.name() + " (expected at most "
+                                + MOST_KEYS + "; in SQL, write " + shortened(SqlName.of(column.name())) + ")");
+            }
+        }
+
+        /** Returns the entries of Java's keys and their numbers. */
+        default float[] convert(List<?> keys, IntToDoubleFunction numbers, Conversions as) {
+            List<@Nullable Integer> indices = new ArrayList<>();
+            keys.forEach(key -> indices.add(key == null ? null : as.category(key)));
+            return ColumnCodec.nonZero(
+                    keys.size(),
+                    j -> Objects.requireNonNull(indices.get(j)),
+                    j -> indices.get(j) == null ? 0 : numbers.applyAsDouble(j));
+        }
+
+        /** Sorts them, so that their order changes no bit of a prediction. If training had no rare key, an unseen one gets the value 0. */
+        @Override
+        default float[] entries(Column column, RawRow row, int index) {
+            float[] given = row.entries(index);
+            long[] sorted = new long[given.length / 2];
+            requireSize(column, sorted.length);
+            Arrays.setAll(
+                    sorted,
+                    j -> (((long) given[2 * j] + 1) << 32)
+                            | Integer.toUnsignedLong(Float.floatToIntBits(given[2 * j + 1])));
+            Arrays.sort(sorted);
+            float[] entries = new float[given.length];
+            for (int j = 0; j < sorted.length; j++) {
+                entries[2 * j] = (float) (sorted[j] >> 32);
+                boolean isLearnt = entries[2 * j] > 0 || column.pooledShare() > 0;
+                entries[2 * j + 1] = isLearnt ? weight(sorted.length) * Float.intBitsToFloat((int) sorted[j]) : 0;
+            }
+            return entries;
+        }
+    }
+
+    record OfList() implements OfKeys {
+        @Override
+        public boolean isBag() {
+            return true;
+        }
+
+        @Override
+        public Object convert(Object value, Conversions as) {
+            return convert(as.elements(value), j -> 1, as);
+        }
+
+        @Override
+        public float weight(int keys) {
+            return HashedWords.value(keys);
+        }
+
+        @Override
+        public String shortened(String column) {
+            return "slice(" + column + ", 1, " + MOST_KEYS + ")";
         }
     }
 }

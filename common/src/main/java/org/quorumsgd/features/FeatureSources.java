@@ -86,8 +86,15 @@ public final class FeatureSources {
         earlier.categories().forEach(category -> known.put(category, known.size()));
         IntUnaryOperator source;
         if (earlierCount == 0
-                || column.transform().getClass() != earlier.transform().getClass()) {
+                || column.transform().getClass() != earlier.transform().getClass()
+                || (column.kind() != earlier.kind()
+                        && (column.kind().hasKeys() || earlier.kind().hasKeys()))) {
             source = j -> NONE;
+        } else if (column.kind().hasKeys()) {
+            int unseen = earlier.pooledShare() > 0 ? 0 : NONE;
+            source = j -> j == 0 || j > column.categories().size()
+                    ? unseen
+                    : 1 + known.getOrDefault(column.categories().get(j - 1), unseen - 1);
         } else if (column.transform() instanceof Transform.OneHot) {
             source = j -> known.getOrDefault(column.categories().get(j), NONE);
         } else if (earlier.transform() instanceof Transform.Lookup lookup) {

@@ -159,6 +159,10 @@ public record Preprocessing(TrainingLoss loss, Task task, List<Column> columns, 
         return columns.stream().anyMatch(column -> column.kind().hasEntries());
     }
 
+    public boolean hasKeys() {
+        return columns.stream().anyMatch(column -> column.kind().hasKeys());
+    }
+
     /** Works out the layout of records; keep it for many rows. */
     public RecordLayout layout() {
         return new RecordLayout(this);

@@ -20,9 +20,10 @@ import org.quorumsgd.task.TaskJson;
  * Version 1 has no kinds, ranges and names of transforms: it one-hot encodes the columns with categories and standardizes the others.
  * Versions 1 and 2 describe the task only by its loss, one label, its classes and its scaling in floats.
  * Up to version 3, there are no derived columns, every offset is added to the network's outputs, and the second of two classes is the positive one.
+ * Version 5 adds lists and maps. A model without them is written as version 4, which earlier releases can read.
  */
 final class PreprocessingJson {
-    private static final int FORMAT = 4;
+    private static final int FORMAT = 5;
 
     private static final Map<String, Class<? extends Transform>> TRANSFORMS = Map.of(
             "standardize",
@@ -48,7 +49,7 @@ final class PreprocessingJson {
 
     static String write(Preprocessing preprocessing) {
         ObjectNode root = MAPPER.createObjectNode()
-                .put("format", FORMAT)
+                .put("format", preprocessing.hasKeys() ? FORMAT : 4)
                 .put("loss", preprocessing.loss().label());
         TaskJson.write(preprocessing.task(), root);
         ArrayNode columns = root.putArray("columns");

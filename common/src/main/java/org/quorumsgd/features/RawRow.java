@@ -11,7 +11,7 @@ public interface RawRow extends ExactNumbers {
     /** Returns the length of an array or a vector, which is 0 if it is missing. */
     int length(int column);
 
-    /** Returns the index and the value of each finite entry of a sparse vector that is not 0. */
+    /** Returns the index and the value of each finite entry that is not 0, of a sparse vector or of keys. A key's index is that of a {@link #category}. */
     float[] entries(int column);
 
     /** Returns the offset with all its digits. */

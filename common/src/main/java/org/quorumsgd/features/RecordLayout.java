@@ -131,7 +131,8 @@ public final class RecordLayout {
 
     /** Returns the categorical column that a column of the table is, or that its single number is a code of. */
     public Optional<Column> categories(int column) {
-        return Optional.of(columns.get(categorical[column])).filter(each -> each.isCategory());
+        return Optional.of(columns.get(categorical[column]))
+                .filter(each -> each.isCategory() || each.kind().hasKeys());
     }
 
     /**

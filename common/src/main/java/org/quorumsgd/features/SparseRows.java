@@ -1,6 +1,7 @@
 package org.quorumsgd.features;
 
 import java.util.Arrays;
+import java.util.function.IntToDoubleFunction;
 
 /**
  * Sparse vectors in compressed sparse row form, filled row by row. The entries of row r are those from {@code begin(r)} to
@@ -68,6 +69,13 @@ public final class SparseRows {
         }
         indices[entries] = index;
         values[entries++] = value;
+    }
+
+    /** Multiplies each entry by a factor, which is asked for with its index. */
+    void scale(IntToDoubleFunction factor) {
+        for (int entry = 0; entry < entries; entry++) {
+            values[entry] *= (float) factor.applyAsDouble(indices[entry]);
+        }
     }
 
     /** Ends the row that is being filled, which may be empty. */

@@ -1,5 +1,6 @@
 package org.quorumsgd.features;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.io.Serializable;
 import java.util.List;
 import java.util.Optional;
@@ -225,11 +226,20 @@ public sealed interface Transform extends Serializable {
     }
 
     /**
-     * Passes hashed words or a sparse vector on to an input of their own. Each value x becomes {@code softClip(x / scale)}.
+     * Passes hashed words, keys or a sparse vector on to a sparse input. Each value x becomes {@code softClip(x / scale)}.
      *
      * @param anyScript whether a text is split by {@link HashedWords#inAnyScript}
+     * @param shared whether they are among the shared lookups, and have no input of their own
      */
-    record Entries(int dimension, float scale, boolean anyScript) implements Transform {
+    record Entries(
+            int dimension,
+            float scale,
+            boolean anyScript,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean shared) implements Transform {
+        public Entries(int dimension, float scale, boolean anyScript) {
+            this(dimension, scale, anyScript, false);
+        }
+
         public Entries(int dimension, float scale) {
             this(dimension, scale, false);
         }
@@ -241,7 +251,12 @@ public sealed interface Transform extends Serializable {
 
         @Override
         public Optional<Input> ownInput(String name) {
-            return Optional.of(new Input.Sparse(name, dimension));
+            return shared ? Optional.empty() : Optional.of(new Input.Sparse(name, dimension));
+        }
+
+        @Override
+        public int lookups() {
+            return shared ? dimension : 0;
         }
 
         @Override
@@ -252,7 +267,13 @@ public sealed interface Transform extends Serializable {
         @Override
         public void write(float[] record, int from, FeatureWriter to) {
             for (int entry = 0; entry < record[from]; entry++) {
-                to.own((int) record[from + 1 + 2 * entry], softClip(record[from + 2 + 2 * entry], scale));
+                int index = (int) record[from + 1 + 2 * entry];
+                float value = softClip(record[from + 2 + 2 * entry], scale);
+                if (shared) {
+                    to.lookup(index, value);
+                } else {
+                    to.own(index, value);
+                }
             }
         }
     }

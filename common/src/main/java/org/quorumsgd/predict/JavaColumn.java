@@ -1,5 +1,6 @@
 package org.quorumsgd.predict;
 
+import java.lang.reflect.Array;
 import java.math.BigDecimal;
 import java.text.Normalizer;
 import java.time.DateTimeException;
@@ -9,6 +10,8 @@ import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoField;
 import java.time.temporal.TemporalAccessor;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -53,14 +56,14 @@ final class JavaColumn implements ColumnCodec.Conversions {
                 : reading;
         missingNumbers = column.kind() == Column.Kind.NUMBER ? reading.storedMissingNumbers() : List.of();
         column.categories().forEach(category -> indices.put(category, indices.size()));
-        spellings = Spellings.of(column);
+        spellings = column.isCategory() ? Spellings.of(column) : Map.of();
     }
 
     String name() {
         return column.name();
     }
 
-    /** Returns a Double, a BigInteger for a long code, the index of a category, a text, an array of doubles, or null for a missing value. */
+    /** Returns a Double, a BigInteger for a long code, the index of a category, a text, an array of doubles, entries, or null for a missing value. */
     @Nullable
     Object convert(Object value) {
 
@@ -132,10 +135,11 @@ final class JavaColumn implements ColumnCodec.Conversions {
     public @Nullable String text(Object value) {
         String text = value instanceof Enum<?> constant ? constant.name() : value.toString();
         if (value instanceof Number number) {
-            if (!Double.isFinite(number.doubleValue())) {
+            text = Spellings.shortest(number);
+            if (text == null) {
                 return null;
             }
-            text = reading.category(new BigDecimal(text).stripTrailingZeros().toPlainString(), ColumnType.NUMBER);
+            text = reading.category(text, ColumnType.NUMBER);
             text = spellings.getOrDefault(text, text);
         } else if (value instanceof Boolean) {
             text = reading.category(text, ColumnType.BOOLEAN);
@@ -158,20 +162,28 @@ final class JavaColumn implements ColumnCodec.Conversions {
         if (value instanceof double[] numbers) {
             return numbers;
         }
-        Object elements = value instanceof List<?> list ? list.toArray() : value;
-        if (!elements.getClass().isArray()) {
-            throw invalid(value, "an array or a list of numbers");
-        }
-        return IntStream.range(0, java.lang.reflect.Array.getLength(elements))
-                .mapToDouble(j -> {
-                    Object element = java.lang.reflect.Array.get(elements, j);
-                    Number number = element == null ? null : number(element);
-                    return number == null ? Double.NaN : number.doubleValue();
-                })
+        return elements(value).stream()
+                .map(element -> element == null ? null : number(element))
+                .mapToDouble(number -> number == null ? Double.NaN : number.doubleValue())
                 .toArray();
     }
 
-    private InvalidInputException invalid(Object value, String expected) {
+    @Override
+    public List<?> elements(Object value) {
+        if (value instanceof List<?>
+                || (value instanceof Collection<?> && column.kind().hasKeys())) {
+            return new ArrayList<>((Collection<?>) value);
+        }
+        if (!value.getClass().isArray()) {
+            throw invalid(value, "an array or a list of " + (column.kind().hasKeys() ? "ids" : "numbers"));
+        }
+        return IntStream.range(0, Array.getLength(value))
+                .mapToObj(j -> Array.get(value, j))
+                .toList();
+    }
+
+    @Override
+    public InvalidInputException invalid(Object value, String expected) {
         return InvalidInputException.of("Invalid value of column " + name() + ": " + value + " of type "
                 + value.getClass().getSimpleName() + " (expected " + expected + ")");
     }

@@ -65,7 +65,9 @@ final class JavaRow implements RawRow {
 
     @Override
     public float[] entries(int column) {
-        return ColumnCodec.nonZero(length(column), j -> j, j -> number(column, j));
+        return values[column] instanceof float[] entries
+                ? entries
+                : ColumnCodec.nonZero(length(column), j -> j, j -> number(column, j));
     }
 
     @Override

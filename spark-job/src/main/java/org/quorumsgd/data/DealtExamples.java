@@ -4,6 +4,7 @@ import java.io.Serializable;
 import java.util.List;
 import org.apache.commons.rng.UniformRandomProvider;
 import org.quorumsgd.features.Input;
+import org.quorumsgd.features.InputBatch;
 import org.quorumsgd.random.RandomStreams;
 import org.quorumsgd.task.NetworkLoss;
 import org.quorumsgd.task.Task;
@@ -24,8 +25,8 @@ public interface DealtExamples extends Serializable {
         return false;
     }
 
-    /** Changes the dense input of a training minibatch in place, in ways that keep its targets. */
-    default void augment(int agent, float[] dense, UniformRandomProvider random) {}
+    /** Changes the inputs of a training minibatch in place, in ways that keep its targets. */
+    default void augment(int agent, InputBatch inputs, UniformRandomProvider random) {}
 
     /**
      * Reads one agent's examples.

@@ -180,7 +180,7 @@ public record FirstLook(
         DataType type = field.dataType();
         return ColumnKind.of(type).isPresent()
                 ? Optional.empty()
-                : Optional.of("it has the type " + type.catalogString());
+                : Optional.of("it has the type " + type.catalogString() + ColumnKind.advice(field));
     }
 
     private static List<String> classes(SampledColumn label, Set<Object> values) {

@@ -106,7 +106,7 @@ final class RowSample implements Serializable {
             case NUMBER, BOOLEAN ->
                 functions.nanvl(value.cast("double"), functions.lit(null).cast("double"));
             case OTHER ->
-                field.dataType().typeName().equals("array")
+                field.dataType().typeName().matches("array|map")
                         ? functions.when(
                                 functions.size(value).gt(0),
                                 functions.size(value).cast("double"))

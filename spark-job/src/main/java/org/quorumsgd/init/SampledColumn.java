@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 import org.quorumsgd.features.HashedWords;
 import org.quorumsgd.reading.SparkColumn;
 import org.quorumsgd.run.Part;
+import org.quorumsgd.table.column.ColumnKind;
+import org.quorumsgd.table.column.KeyedKind;
 import org.quorumsgd.table.scan.IdRule;
 import org.quorumsgd.values.ColumnType;
 import org.quorumsgd.values.MissingValues;
@@ -99,6 +101,9 @@ record SampledColumn(StructField field, List<@Nullable Object> values, long pres
      * are estimated from those that it has once and twice (Chao's estimator).
      */
     long parameters(int classes) {
+        if (hasKeys()) {
+            return Math.min(present / 4, KeyedKind.MOST_LOOKUPS) * WIDTH;
+        }
         if (type() != ColumnType.TEXT) {
             double numbers =
                     type() == ColumnType.OTHER ? (Double) filled().findAny().orElse(1.0) : 1;
@@ -116,6 +121,11 @@ record SampledColumn(StructField field, List<@Nullable Object> values, long pres
                         * EMBEDDING_WIDTH;
     }
 
+    private boolean hasKeys() {
+        return ColumnKind.of(field.dataType()).orElse(null) instanceof KeyedKind
+                || (ColumnKind.mayBeList(field.dataType()) && distinct() > 1);
+    }
+
     private static boolean hasWords(Object text) {
         return text.toString().strip().contains(" ")
                 || text.toString().codePoints().filter(HashedWords::isUnspaced).count() > 3;
@@ -129,7 +139,9 @@ record SampledColumn(StructField field, List<@Nullable Object> values, long pres
             return Optional.of("it has no values");
         }
         if (type() == ColumnType.OTHER) {
-            return distinct > 1 ? Optional.of("its arrays differ in length") : Optional.empty();
+            return distinct > 1 && !hasKeys()
+                    ? Optional.of("its arrays differ in length; if they hold ids, cast them to array<bigint>")
+                    : Optional.empty();
         }
         boolean isUnique = sampled >= FEWEST_ROWS && distinct == sampled;
         if (type() == ColumnType.TEXT) {

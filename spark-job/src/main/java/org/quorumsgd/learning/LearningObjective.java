@@ -59,7 +59,7 @@ final class LearningObjective implements Objective {
 
     private ExampleBatch minibatch(long step) {
         ExampleBatch batch = training(examples.training(), examples.sampler().batch(step));
-        problem.examples().augment(agent, batch.features(), streams.stream(Purpose.AUGMENTATION, agent, step));
+        problem.examples().augment(agent, batch.inputs(), streams.stream(Purpose.AUGMENTATION, agent, step));
         return batch;
     }
 

@@ -33,8 +33,8 @@ public final class MlflowModel {
     private static final String MLMODEL = "MLmodel";
     private static final String LOADER = "quorum_serving.py";
 
-    /** Python imports a module once, so MLflow loads a copy whose name changes with every change of the loader. */
-    private static final String VERSIONED_LOADER = "quorum_serving_2";
+    /** Python imports a module once, so MLflow loads a copy whose name has the {@link ServingSchema#format} that the model needs. */
+    private static final String VERSIONED_LOADER = "quorum_serving_";
 
     private static final String PYTHON = "3.12";
 
@@ -136,7 +136,7 @@ public final class MlflowModel {
             }
         };
         files.put(LOADER, loader);
-        files.put(VERSIONED_LOADER + ".py", loader);
+        files.put(VERSIONED_LOADER + new ServingSchema(preprocessing, reading).format() + ".py", loader);
         files.putAll(environment(PYTHON, List.of("numpy", "onnxruntime", "pandas>=2")));
         files.put(
                 MLMODEL,
@@ -163,7 +163,7 @@ public final class MlflowModel {
         for (int index = 0; index < schema.preprocessing().classes().size(); index++) {
             outputs.add(new Field(schema.probability(index), "float", true));
         }
-        return describe("serving.onnx", VERSIONED_LOADER, PYTHON, inputs, outputs);
+        return describe("serving.onnx", VERSIONED_LOADER + schema.format(), PYTHON, inputs, outputs);
     }
 
     /** Returns JSON as a string of YAML. It is ASCII, because MLflow reads the file in the encoding of its locale. */

@@ -23,7 +23,7 @@ public record OpenedTable(Dataset<Row> raw, TableReading reading, List<String> n
     }
 
     /**
-     * Adds the scalar features that the source may have omitted because they have no value, each with a note. If most features are
+     * Adds the features that the source may have omitted because they have no value, each with a note. If most features are
      * absent, this is probably another table, and nothing is added.
      */
     public OpenedTable withOmitted(List<String> features) {
@@ -36,7 +36,7 @@ public record OpenedTable(Dataset<Row> raw, TableReading reading, List<String> n
         Dataset<Row> rows = raw;
         List<String> all = new ArrayList<>(notes);
         for (ColumnReading column : reading.columns()) {
-            if (absent.contains(column.name()) && column.type() != ColumnType.OTHER) {
+            if (absent.contains(column.name())) {
                 rows = rows.withColumn(column.name(), functions.lit(null).cast("string"));
                 all.add("No row has the field " + column.name() + ", so all of its values are missing");
             }

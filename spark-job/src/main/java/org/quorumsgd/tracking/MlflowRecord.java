@@ -189,7 +189,7 @@ record MlflowRecord(HadoopDirectory directory, Manifest manifest) {
         } else {
             model.addAll(
                     directory.has("serving.onnx")
-                            ? List.of("serving.onnx", "quorum_serving.py", "quorum_serving_2.py")
+                            ? List.of("serving.onnx", "quorum_serving.py", "quorum_serving_2.py", "quorum_serving_3.py")
                             : List.of("model.onnx"));
         }
         model.addAll(List.of("conda.yaml", "python_env.yaml", "requirements.txt"));

@@ -24,7 +24,8 @@ public record DealtImages(AgentImages images, Normalisation normalisation, Augme
     }
 
     @Override
-    public void augment(int agent, float[] dense, UniformRandomProvider random) {
+    public void augment(int agent, InputBatch inputs, UniformRandomProvider random) {
+        float[] dense = inputs.dense();
         augmentation.ofAgent(agent).apply(dense, shape(), random);
     }
 

@@ -21,7 +21,7 @@ import org.quorumsgd.features.Transform;
 
 /**
  * A {@link Preprocessing} as nodes of an ONNX graph; {@link FeatureWriter} is its counterpart in the JVM. The graph's input
- * {@value OnnxModel#INPUT} holds the first part of a record. Each column of text or sparse vectors has the inputs {@code NAME.indices} and
+ * {@value OnnxModel#INPUT} holds the first part of a record. Each column of text, keys or sparse vectors has the inputs {@code NAME.indices} and
  * {@code NAME.values}.
  */
 final class OnnxColumns {
@@ -33,7 +33,7 @@ final class OnnxColumns {
     private final Map<String, List<OnnxInputs.Entries>> sparse = new HashMap<>();
     private final OnnxBins bins;
 
-    /** The shared lookups of categories, each of shape [batch, 1]. */
+    /** The shared lookups of categories and keys, each of shape [batch, entries]. */
     private final List<OnnxInputs.Entries> categories = new ArrayList<>();
 
     private Optional<String> offset = Optional.empty();
@@ -93,7 +93,13 @@ final class OnnxColumns {
         column.transform().accept(new Transform.Visitor() {
             @Override
             public void visit(Transform.Entries entries) {
-                sparse.put(ownInput, List.of(entries(inputName.apply(column), entries)));
+                OnnxInputs.Entries given = entries(inputName.apply(column), entries);
+                if (entries.shared()) {
+                    categories.add(new OnnxInputs.Entries(
+                            graph.apply("Add", given.indices(), graph.whole(firstLookup)), given.values()));
+                } else {
+                    sparse.put(ownInput, List.of(given));
+                }
             }
 
             @Override

@@ -33,9 +33,6 @@ import org.quorumsgd.values.WrittenForm;
 public final class ServingSchema {
     static final String PREDICTION = "prediction";
 
-    /** The version of {@link #toJson}, which {@code quorum_serving.py} reads. */
-    private static final int FORMAT = 2;
-
     private static final double MICROSECONDS_PER_DAY = 86_400e6;
 
     private final Preprocessing preprocessing;
@@ -146,9 +143,14 @@ public final class ServingSchema {
         return nulls;
     }
 
+    /** Returns the oldest version of {@code quorum_serving.py} that can serve the model. */
+    public int format() {
+        return preprocessing.hasKeys() ? 3 : 2;
+    }
+
     /** Describes each column: its input, its kind, and how training read its values. */
     String toJson() {
-        ObjectNode root = JsonNodeFactory.instance.objectNode().put("format", FORMAT);
+        ObjectNode root = JsonNodeFactory.instance.objectNode().put("format", format());
         ZoneId zone = ZoneId.of(reading.zone()).normalized();
         if (zone instanceof ZoneOffset offset) {
             root.put("zone", offset.getTotalSeconds());
@@ -177,7 +179,10 @@ public final class ServingSchema {
         if (column.isCategory()) {
             nulls(column).forEach(node.putArray("nulls")::add);
         }
-        if (read != null) {
+        if (column.kind().hasKeys()) {
+            column.categories()
+                    .forEach(node.put("pooled", column.pooledShare() > 0).putArray("keys")::add);
+        } else if (read != null) {
             ArrayNode missing = node.putArray("missing");
             read.missing().forEach(missing::add);
             if (!read.storedMissingNumbers().isEmpty()) {

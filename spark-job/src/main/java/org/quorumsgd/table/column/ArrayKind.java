@@ -26,12 +26,12 @@ record ArrayKind(NumberStorage storage) implements ColumnKind {
 
     @Override
     public List<StatedKinds.Kind> treatments() {
-        return StatedKinds.Kind.scalarAnd();
+        return StatedKinds.Kind.scalarAnd(StatedKinds.Kind.LIST);
     }
 
     @Override
     public ColumnKind as(StatedKinds.Kind stated, NumberStorage exact) {
-        return new ArrayKind(exact);
+        return stated == StatedKinds.Kind.LIST ? new ListKind() : new ArrayKind(exact);
     }
 
     @Override

@@ -7,14 +7,19 @@ import static org.apache.spark.sql.functions.udf;
 import static org.apache.spark.sql.functions.when;
 import static org.quorumsgd.reading.TableReading.quoted;
 
+import java.util.List;
 import org.apache.spark.sql.Column;
 import org.apache.spark.sql.api.java.UDF1;
 import org.apache.spark.sql.api.java.UDF2;
 import org.apache.spark.sql.expressions.UserDefinedFunction;
 import org.apache.spark.sql.functions;
+import org.apache.spark.sql.types.ArrayType;
 import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.DateType;
+import org.apache.spark.sql.types.FractionalType;
+import org.apache.spark.sql.types.NullType;
+import org.apache.spark.sql.types.NumericType;
 import org.apache.spark.sql.types.StringType;
 import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.TimestampNTZType;
@@ -22,6 +27,7 @@ import org.apache.spark.sql.types.TimestampType;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.data.ComposedText;
+import org.quorumsgd.features.Spellings;
 
 /** Converts the columns of a table to the few types that are learnt from. Dates and times become days since 1970. */
 public final class ColumnCasts {
@@ -30,6 +36,10 @@ public final class ColumnCasts {
 
     private static final UserDefinedFunction NUMBER_IN_TEXT =
             udf((UDF2<String, String, @Nullable Double>) ColumnCasts::numberInText, DataTypes.DoubleType);
+
+    private static final UserDefinedFunction PLAIN_NUMBER = udf(
+            (UDF1<Object, @Nullable String>) x -> x instanceof Number number ? Spellings.shortest(number) : null,
+            DataTypes.StringType);
 
     private ColumnCasts() {}
 
@@ -76,5 +86,36 @@ public final class ColumnCasts {
             throw InvalidInputException.of(
                     "Invalid value of column " + column + ": " + text + " (expected a number, as in training)");
         }
+    }
+
+    static boolean isKey(DataType type) {
+        return type instanceof StringType || type instanceof NumericType;
+    }
+
+    /** Converts an array of keys to texts, so that 12, 12.0 and "12" are one key. */
+    static Column keys(Column array, DataType element) {
+        return element instanceof FractionalType
+                ? functions.transform(array, key -> PLAIN_NUMBER.apply(key))
+                : array.cast("array<string>");
+    }
+
+    /** Returns whether JSON or pandas give this type to a nested column that has no values. */
+    static boolean mayBeEmpty(DataType type) {
+        return type instanceof ArrayType array
+                ? mayBeEmpty(array.elementType())
+                : isKey(type) || type instanceof NullType;
+    }
+
+    /** Returns nulls of a type, and rejects any value. */
+    static Column empty(StructField field, String type, String expected) {
+        String name = field.name();
+        UDF1<@Nullable String, @Nullable Object> reject = text -> {
+            if (text != null && !List.of("[]", "NaN").contains(text)) {
+                throw InvalidInputException.of("Invalid value of column " + name + ": " + text + " (expected "
+                        + expected + ", as in training; in SQL, from_json reads one from text)");
+            }
+            return null;
+        };
+        return udf(reject, DataType.fromDDL(type)).apply(quoted(name).cast("string"));
     }
 }

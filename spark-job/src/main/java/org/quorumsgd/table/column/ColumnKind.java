@@ -7,19 +7,24 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.apache.spark.sql.catalyst.InternalRow;
+import org.apache.spark.sql.types.ArrayType;
 import org.apache.spark.sql.types.DataType;
+import org.apache.spark.sql.types.MapType;
 import org.apache.spark.sql.types.StructField;
+import org.apache.spark.sql.types.StructType;
 import org.apache.spark.unsafe.types.UTF8String;
+import org.quorumsgd.config.SqlName;
 import org.quorumsgd.features.Column;
 
 /** How one kind of column is selected from a table, hashed, scanned, sampled, checked and fitted. No method gets a null value. */
-public sealed interface ColumnKind extends Serializable permits NumberKind, ArrayKind, TextKind, SparseKind {
+public sealed interface ColumnKind extends Serializable permits NumberKind, ArrayKind, TextKind, SparseKind, KeyedKind {
     /** Returns the kind that a type has, if a model can learn from it. */
     static Optional<ColumnKind> of(DataType type) {
         return Stream.<ColumnKind>of(
                         new TextKind(),
                         new NumberKind(NumberStorage.FLOAT, ColumnCasts.isDate(type)),
-                        new ArrayKind(NumberStorage.FLOAT))
+                        new ArrayKind(NumberStorage.FLOAT),
+                        new ListKind())
                 .filter(kind -> kind.isOf(type))
                 .findFirst();
     }
@@ -31,7 +36,26 @@ public sealed interface ColumnKind extends Serializable permits NumberKind, Arra
             case NUMBERS -> new ArrayKind(storage);
             case CATEGORY, TEXT -> new TextKind();
             case SPARSE -> new SparseKind();
+            case LIST -> new ListKind();
         };
+    }
+
+    /** Returns whether a type is that of a list once its arrays differ in length. */
+    static boolean mayBeList(DataType type) {
+        return type instanceof ArrayType array
+                && NumberStorage.exact(array.elementType()).isIntegral();
+    }
+
+    /** Returns the end of a message that says how to make features of a column that has no kind, or an empty text. */
+    static String advice(StructField field) {
+        String name = SqlName.of(field.name());
+        DataType element = field.dataType() instanceof ArrayType array ? array.elementType() : null;
+        String sql = element instanceof StructType struct && struct.nonEmpty()
+                ? "transform(" + name + ", x -> x." + SqlName.of(struct.fieldNames()[0]) + ")"
+                : element instanceof ArrayType
+                        ? "flatten(" + name + ")"
+                        : field.dataType() instanceof MapType ? "map_keys(" + name + ")" : "";
+        return sql.isEmpty() ? "" : "; in SQL, " + sql + " gives a list and size(" + name + ") a number";
     }
 
     boolean isOf(DataType type);
@@ -83,7 +107,9 @@ public sealed interface ColumnKind extends Serializable permits NumberKind, Arra
     /** Reports what keeps a model from learning the column, as what was found and what was expected. */
     default void check(ColumnScan scan, BiConsumer<String, String> invalid) {
         if (scan.isUneven()) {
-            invalid.accept("arrays of several lengths", "one length");
+            invalid.accept(
+                    "arrays of several lengths",
+                    "one length; the table preset learns lists of ids with COLUMN=list in data.column-kinds");
         }
     }
 

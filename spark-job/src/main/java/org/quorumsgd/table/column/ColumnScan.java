@@ -37,6 +37,7 @@ public final class ColumnScan implements Serializable {
     private long unspaced;
     private int length;
     private boolean uneven;
+    private int largestSize;
     private long[] finite = new long[0];
     private float[] minimum = new float[0];
     private float[] maximum = new float[0];
@@ -56,6 +57,15 @@ public final class ColumnScan implements Serializable {
         uneven |= length != 0 && length != size;
         length = Math.max(length, size);
         present += entries;
+    }
+
+    /** Takes in the number of keys in a row. */
+    void addSize(int size) {
+        largestSize = Math.max(largestSize, size);
+    }
+
+    int largestSize() {
+        return largestSize;
     }
 
     void addText(UTF8String text) {
@@ -132,6 +142,7 @@ public final class ColumnScan implements Serializable {
         blanks += other.blanks;
         unspaced += other.unspaced;
         uneven |= other.uneven;
+        addSize(other.largestSize);
         length(other.length, other.finite.length);
         for (int j = 0; j < other.minimum.length; j++) {
             finite[j] += other.finite[j];
@@ -176,7 +187,7 @@ public final class ColumnScan implements Serializable {
         return length;
     }
 
-    boolean isUneven() {
+    public boolean isUneven() {
         return uneven;
     }
 

@@ -1,5 +1,6 @@
 package org.quorumsgd.table.column;
 
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -10,6 +11,7 @@ import org.quorumsgd.features.Column;
  *
  * @param sample what {@link ColumnKind#sample} gave for the sampled rows
  * @param earlier the column of the same name in the model that a warm start continues
+ * @param frequent the training rows of each text that is not rare, in the order of the texts
  * @param isMostlyRare whether most of its texts are too rare to be categories
  * @param splitsAnyScript whether words are found in scripts without blanks too
  * @param numbers fits it as numbers
@@ -19,6 +21,7 @@ public record Fitting(
         ColumnScan scan,
         Supplier<float[]> sample,
         Optional<Column> earlier,
+        Supplier<Map<String, Long>> frequent,
         BooleanSupplier isMostlyRare,
         boolean splitsAnyScript,
         Supplier<Column> numbers,

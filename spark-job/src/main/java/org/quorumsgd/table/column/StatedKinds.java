@@ -21,6 +21,7 @@ public record StatedKinds(Kind ofColumn, Map<Integer, Kind> elements) implements
         ID,
         TEXT,
         DATE,
+        LIST,
         /** A number with a monotone constraint. */
         RISING,
         FALLING;

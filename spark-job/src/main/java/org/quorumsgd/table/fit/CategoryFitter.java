@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.quorumsgd.config.Behaviour;
@@ -39,6 +40,13 @@ record CategoryFitter(
                         .vocabularies()
                         .histogram(new Slot(feature, 0))
                         .rowsFrom(Vocabularies.fewestRows(statistics.scan()));
+    }
+
+    Map<String, Long> frequent(Slot slot) {
+        Map<String, Long> counts = new TreeMap<>(counts(slot));
+        long fewest = Vocabularies.fewestRows(statistics.scan());
+        counts.values().removeIf(rows -> rows < fewest);
+        return counts;
     }
 
     private static long rowsFrom(SortedMap<String, Long> counts, long fewest) {

@@ -67,8 +67,19 @@ final class ColumnComparison {
         }
         Column was = earlier.columns().get(index);
         String name = is.nameOf(slot.element());
-        if (!(isText(was) && isText(is)) && (was.kind() != is.kind() || was.length() != is.length())) {
+        if (!(isText(was) && isText(is))
+                && (was.kind() != is.kind()
+                        || (was.length() != is.length() && !is.kind().hasKeys()))) {
             return Map.of(name, "another type or length");
+        }
+        if (is.kind().hasKeys()) {
+            double factor =
+                    ((Transform.Entries) is.transform()).scale() / ((Transform.Entries) was.transform()).scale();
+            double unknown = (double) unknown(was, slot)
+                    / Math.max(1, source.scan().column(slot.feature()).present());
+            return Math.max(factor, 1 / factor) > WIDER
+                    ? Map.of(name, "another range")
+                    : unknown > was.pooledShare() + NEW_CATEGORIES ? Map.of(name, "new categories") : Map.of();
         }
         if (was.transform() instanceof Transform.Standardize) {
             return hasOtherRange(was, is, slot.element()) ? Map.of(name, "another range") : Map.of();
@@ -78,7 +89,7 @@ final class ColumnComparison {
                         ? before.named(name + ColumnFitter.CODE)
                         : Optional.of(was))
                 .filter(column -> column.transform() instanceof Transform.Lookup)
-                .filter(column -> unknownShare(column, slot)
+                .filter(column -> (double) unknown(column, slot) / source.scan().count(Part.TRAINING)
                         > column.pooledShare() + (before.isId(column.name()) ? NEW_IDS : NEW_CATEGORIES))
                 .ifPresent(column -> changes.put(column.name(), "new categories"));
         binned(fresh, slot).ifPresent(now -> {
@@ -106,15 +117,14 @@ final class ColumnComparison {
         return both > WIDER * Math.min(was.maximum()[j] - was.minimum()[j], is.maximum()[j] - is.minimum()[j]);
     }
 
-    private double unknownShare(Column was, Slot slot) {
+    private long unknown(Column was, Slot slot) {
         Map<String, Long> counts = source.statistics().vocabularies().counts(slot);
         long known = was.categories().stream()
                 .mapToLong(category -> counts.getOrDefault(category, 0L))
                 .sum();
         long uncollected = source.statistics().vocabularies().histogram(slot).rowsFrom(0)
                 - CountHistogram.of(counts).rowsFrom(0);
-        return (double) (source.scan().column(slot.feature()).present(slot.element()) - known - uncollected)
-                / source.scan().count(Part.TRAINING);
+        return source.scan().column(slot.feature()).present(slot.element()) - known - uncollected;
     }
 
     private static Optional<Binned> binned(Preprocessing model, Slot slot) {

@@ -177,6 +177,7 @@ public final class ColumnFitter {
                 scan,
                 () -> statistics.detection().sample().floats(slot, 0),
                 earlier.named(name),
+                () -> categories.frequent(slot),
                 // At exactly half, stored runs depend on how the share is rounded.
                 () -> categories.rareRows(index) / rows * rows > scan.present() / 2.0,
                 selected.derives(),

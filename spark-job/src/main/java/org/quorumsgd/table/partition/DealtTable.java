@@ -3,6 +3,7 @@ package org.quorumsgd.table.partition;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import org.apache.commons.rng.UniformRandomProvider;
 import org.apache.hadoop.fs.Path;
 import org.quorumsgd.config.Assignment;
 import org.quorumsgd.config.Behaviour;
@@ -16,8 +17,10 @@ import org.quorumsgd.data.DistinctRows;
 import org.quorumsgd.data.Examples;
 import org.quorumsgd.data.image.AgentImages;
 import org.quorumsgd.data.io.HadoopFiles;
+import org.quorumsgd.features.ElementDropout;
 import org.quorumsgd.features.ExactOffset;
 import org.quorumsgd.features.Input;
+import org.quorumsgd.features.InputBatch;
 import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.random.Purpose;
 import org.quorumsgd.random.RandomStreams;
@@ -46,7 +49,9 @@ public record DealtTable(
         int shared,
         List<Integer> batchSizes,
         Shuffle shuffle,
-        RandomStreams streams)
+        RandomStreams streams,
+        List<ElementDropout> dropouts,
+        int groups)
         implements DealtExamples {
     /** The names of the files that one task has written. */
     public record Piece(
@@ -101,7 +106,11 @@ public record DealtTable(
                 shared,
                 AgentImages.batchSizes(run),
                 shuffle(parts, run),
-                new RandomStreams(run.value(Keys.SEED)));
+                new RandomStreams(run.value(Keys.SEED)),
+                run.behaviour().isAtLeast(Behaviour.V4) && run.value(Keys.MODEL_VARIED)
+                        ? ElementDropout.of(preprocessing, trainingRows(parts))
+                        : List.of(),
+                run.value(Keys.GROUPS));
     }
 
     /** The order decides the result, so it follows from the size of the rows and not from a machine's memory. Copies of a row lie together, and must not fill a block. */
@@ -136,6 +145,14 @@ public record DealtTable(
     @Override
     public List<Input> inputs() {
         return preprocessing.inputs();
+    }
+
+    /** Only every other group has dropout, so that the validation rows can remove all of those. */
+    @Override
+    public void augment(int agent, InputBatch inputs, UniformRandomProvider random) {
+        if (agent % groups % 2 == 1) {
+            dropouts.forEach(dropout -> dropout.apply(inputs, random));
+        }
     }
 
     @Override

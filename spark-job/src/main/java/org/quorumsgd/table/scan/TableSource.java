@@ -60,7 +60,16 @@ public record TableSource(
         Dataset<Row> table = reader.open(session);
         SplitFitter fitter = new SplitFitter(table, reader.indices(session), plan.source(), rule);
         SelectedColumns named = SelectedColumns.of(table.schema(), plan, fitter.notFeatures());
-        SelectedColumns columns = ofPreset(named, table, reader.openTest(session), plan);
+        return scan(session, plan, reader, table, fitter, ofPreset(named, table, reader.openTest(session), plan));
+    }
+
+    private static TableSource scan(
+            SparkSession session,
+            TablePlan plan,
+            TableOpener reader,
+            Dataset<Row> table,
+            SplitFitter fitter,
+            SelectedColumns columns) {
         List<String> features = columns.features().stream().map(Feature::name).toList();
         List<String> always = List.of(columns.label(), columns.weight());
         TableSplit split = fitter.presumed(
@@ -80,6 +89,11 @@ public record TableSource(
 
         Dataset<Row> rows = select(columns, split, table, reader.openTest(session));
         StatisticsPass.Result first = pass(plan, columns, hash, split).over(rows);
+        SelectedColumns found =
+                columns.withLists(table.schema(), i -> first.scan().column(i).isUneven());
+        if (!found.equals(columns)) {
+            return scan(session, plan, reader, table, fitter, found);
+        }
         TableSplit confirmed = first.scan().positions().showsDistinctRows() ? split : fitter.confirmed(split);
         TableSource source = new TableSource(plan, reader, columns, confirmed, rows, hash, first, List.of(), 0);
         if (!confirmed.equals(split)) {

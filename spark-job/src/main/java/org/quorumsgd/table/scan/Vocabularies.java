@@ -11,6 +11,7 @@ import org.quorumsgd.config.Behaviour;
 import org.quorumsgd.run.Part;
 import org.quorumsgd.table.column.ColumnScan;
 import org.quorumsgd.table.column.Feature;
+import org.quorumsgd.table.column.KeyedKind;
 
 /**
  * The categories that are frequent enough to be learnt. They depend on neither the order of the rows nor their partitions.
@@ -46,6 +47,7 @@ public record Vocabularies(
                         IntStream.range(0, features.size()).mapToObj(i -> new Slot(i, 0)), codes.stream())
                 .distinct()
                 .parallel()
+                .filter(slot -> !(features.get(slot.feature()).kind() instanceof KeyedKind))
                 .filter(slot -> rule.isId(slot, sizes.histogram(slot)))
                 .toList();
         long days = features.stream().filter(Feature::isDate).count();

@@ -128,7 +128,16 @@ final class ColumnStatements {
                                     .collect(Collectors.joining(" or "))
                             + ", because the column is read as "
                             + schema.apply(name).dataType().simpleString()
-                            + (kind == Kind.DATE ? "; dateFormat in data.options reads other spellings of dates" : ""));
+                            + (kind == Kind.DATE
+                                    ? "; dateFormat in data.options reads other spellings of dates"
+                                    : kind == Kind.LIST ? "; in SQL, split or from_json makes a list of a text" : ""));
+        } else if (kind == Kind.LIST
+                && (entry.element >= 0
+                        || !entry.feature
+                                .kind()
+                                .as(kind, NumberStorage.FLOAT)
+                                .isOf(schema.apply(name).dataType()))) {
+            problems.invalid(Keys.DATA_COLUMN_KINDS.name(), entry.text, "a whole array of texts or numbers as a list");
         }
         kinds.put(name, of(name).with(entry.element, kind));
     }

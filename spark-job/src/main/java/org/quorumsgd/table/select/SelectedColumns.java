@@ -14,6 +14,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.IntPredicate;
 import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
@@ -31,6 +32,8 @@ import org.quorumsgd.split.TableSplit;
 import org.quorumsgd.table.column.ColumnCasts;
 import org.quorumsgd.table.column.ColumnKind;
 import org.quorumsgd.table.column.Feature;
+import org.quorumsgd.table.column.KeyedKind;
+import org.quorumsgd.table.column.ListKind;
 import org.quorumsgd.table.column.NumberKind;
 import org.quorumsgd.table.column.NumberStorage;
 import org.quorumsgd.table.column.SparseKind;
@@ -103,7 +106,14 @@ public record SelectedColumns(
                 problems.invalid(
                         "type of column " + name,
                         field.dataType().catalogString(),
-                        "numbers, text, a date or a time; \"!" + name + "\" in data.features leaves it out");
+                        "numbers, text, a date or a time" + ColumnKind.advice(field) + "; \"!" + name
+                                + "\" in data.features leaves it out");
+            } else if (kind instanceof KeyedKind && !plan.binned()) {
+                problems.invalid(
+                        "type of column " + name,
+                        field.dataType().catalogString(),
+                        "numbers, text, a date or a time, unless model.preset = table; \"!" + name
+                                + "\" in data.features leaves it out");
             } else {
                 features.add(new Feature(name, kind));
             }
@@ -166,6 +176,20 @@ public record SelectedColumns(
             exact.add(new Feature(feature.name(), feature.kind().as(stated.of(0), storage), stated));
         }
         return new SelectedColumns(roles, labelIsText, exact, true, true, statements.elementNames());
+    }
+
+    /** Returns the same with lists in place of the arrays of integers that differ in length, unless the user has said what they are. */
+    public SelectedColumns withLists(StructType schema, IntPredicate isUneven) {
+        List<Feature> all = new ArrayList<>(features);
+        for (int i = 0; binned && i < all.size(); i++) {
+            String name = all.get(i).name();
+            if (isUneven.test(i)
+                    && all.get(i).stated().equals(StatedKinds.NONE)
+                    && ColumnKind.mayBeList(schema.apply(name).dataType())) {
+                all.set(i, new Feature(name, new ListKind()));
+            }
+        }
+        return new SelectedColumns(roles, labelIsText, all, binned, derives, elementNames);
     }
 
     /** Returns the offset or exposure in a row of {@link #select}, or 0 if there is none. */

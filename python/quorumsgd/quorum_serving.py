@@ -116,7 +116,7 @@ class _Column:
     @functools.cached_property
     def _entries_of(self) -> Callable[[Any], _Entries] | None:
         """Converts a value, if the column's input consists of indices and values."""
-        return {"text": self._words, "sparse": self._entries, "list": self._list}.get(self.kind)
+        return {"text": self._words, "sparse": self._entries, "list": self._list, "map": self._map}.get(self.kind)
 
     @functools.cached_property
     def _indices(self) -> dict[str, int]:
@@ -268,6 +268,14 @@ class _Column:
             raise self._invalid(value, "a list of ids")
         indices, ones = self._keyed((key, 1.0) for key in value)
         return indices, [each / math.sqrt(len(ones)) for each in ones]
+
+    def _map(self, value: Any) -> _Entries:
+        """Takes a dict, or the pairs that Arrow makes of a map."""
+        try:
+            pairs = {} if _is_null(value) else dict(value)
+        except (TypeError, ValueError):
+            raise self._invalid(value, "a map to numbers") from None
+        return self._keyed((key, self._number(number)) for key, number in pairs.items() if not _is_null(number))
 
     def _keyed(self, pairs: Iterable[tuple[Any, float]]) -> _Entries:
         """Looks keys up as Quorum's ColumnCodec.OfKeys does. The index 0 stands for all unseen ones."""

@@ -44,7 +44,9 @@ public record Column(
         /** A long vector, of which only the values other than 0 are kept. */
         SPARSE("sparse vector", new ColumnCodec.OfSparse()),
         /** Ids or words in any number and order. */
-        LIST("list", new ColumnCodec.OfList());
+        LIST("list", new ColumnCodec.OfList()),
+        /** A number for each of some ids or words. */
+        MAP("map", new ColumnCodec.OfMap());
 
         final String description;
 

@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.IntFunction;
 import java.util.function.IntToDoubleFunction;
@@ -260,6 +261,27 @@ public sealed interface ColumnCodec {
         @Override
         public String shortened(String column) {
             return "slice(" + column + ", 1, " + MOST_KEYS + ")";
+        }
+    }
+
+    record OfMap() implements OfKeys {
+        @Override
+        public Object convert(Object value, Conversions as) {
+            if (!(value instanceof Map<?, ?> map)) {
+                throw as.invalid(value, "a map to numbers");
+            }
+            double[] numbers = as.array(map.values());
+            return convert(as.elements(map.keySet()), j -> numbers[j], as);
+        }
+
+        @Override
+        public float weight(int keys) {
+            return 1;
+        }
+
+        @Override
+        public String shortened(String column) {
+            return "map_from_entries(slice(map_entries(" + column + "), 1, " + MOST_KEYS + "))";
         }
     }
 }

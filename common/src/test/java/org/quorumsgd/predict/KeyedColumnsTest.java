@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.within;
 import java.time.ZoneId;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -111,5 +112,16 @@ final class KeyedColumnsTest {
         assertThat(DoubleStream.of(own).sum()).isCloseTo(10_000, within(300.0));
         assertThat(Arrays.copyOfRange(rows.values(), 10_000, 20_000)).containsOnly(1);
         assertThat(ElementDropout.of(TAGS, 41)).isEmpty();
+    }
+
+    @Test
+    void aMapKeepsItsFiniteNumbersOtherThanZero() {
+        Preprocessing amounts = model(Column.Kind.MAP, 0.1, "red", "12");
+        Map<Object, @Nullable Object> map =
+                new HashMap<>(Map.of(12, -2.5, "red", true, "new", 7, "zero", 0, "far", Double.NaN));
+        map.put("none", null);
+        assertThat(record(amounts, map)).containsExactly(3, 0, 7, 1, 1, 2, -2.5f);
+        assertThatThrownBy(() -> record(amounts, List.of(1))).hasMessageContaining("a map to numbers");
+        assertThat(FeatureSources.of(amounts, Preprocessing.LOOKUPS, TAGS)).containsOnly(FeatureSources.NONE);
     }
 }

@@ -59,21 +59,17 @@ public final class ColumnCasts {
     }
 
     public static Column number(StructField field, String type) {
-        String name = field.name();
-        DataType found = field.dataType();
+        return number(quoted(field.name()), field.dataType(), field.name()).cast(type);
+    }
+
+    static Column number(Column value, DataType found, String name) {
         if (found instanceof StringType) {
-            return NUMBER_IN_TEXT.apply(quoted(name), lit(name)).cast(type);
+            return NUMBER_IN_TEXT.apply(value, lit(name));
         }
         if (found instanceof DateType) {
-            return functions.unix_date(quoted(name)).cast(type);
+            return functions.unix_date(value);
         }
-        if (found instanceof TimestampType || found instanceof TimestampNTZType) {
-            return functions
-                    .unix_micros(quoted(name).cast("timestamp"))
-                    .divide(lit(86_400e6))
-                    .cast(type);
-        }
-        return quoted(name).cast(type);
+        return isDate(found) ? functions.unix_micros(value.cast("timestamp")).divide(lit(86_400e6)) : value;
     }
 
     private static @Nullable Double numberInText(@Nullable String text, String column) {

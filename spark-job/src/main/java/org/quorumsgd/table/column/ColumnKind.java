@@ -24,7 +24,8 @@ public sealed interface ColumnKind extends Serializable permits NumberKind, Arra
                         new TextKind(),
                         new NumberKind(NumberStorage.FLOAT, ColumnCasts.isDate(type)),
                         new ArrayKind(NumberStorage.FLOAT),
-                        new ListKind())
+                        new ListKind(),
+                        new MapKind())
                 .filter(kind -> kind.isOf(type))
                 .findFirst();
     }
@@ -37,6 +38,7 @@ public sealed interface ColumnKind extends Serializable permits NumberKind, Arra
             case CATEGORY, TEXT -> new TextKind();
             case SPARSE -> new SparseKind();
             case LIST -> new ListKind();
+            case MAP -> new MapKind();
         };
     }
 

@@ -19,7 +19,7 @@ import org.quorumsgd.features.Transform;
 import org.quorumsgd.random.RandomStreams;
 
 /** A column whose rows have any number of ids or words, in no order. Each frequent key gets a row of an embedding. */
-public sealed interface KeyedKind extends ColumnKind permits ListKind {
+public sealed interface KeyedKind extends ColumnKind permits ListKind, MapKind {
     /** Up to so many keys look up whole rows of the first layer, which each step pays for. More get a narrow embedding. */
     int MOST_LOOKUPS = 8192;
 

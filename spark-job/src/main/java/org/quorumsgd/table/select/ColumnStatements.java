@@ -125,7 +125,8 @@ final class ColumnStatements {
                     entry.text,
                     entry.feature.kind().treatments().stream()
                                     .map(each -> each.name().toLowerCase(Locale.ROOT))
-                                    .collect(Collectors.joining(" or "))
+                                    .reduce((some, last) -> some + " or " + last)
+                                    .orElse("no kind")
                             + ", because the column is read as "
                             + schema.apply(name).dataType().simpleString()
                             + (kind == Kind.DATE

@@ -112,6 +112,7 @@ class _Column:
     code_input: str = ""
     keys: list[str] = field(default_factory=list)
     pooled: bool = False
+    struct: str = ""
 
     @functools.cached_property
     def _entries_of(self) -> Callable[[Any], _Entries] | None:
@@ -141,6 +142,16 @@ class _Column:
         if self.code_input:
             return {self.input: tensor, self.code_input: self._convert(values, self._code, 0, np.int64)}
         return {self.input: tensor}
+
+    def field_of(self, struct: Any, path: str) -> Any:
+        """Returns a field of a dict or of Spark's Row. Like an object in JSON, it may omit a missing one."""
+        if _is_null(struct):
+            return None
+        fields = struct.asDict() if hasattr(struct, "asDict") else struct
+        if not isinstance(fields, dict):
+            raise self._invalid(struct, f"a struct with the field {path}")
+        outer = None if path in fields else next((name for name in fields if path.startswith(f"{name}.")), None)
+        return fields.get(path) if outer is None else self.field_of(fields[outer], path[len(outer) + 1 :])
 
     def is_plain(self) -> bool:
         """Whether the column takes single values, and fills one input."""
@@ -322,6 +333,11 @@ class Model:
 
     def predict(self, data: pd.DataFrame, params: dict[str, Any] | None = None) -> pd.DataFrame:
         """Returns the prediction and each class's probability, with the index of the given rows."""
+        given = self._given(data)
+        for column in self._columns:
+            if column.struct and column.name not in data and column.struct in data:
+                fields = [column.field_of(each, column.name[len(column.struct) + 1 :]) for each in data[column.struct]]
+                data = data.assign(**{column.name: pd.Series(fields, data.index, object)})
         counts = Counter(data.columns.tolist())
         for column in self._columns:
             if (found := counts[column.name]) != 1:
@@ -329,8 +345,9 @@ class Model:
         names = [output.name for output in self._session.get_outputs()]
         if len(data) == 0:
             return pd.DataFrame(columns=names)
-        given = self._given(data)
-        if codes := {column.name: given[column.name].array for column in self._columns if column.code_input}:
+        if codes := {
+            each.name: given[each.name].array for each in self._columns if each.code_input and each.name in given
+        }:
             data = data.assign(**codes)
         starts = range(0, len(data), _ROWS_PER_CALL)
         calls = [self._run(data.iloc[row : row + _ROWS_PER_CALL] if len(starts) > 1 else data) for row in starts]

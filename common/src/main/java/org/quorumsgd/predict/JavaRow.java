@@ -11,6 +11,8 @@ import org.quorumsgd.features.RawRow;
 
 /** A row that is given as a map from the names of columns to Java's values. */
 final class JavaRow implements RawRow {
+    private static final Object ABSENT = new Object();
+
     private final @Nullable Object[] values;
 
     /** @throws InvalidInputException if a column is absent, or has a value of the wrong type */
@@ -18,8 +20,8 @@ final class JavaRow implements RawRow {
         values = new Object[columns.size()];
         for (int i = 0; i < values.length; i++) {
             String name = columns.get(i).name();
-            Object value = row.get(name);
-            if (value == null && !row.containsKey(name)) {
+            Object value = find(row, name);
+            if (ABSENT.equals(value)) {
                 throw InvalidInputException.of("Invalid row: it has no column " + name
                         + " (expected all columns of training, with null for a missing value"
                         + NearestName.to(name, List.copyOf(row.keySet()))
@@ -28,6 +30,25 @@ final class JavaRow implements RawRow {
             }
             values[i] = value == null ? null : columns.get(i).convert(value);
         }
+    }
+
+    /** A struct is a map, which like an object in JSON may omit its missing fields. */
+    private static @Nullable Object find(Map<?, ?> row, String name) {
+        Object value = row.get(name);
+        if (value != null || row.containsKey(name)) {
+            return value;
+        }
+        for (int point = name.indexOf('.'); point >= 0; point = name.indexOf('.', point + 1)) {
+            Object outer = row.get(name.substring(0, point));
+            if (outer instanceof Map<?, ?> struct) {
+                Object field = find(struct, name.substring(point + 1));
+                return ABSENT.equals(field) ? null : field;
+            }
+            if (outer == null && row.containsKey(name.substring(0, point))) {
+                return null;
+            }
+        }
+        return ABSENT;
     }
 
     @Override

@@ -124,4 +124,13 @@ final class KeyedColumnsTest {
         assertThatThrownBy(() -> record(amounts, List.of(1))).hasMessageContaining("a map to numbers");
         assertThat(FeatureSources.of(amounts, Preprocessing.LOOKUPS, TAGS)).containsOnly(FeatureSources.NONE);
     }
+
+    @Test
+    void aFieldMayComeInItsStruct() {
+        assertThat(ofRow(TAGS, Map.of("a", Map.of("b", List.of("red"))))).containsExactly(1, 1, 1);
+        assertThat(ofRow(TAGS, Map.of("a", Map.of())))
+                .isEqualTo(ofRow(TAGS, Collections.singletonMap("a", null)))
+                .containsExactly(0);
+        assertThatThrownBy(() -> ofRow(TAGS, Map.of("a", 1))).hasMessageContaining("no column a.b");
+    }
 }

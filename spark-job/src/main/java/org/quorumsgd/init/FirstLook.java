@@ -21,6 +21,7 @@ import org.quorumsgd.config.TrainingLoss;
 import org.quorumsgd.data.ComposedText;
 import org.quorumsgd.reading.OpenedTable;
 import org.quorumsgd.reading.SparkColumn;
+import org.quorumsgd.reading.StructFields;
 import org.quorumsgd.reading.SurveyedTable;
 import org.quorumsgd.reading.TableOpener;
 import org.quorumsgd.reading.UnclearColumn;
@@ -77,7 +78,7 @@ public record FirstLook(
         Map<String, String> leftOut = new LinkedHashMap<>();
         List<StructField> fields = new ArrayList<>(List.of(typed.schema().apply(label)));
         for (StructField field : typed.schema().fields()) {
-            if (!field.name().equals(label)) {
+            if (!field.name().equals(label) && !StructFields.isExpanded(typed.schema(), field)) {
                 unusable(field, source, unclear.get(field.name()))
                         .ifPresentOrElse(why -> leftOut.put(field.name(), why), () -> fields.add(field));
             }

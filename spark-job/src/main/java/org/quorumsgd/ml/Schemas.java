@@ -1,9 +1,7 @@
 package org.quorumsgd.ml;
 
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.apache.spark.ml.attribute.AttributeGroup;
 import org.apache.spark.ml.linalg.SQLDataTypes;
 import org.apache.spark.sql.Column;
@@ -13,8 +11,7 @@ import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
 import org.quorumsgd.config.NearestName;
 import org.quorumsgd.config.Problems;
-import org.quorumsgd.data.ComposedText;
-import org.quorumsgd.score.Names;
+import org.quorumsgd.reading.StructFields;
 
 /** Finds columns as Spark does, and describes those that models add. */
 final class Schemas {
@@ -22,26 +19,12 @@ final class Schemas {
 
     /** Finds a column by its name, else by a name that differs in case, else as a field of a struct such as {@code a.b}. */
     static Optional<StructField> find(StructType schema, String name) {
-        return topLevel(schema, name).or(() -> {
-            int point = name.indexOf('.');
-            return point < 0
-                    ? Optional.empty()
-                    : topLevel(schema, name.substring(0, point))
-                            .flatMap(outer -> outer.dataType() instanceof StructType struct
-                                    ? find(struct, name.substring(point + 1))
-                                    : Optional.empty());
-        });
-    }
-
-    private static Optional<StructField> topLevel(StructType schema, String name) {
-        return Stream.of(schema.fields())
-                .filter(field -> ComposedText.of(field.name()).equalsIgnoreCase(ComposedText.of(name)))
-                .max(Comparator.comparing(field -> field.name().equals(name)));
+        return StructFields.find(schema, name).map(StructFields.Field::field);
     }
 
     /** Returns the column that {@link #find} finds. */
     static Column column(StructType schema, String name) {
-        return topLevel(schema, name).map(field -> Names.column(field.name())).orElseGet(() -> functions.col(name));
+        return StructFields.find(schema, name).map(StructFields.Field::value).orElseGet(() -> functions.col(name));
     }
 
     /** Finds a column, or adds a problem that suggests another. */

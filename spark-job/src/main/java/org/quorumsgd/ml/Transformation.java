@@ -132,9 +132,8 @@ record Transformation(TrainedRun run, String featuresCol, Optional<ContributionC
 
     private Column converted(StructType schema, String source, String name, Preprocessing trained) {
         TableReading reading = run.reading();
-        boolean asInTraining =
-                source.equals(name) && Stream.of(schema.fieldNames()).anyMatch(name::equalsIgnoreCase);
-        if (reading == null || !asInTraining) {
+
+        if (reading == null || !source.equals(name)) {
             return Schemas.column(schema, source);
         }
         return trained.hasLongCodes(name) ? reading.columnKeepingIntegers(schema, name) : reading.column(schema, name);

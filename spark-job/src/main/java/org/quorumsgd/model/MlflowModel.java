@@ -146,11 +146,14 @@ public final class MlflowModel {
 
     /**
      * The signature requires every column by its name and leaves the types to the loader. MLflow would refuse ordinary DataFrames
-     * otherwise: pandas stores integers with gaps, and strings that are all missing, as floats.
+     * otherwise: pandas stores integers with gaps, and strings that are all missing, as floats. A field may come in its struct or as a column.
      */
     private static String describe(ServingSchema schema) {
         List<Field> inputs = schema.preprocessing().columns().stream()
-                .map(column -> new Field(column.name(), "any", true))
+                .flatMap(column -> Stream.concat(Stream.of(column.name()), schema.struct(column).stream())
+                        .map(name ->
+                                new Field(name, "any", schema.struct(column).isEmpty())))
+                .distinct()
                 .toList();
         String type = switch (schema.predictionType()) {
             case INT64 -> "long";

@@ -7,8 +7,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
@@ -37,15 +40,18 @@ public final class SurveyedTable {
     private final StructType schema;
     private final ReaderOptions options;
     private final boolean basic;
+    private final Predicate<String> fields;
     private final String zone;
 
     /**
      * Surveys a source with types; one without has been surveyed when it was opened.
      *
      * @param wanted the columns that will be used
+     * @param fields the {@link StructFields} that become columns
      */
-    SurveyedTable(RawTable source, ReadRequest request, Predicate<String> wanted) {
-        Dataset<Row> rows = composed(source.rows().apply(request.session()));
+    SurveyedTable(RawTable source, ReadRequest request, Predicate<String> wanted, Predicate<String> fields) {
+        this.fields = fields;
+        Dataset<Row> rows = StructFields.appended(composed(source.rows().apply(request.session())), fields);
         surveyed = rows;
         schema = rows.schema();
         options = request.options();
@@ -107,17 +113,30 @@ public final class SurveyedTable {
         return Arrays.equals(rows.columns(), composed) ? rows : rows.toDF(composed);
     }
 
+    /** Returns the names of the columns, with the fields of a struct in its place. */
     public List<String> columns() {
-        return List.of(schema.fieldNames());
+        return Stream.of(schema.fields())
+                .filter(field -> !StructFields.isExpanded(schema, field))
+                .map(StructField::name)
+                .toList();
+    }
+
+    StructType schema() {
+        return schema;
     }
 
     /** Reads the source as a training table with this label, detecting the type of each wanted column. */
     public OpenedTable detected(SparkSession session, String label, Predicate<String> wanted) {
         TableReading all = new TypeDetection(table, options, label, basic).reading(schema, zone);
+        // The reading names the structs of its fields, so that a served model can ask for them.
+        Set<String> used = columns().stream()
+                .filter(wanted)
+                .flatMap(name -> StructFields.withOuter(schema, name))
+                .collect(Collectors.toSet());
         return opened(
                 session,
                 all.withColumns(all.columns().stream()
-                        .filter(column -> wanted.test(column.name()))
+                        .filter(column -> used.contains(column.name()))
                         .toList()));
     }
 
@@ -174,7 +193,7 @@ public final class SurveyedTable {
     private OpenedTable opened(SparkSession session, TableReading reading) {
         Dataset<Row> rows = session.equals(surveyed.sparkSession())
                 ? surveyed
-                : composed(table.rows().apply(session));
+                : StructFields.appended(composed(table.rows().apply(session)), fields);
         return new OpenedTable(rows, reading, table.notes(), table.omitsNulls());
     }
 

@@ -14,9 +14,11 @@ import java.util.regex.Pattern;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
+import org.apache.spark.sql.types.StructType;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.Behaviour;
 import org.quorumsgd.config.Configuration;
+import org.quorumsgd.config.DataFormat;
 import org.quorumsgd.config.Detection;
 import org.quorumsgd.config.Key;
 import org.quorumsgd.config.Keys;
@@ -150,15 +152,28 @@ public final class TableOpener {
                 key,
                 request,
                 isPath ? Optional.of(format) : Optional.empty(),
-                name -> typesAllColumns() || isUsed(name));
+                name -> typesAllColumns() || isUsed(name),
+                name -> expandsStructs());
         return typesAllColumns()
                 ? SharedSurveys.of(
-                        List.of(key, place, format, options(configuration, format), trained, isBasic()), survey)
+                        List.of(
+                                key,
+                                place,
+                                format,
+                                options(configuration, format),
+                                trained,
+                                isBasic(),
+                                expandsStructs()),
+                        survey)
                 : survey.get();
     }
 
     private static SurveyedTable survey(
-            String key, ReadRequest request, Optional<String> format, Predicate<String> wanted) {
+            String key,
+            ReadRequest request,
+            Optional<String> format,
+            Predicate<String> wanted,
+            Predicate<String> fields) {
         String place = request.path();
         boolean isQuery = place.strip().matches("(?s).*\\s.*");
         try {
@@ -168,7 +183,7 @@ public final class TableOpener {
                             session -> isQuery ? session.sql(place) : session.table(place),
                             RawTable.Typing.TYPED,
                             List.of());
-            return new SurveyedTable(raw, request, wanted);
+            return new SurveyedTable(raw, request, wanted, fields);
         } catch (Exception e) { // Spark throws checked exceptions that its methods do not declare
             String expected = format.map(name -> "a table that Spark reads as " + name)
                     .orElse(isQuery ? "a valid Spark SQL query" : "a table of Spark's catalog");
@@ -195,15 +210,28 @@ public final class TableOpener {
             given.putIfAbsent("escape", CsvDialect.BACKSLASH); // as the categories of such a run were read
         }
         ReadRequest request = new ReadRequest(session, place, new ReaderOptions(given), trained, false);
-        SurveyedTable table = survey(key, request, format, name -> trained.isEmpty());
+        SurveyedTable table = survey(
+                key,
+                request,
+                format,
+                name -> trained.isEmpty(),
+                name -> trained.flatMap(reading -> reading.of(name)).isPresent());
         return trained.isPresent() ? table.like(session, trained.get()) : table.detectedBasically(session);
     }
 
     private List<String> features(TableReading trained) {
         return trained.columns().stream()
                 .map(ColumnReading::name)
-                .filter(name -> !hasRole(name))
+                .filter(name -> !hasRole(name)
+                        && Objects.requireNonNull(training).columns().contains(name))
                 .toList();
+    }
+
+    /** A Python model and a table of images take a struct as it is. */
+    private boolean expandsStructs() {
+        return configuration.behaviour().isAtLeast(Behaviour.V4)
+                && configuration.value(Keys.DATA_FORMAT) == DataFormat.TABLE
+                && configuration.value(Keys.MODEL_PYTHON).isEmpty();
     }
 
     private boolean isBasic() {
@@ -214,7 +242,10 @@ public final class TableOpener {
     private boolean isUsed(String name) {
         boolean isFeature = false;
         for (String pattern : configuration.value(Keys.DATA_FEATURES)) {
-            isFeature = matches(pattern, name) ? !pattern.startsWith("!") : isFeature;
+            isFeature =
+                    matches(pattern, training == null || !expandsStructs() ? new StructType() : training.schema(), name)
+                            ? !pattern.startsWith("!")
+                            : isFeature;
         }
         return hasRole(name)
                 || isValueOf(Keys.DATA_TIME_COLUMN, name)
@@ -257,8 +288,12 @@ public final class TableOpener {
         return configuration.value(key).map(ComposedText::of).equals(Optional.of(name));
     }
 
-    /** Returns whether an entry of {@code data.features} means a column, to select it or to leave it out. */
-    public static boolean matches(String pattern, String name) {
+    /** Returns whether an entry of {@code data.features} means a column or its struct, to select it or to leave it out. */
+    public static boolean matches(String pattern, StructType schema, String name) {
+        return StructFields.withOuter(schema, name).anyMatch(each -> matches(pattern, each));
+    }
+
+    private static boolean matches(String pattern, String name) {
         String glob = ComposedText.of(pattern.startsWith("!") ? pattern.substring(1) : pattern);
         return glob.equals(name)
                 || (glob.contains("*")

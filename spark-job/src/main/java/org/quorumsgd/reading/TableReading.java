@@ -124,14 +124,14 @@ public record TableReading(
     }
 
     Column exactColumn(StructType schema, String name) {
-        StructField field = find(schema, name)
+        StructFields.Field found = StructFields.find(schema, name)
                 .orElseThrow(() -> InvalidInputException.of(
                         "Invalid column " + name + ": none (expected the column that the model was trained with)"));
         return columns.stream()
                 .filter(column -> column.name().equals(name))
                 .findFirst()
-                .map(column -> convert(column, field))
-                .orElseGet(() -> quoted(field.name()));
+                .map(column -> convert(column, found.field(), found.value()))
+                .orElse(found.value());
     }
 
     Dataset<Row> applyExactly(Dataset<Row> rows) {
@@ -140,7 +140,7 @@ public record TableReading(
         for (ColumnReading column : columns) {
             find(schema, column.name()).ifPresent(field -> {
                 Column raw = quoted(field.name());
-                Column value = convert(column, field);
+                Column value = convert(column, field, raw);
                 if (!value.equals(raw) || !field.name().equals(column.name())) {
                     converted.put(column.name(), value);
                 }
@@ -149,8 +149,8 @@ public record TableReading(
         return converted.isEmpty() ? rows : rows.withColumns(converted);
     }
 
-    private Column convert(ColumnReading column, StructField field) {
-        return new SparkColumn(column).convert(quoted(field.name()), field.dataType(), ZoneId.of(zone));
+    private Column convert(ColumnReading column, StructField field, Column value) {
+        return new SparkColumn(column).convert(value, field.dataType(), ZoneId.of(zone));
     }
 
     /** Finds a column by its name, or else by a name that differs only in case or in how accents are stored. */

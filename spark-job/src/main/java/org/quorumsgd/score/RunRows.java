@@ -32,6 +32,7 @@ import org.quorumsgd.data.io.HadoopFiles;
 import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.model.SavedRun;
 import org.quorumsgd.reading.OpenedTable;
+import org.quorumsgd.reading.StructFields;
 import org.quorumsgd.reading.TableOpener;
 import org.quorumsgd.reading.TaskErrors;
 import org.quorumsgd.table.TableData;
@@ -138,7 +139,10 @@ public record RunRows(SavedRun run) {
         complete.notes().forEach(notes);
         return rows(
                 complete,
-                List.of(opened.raw().columns()),
+                Stream.of(opened.raw().schema().fields())
+                        .filter(field -> !StructFields.wasAppended(field))
+                        .map(StructField::name)
+                        .toList(),
                 !asText && format.equals(Formats.CSV) && table.isPath(session));
     }
 

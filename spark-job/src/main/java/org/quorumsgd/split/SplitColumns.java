@@ -18,6 +18,7 @@ import org.quorumsgd.config.NearestName;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.config.SplitBy;
 import org.quorumsgd.data.ComposedText;
+import org.quorumsgd.reading.StructFields;
 
 /**
  * The split that a configuration asks for, and the columns of a table that take part in it.
@@ -43,7 +44,7 @@ record SplitColumns(
         List<String> positioning = switch (by) {
             case TIME -> List.of(time.orElseThrow());
             case ENTITY -> List.of(entity.orElseThrow());
-            case RANDOM -> id.map(List::of).orElseGet(() -> all(table, indices));
+            case RANDOM -> id.map(List::of).orElseGet(() -> all(table, indices, configuration.behaviour()));
             case FEATURES, NONE -> List.of();
         };
         return new SplitColumns(
@@ -65,10 +66,12 @@ record SplitColumns(
     }
 
     /** A query that reads the clock gives other times at each reading, so its times cannot identify a row. */
-    private static List<String> all(Dataset<Row> table, List<String> indices) {
+    private static List<String> all(Dataset<Row> table, List<String> indices, Behaviour behaviour) {
         boolean readsClock = table.queryExecution().analyzed().containsPattern(TreePattern$.MODULE$.CURRENT_LIKE());
         return Stream.of(table.schema().fields())
                 .filter(field -> Positions.isHashable(field.dataType()) && !indices.contains(field.name()))
+                // A struct that gains a field would get other hashes.
+                .filter(field -> !(behaviour.isAtLeast(Behaviour.V4) && StructFields.isExpanded(table.schema(), field)))
                 .filter(field -> !(readsClock && Positions.isDate(field.dataType())))
                 .map(StructField::name)
                 .sorted()

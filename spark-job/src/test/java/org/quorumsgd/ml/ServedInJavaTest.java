@@ -36,7 +36,7 @@ final class ServedInJavaTest {
     private static final String ROWS = """
             SELECT *, if(nvl(amount, 0) * sizes[0] + pmod(hash(shop, item), 3) - 1 + id % 2 > 0.5, 'yes', 'no') churn FROM (
               SELECT id, if(id % 9 = 0, null, sin(id)) amount, 4611686018427387904 + pmod(hash(id, 1), 20) shop, concat('i', pmod(hash(id, 2), 20)) item,
-                timestamp_seconds(1700000000 + 7001 * id) moment, array(cos(3 * id), id % 3) sizes,
+                timestamp_seconds(1700000000 + 7001 * id) moment, array(cos(3 * id), id % 3) sizes, sequence(id % 7, 4) basket, map(id % 5, cos(id)) counts,
                 concat(if(id % 2 = 0, 'good ', 'bad '), id, repeat(' and so on', 9)) note
               FROM range(2000))""";
 
@@ -74,8 +74,13 @@ final class ServedInJavaTest {
     private static Map<String, Object> values(Row row) {
         Map<String, Object> values = new HashMap<>();
         model.columns()
-                .forEach(name ->
-                        values.put(name, name.equals("sizes") ? row.getList(row.fieldIndex(name)) : row.getAs(name)));
+                .forEach(name -> values.put(
+                        name,
+                        switch (name) {
+                            case "sizes", "basket" -> row.getList(row.fieldIndex(name));
+                            case "counts" -> row.getJavaMap(row.fieldIndex(name));
+                            default -> row.getAs(name);
+                        }));
         return values;
     }
 
@@ -122,7 +127,7 @@ final class ServedInJavaTest {
 
     /** With two differing columns, a walk is exact. */
     @ParameterizedTest
-    @CsvSource({"shop, item", "note, amount", "moment, shop"})
+    @CsvSource({"shop, item", "note, amount", "moment, shop", "basket, counts"})
     void contributionsAreShapleyValues(String first, String second) {
         List<Map<String, Object>> some = rows.filter("id in (0, 3)").collectAsList().stream()
                 .map(ServedInJavaTest::values)

@@ -143,9 +143,24 @@ public final class ServingSchema {
         return nulls;
     }
 
+    /** Returns the table's column of which a feature is a field. */
+    public Optional<String> struct(Column column) {
+        String name = column.name();
+        return IntStream.range(0, name.length())
+                .filter(at -> name.charAt(at) == '.')
+                .mapToObj(at -> name.substring(0, at))
+                .filter(outer ->
+                        readings.containsKey(outer) && typeOf(outer) == ColumnType.OTHER && !inputs.containsKey(outer))
+                .findFirst();
+    }
+
     /** Returns the oldest version of {@code quorum_serving.py} that can serve the model. */
     public int format() {
-        return preprocessing.hasKeys() ? 3 : 2;
+        return preprocessing.hasKeys()
+                        || preprocessing.columns().stream()
+                                .anyMatch(column -> struct(column).isPresent())
+                ? 3
+                : 2;
     }
 
     /** Describes each column: its input, its kind, and how training read its values. */
@@ -172,6 +187,7 @@ public final class ServingSchema {
                 .put("input", input(column))
                 .put("kind", kind.toLowerCase(Locale.ROOT))
                 .put("length", column.length());
+        struct(column).ifPresent(name -> node.put("struct", name));
         codeInput(column).ifPresent(name -> node.put("code_input", name));
         if (column.transform() instanceof Transform.Entries entries && entries.anyScript()) {
             node.put("any_script", true);

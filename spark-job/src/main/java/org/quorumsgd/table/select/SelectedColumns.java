@@ -26,6 +26,7 @@ import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.NearestName;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.data.ComposedText;
+import org.quorumsgd.reading.StructFields;
 import org.quorumsgd.reading.TableOpener;
 import org.quorumsgd.reading.TableReading;
 import org.quorumsgd.split.TableSplit;
@@ -76,7 +77,8 @@ public record SelectedColumns(
             boolean without = pattern.startsWith("!");
             String glob = ComposedText.of(without ? pattern.substring(1) : pattern);
             List<String> matched = names.stream()
-                    .filter(name -> TableOpener.matches(pattern, name))
+                    .filter(name -> TableOpener.matches(pattern, schema, name)
+                            && !StructFields.isExpanded(schema, schema.apply(name)))
                     .filter(name -> !(roles.has(name) || notFeatures.contains(name)) || name.equals(glob))
                     .sorted() // JSON has columns in this order, others may have any
                     .toList();

@@ -288,10 +288,15 @@ class _Column:
             raise self._invalid(value, "a map to numbers") from None
         return self._keyed((key, self._number(number)) for key, number in pairs.items() if not _is_null(number))
 
+    def _key(self, key: Any) -> str:
+        if isinstance(key, float | np.floating | Decimal):
+            return re.sub(r"(\.\d*?)0*$", r"\1", format(Decimal(str(key)), "f")).rstrip(".")
+        return self._text(key) or ""
+
     def _keyed(self, pairs: Iterable[tuple[Any, float]]) -> _Entries:
         """Looks keys up as Quorum's ColumnCodec.OfKeys does. The index 0 stands for all unseen ones."""
         entries = sorted(
-            (self._indices.get(self._text(key) or "", 0), number)
+            (self._indices.get(self._key(key), 0), number)
             for key, number in pairs
             if number and math.isfinite(number) and not _is_null(key)
         )

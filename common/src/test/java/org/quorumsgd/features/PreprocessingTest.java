@@ -129,8 +129,8 @@ final class PreprocessingTest {
 
     @Test
     void aLaterOrDamagedFileIsRejectedInOneLine() {
-        assertThatThrownBy(() -> Preprocessing.fromJson("{\"format\": 5}", "file"))
-                .hasMessage("Invalid format of file: 5 (expected at most 4)");
+        assertThatThrownBy(() -> Preprocessing.fromJson("{\"format\": 6}", "file"))
+                .hasMessage("Invalid format of file: 6 (expected at most 5)");
         assertThatThrownBy(() -> Preprocessing.fromJson(TABLE.toJson().replace("edges", "other"), "file"))
                 .isInstanceOf(InvalidInputException.class)
                 .hasMessageContaining("edges")

@@ -7,7 +7,9 @@ import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.functions;
+import org.apache.spark.sql.types.ArrayType;
 import org.apache.spark.sql.types.BooleanType;
+import org.apache.spark.sql.types.MapType;
 import org.apache.spark.sql.types.NumericType;
 import org.apache.spark.sql.types.StringType;
 import org.apache.spark.sql.types.StructField;
@@ -51,18 +53,24 @@ final class ProfilePass {
         return new TableProfile(whole.getLong(0), number(whole, 1), number(whole, 2), columns);
     }
 
-    /** Returns a column with null in place of empty texts and of numbers that are not finite. */
+    /** Returns a column with null in place of empty texts, lists and maps, and of numbers that are not finite. */
     static Column value(StructField field) {
         Column column = TableReading.quoted(field.name());
         if (isNumber(field)) {
             return functions.when(functions.abs(column.cast("double")).lt(Double.POSITIVE_INFINITY), column);
+        }
+        if (field.dataType() instanceof ArrayType || field.dataType() instanceof MapType) {
+            return functions.when(functions.size(column).gt(0), column);
         }
         return field.dataType() instanceof StringType ? functions.when(column.notEqual(""), column) : column;
     }
 
     private static Column statistics(StructField field) {
         Column value = value(field);
-        Column hash = functions.when(value.isNotNull(), functions.xxhash64(value));
+        Column hash = functions.when(
+                value.isNotNull(),
+                functions.xxhash64(
+                        field.dataType().catalogString().contains("map<") ? functions.to_json(value) : value));
         Column number = (isNumber(field) ? value : functions.lit(null)).cast("double");
         return functions.struct(
                 functions.count(value),

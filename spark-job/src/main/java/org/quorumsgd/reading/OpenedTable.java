@@ -3,6 +3,7 @@ package org.quorumsgd.reading;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
@@ -30,7 +31,10 @@ public record OpenedTable(Dataset<Row> raw, TableReading reading, List<String> n
         List<String> absent = features.stream()
                 .filter(name -> TableReading.find(raw.schema(), name).isEmpty())
                 .toList();
-        if (!omitsNulls || 2 * absent.size() > features.size()) {
+        long strange = absent.stream()
+                .filter(name -> Stream.of(raw.columns()).noneMatch(outer -> name.startsWith(outer + ".")))
+                .count();
+        if (!omitsNulls || 2 * strange > features.size()) {
             return this;
         }
         Dataset<Row> rows = raw;

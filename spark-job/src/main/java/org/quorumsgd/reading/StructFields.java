@@ -91,6 +91,16 @@ public final class StructFields {
                                 .isPresent());
     }
 
+    /** Returns the names of a column's appended fields, or else its own. */
+    static Stream<String> leaves(StructType schema, StructField column) {
+        return isExpanded(schema, column)
+                ? Stream.of(schema.fields())
+                        .filter(each -> wasAppended(each) && !isStruct(each))
+                        .map(StructField::name)
+                        .filter(name -> name.startsWith(column.name() + "."))
+                : Stream.of(column.name());
+    }
+
     /** Returns the name of a column, and those of the structs that it lies in. */
     public static Stream<String> withOuter(StructType schema, String name) {
         return Stream.concat(
@@ -98,6 +108,9 @@ public final class StructFields {
                 Stream.of(schema.fields())
                         .filter(StructFields::isStruct)
                         .map(StructField::name)
-                        .filter(outer -> name.startsWith(outer + ".")));
+                        .filter(outer -> name.startsWith(outer + ".")
+                                && TableReading.find(schema, name)
+                                        .filter(StructFields::wasAppended)
+                                        .isPresent()));
     }
 }

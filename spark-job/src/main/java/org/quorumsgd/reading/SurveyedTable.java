@@ -116,8 +116,8 @@ public final class SurveyedTable {
     /** Returns the names of the columns, with the fields of a struct in its place. */
     public List<String> columns() {
         return Stream.of(schema.fields())
-                .filter(field -> !StructFields.isExpanded(schema, field))
-                .map(StructField::name)
+                .filter(field -> !StructFields.wasAppended(field))
+                .flatMap(field -> StructFields.leaves(schema, field))
                 .toList();
     }
 

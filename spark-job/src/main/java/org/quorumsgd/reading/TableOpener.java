@@ -242,10 +242,9 @@ public final class TableOpener {
     private boolean isUsed(String name) {
         boolean isFeature = false;
         for (String pattern : configuration.value(Keys.DATA_FEATURES)) {
-            isFeature =
-                    matches(pattern, training == null || !expandsStructs() ? new StructType() : training.schema(), name)
-                            ? !pattern.startsWith("!")
-                            : isFeature;
+            isFeature = matches(pattern, training == null ? new StructType() : training.schema(), name)
+                    ? !pattern.startsWith("!")
+                    : isFeature;
         }
         return hasRole(name)
                 || isValueOf(Keys.DATA_TIME_COLUMN, name)

@@ -142,7 +142,9 @@ public record TableReading(
                 Column raw = quoted(field.name());
                 Column value = convert(column, field, raw);
                 if (!value.equals(raw) || !field.name().equals(column.name())) {
-                    converted.put(column.name(), value);
+                    converted.put(
+                            column.name(),
+                            StructFields.wasAppended(field) ? value.as(column.name(), field.metadata()) : value);
                 }
             });
         }

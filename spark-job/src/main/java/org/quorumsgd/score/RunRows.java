@@ -184,7 +184,10 @@ public record RunRows(SavedRun run) {
                 columns.add(column);
             }
         }
-        asWritten.keySet().retainAll(Set.copyOf(given));
+        asWritten
+                .keySet()
+                .removeIf(name -> !given.contains(name)
+                        && !StructFields.wasAppended(raw.schema().apply(name)));
         Dataset<Row> typed = withCategories(
                 new OpenedTable(raw.select(columns.toArray(Column[]::new)), opened.reading(), List.of()),
                 preprocessing);

@@ -85,7 +85,7 @@ final class TableDataTest {
                 "data.weight-column = use_0 | Invalid weight use_0: missing or below 0 in ",
                 "data.label-column = use_1, model.loss = poisson | Invalid label use_1: below 0 in ",
                 "data.label-column = s, data.table = \"SELECT *, array(1) s FROM customers\" | Invalid type of label s: array<int> (expected text or a number)",
-                "data.label-column = monthly, data.table = \"SELECT *, named_struct('a', 1) s FROM customers\" | Invalid type of column s: struct<a:int> (expected numbers, text, a date or a time;",
+                "data.label-column = monthly, data.table = \"SELECT *, array(named_struct('a', 1)) s FROM customers\" | Invalid type of column s: array<struct<a:int>> (expected numbers, text, a date or a time;",
                 "data.table = custommers | Invalid data.table: custommers (expected a table of Spark's catalog; ",
             })
     void whatCannotBeLearntGetsOneLine(String settings, String line) {

@@ -79,7 +79,9 @@ public record SelectedColumns(
             List<String> matched = names.stream()
                     .filter(name -> TableOpener.matches(pattern, schema, name)
                             && !StructFields.isExpanded(schema, schema.apply(name)))
-                    .filter(name -> !(roles.has(name) || notFeatures.contains(name)) || name.equals(glob))
+                    .filter(name -> !(roles.has(name)
+                                    || StructFields.withOuter(schema, name).anyMatch(notFeatures::contains))
+                            || name.equals(glob))
                     .sorted() // JSON has columns in this order, others may have any
                     .toList();
             if (matched.isEmpty()) {

@@ -114,4 +114,15 @@ final class ColumnFitterTest {
         assertThat(inOrder.columns().get(0).categories()).hasSize(15_000);
         assertThat(fit(rows.orderBy("x").repartition(5)).toJson()).isEqualTo(inOrder.toJson());
     }
+
+    @Test
+    void aStructStandsForItsFieldsButNotForColumnsOfSimilarNames() {
+        Dataset<Row> rows = session.sql(
+                "SELECT id % 2 y, id `s.a`, named_struct('a', 1, 'day', '2020-01-01') s, named_struct('k', id) key FROM range(50)");
+        assertThat(fit(rows).columns()).extracting(Column::name).containsExactly("key.k", "s.a", "s.day");
+        assertThat(fit(rows, "data.features=[\"*\", \"!s\"]", "data.id-column=key")
+                        .columns())
+                .extracting(Column::name)
+                .containsExactly("s.a");
+    }
 }

@@ -105,6 +105,10 @@ public record Column(
         return kind == Kind.CATEGORY;
     }
 
+    public boolean isDate() {
+        return kind == Kind.DATE;
+    }
+
     public boolean isArray() {
         return kind == Kind.NUMBERS;
     }

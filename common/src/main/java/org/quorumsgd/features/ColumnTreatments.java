@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.quorumsgd.config.PlainLine;
 
 /** Says in words how a model treats each column. */
@@ -71,8 +72,17 @@ public final class ColumnTreatments {
                 .filter(each -> each instanceof Day day && day.isIndicator())
                 .forEach(day -> lines.add(PlainLine.of(
                         "Learnt as an exceptional day: " + day.column().name())));
+        preprocessing.derived().stream()
+                .map(preprocessing::cellsOf)
+                .filter(cells -> !cells.isEmpty())
+                .map(cells -> cells.stream()
+                        .map(cell -> preprocessing.columns().get(cell.source()).nameOf(cell.element()))
+                        .collect(Collectors.joining(" with ")))
+                .distinct()
+                .forEach(grid -> lines.add(PlainLine.of("Also learnt on a fine grid: " + grid)));
         long pairs = preprocessing.derived().stream()
-                .filter(each -> each.sources().size() > 1)
+                .filter(each ->
+                        each.sources().size() > 1 && preprocessing.cellsOf(each).isEmpty())
                 .count();
         if (pairs > 0) {
             lines.add("Pairs of columns that are also learnt as an id: " + pairs);

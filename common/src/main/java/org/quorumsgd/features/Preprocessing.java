@@ -75,6 +75,16 @@ public record Preprocessing(TrainingLoss loss, Task task, List<Column> columns, 
                         && code.exceedsDoubles());
     }
 
+    /** Returns the cells that a column is derived from, if any. */
+    public List<Cell> cellsOf(Derived statistics) {
+        return statistics.sources().stream()
+                .filter(source -> source >= columns.size())
+                .map(source -> derived.get(source - columns.size()))
+                .filter(Cell.class::isInstance)
+                .map(Cell.class::cast)
+                .toList();
+    }
+
     /** Returns the name of the first label column. */
     public String label() {
         return task.labels().get(0).name();

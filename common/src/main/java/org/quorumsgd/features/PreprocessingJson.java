@@ -20,7 +20,7 @@ import org.quorumsgd.task.TaskJson;
  * Version 1 has no kinds, ranges and names of transforms: it one-hot encodes the columns with categories and standardizes the others.
  * Versions 1 and 2 describe the task only by its loss, one label, its classes and its scaling in floats.
  * Up to version 3, there are no derived columns, every offset is added to the network's outputs, and the second of two classes is the positive one.
- * Version 5 adds lists and maps. A model without them is written as version 4, which earlier releases can read.
+ * Version 5 adds lists, maps and cells. A model without them is written as version 4, which earlier releases can read.
  */
 final class PreprocessingJson {
     private static final int FORMAT = 5;
@@ -49,7 +49,12 @@ final class PreprocessingJson {
 
     static String write(Preprocessing preprocessing) {
         ObjectNode root = MAPPER.createObjectNode()
-                .put("format", preprocessing.hasKeys() ? FORMAT : 4)
+                .put(
+                        "format",
+                        preprocessing.hasKeys()
+                                        || preprocessing.derived().stream().anyMatch(Cell.class::isInstance)
+                                ? FORMAT
+                                : 4)
                 .put("loss", preprocessing.loss().label());
         TaskJson.write(preprocessing.task(), root);
         ArrayNode columns = root.putArray("columns");
@@ -90,6 +95,11 @@ final class PreprocessingJson {
             node.put("as", "code").put("element", code.element());
         } else if (derived instanceof Day day) {
             node.put("as", "day").put("first", day.first());
+        } else if (derived instanceof Cell cell) {
+            node.put("as", "cell")
+                    .put("element", cell.element())
+                    .put("exponent", cell.exponent())
+                    .put("origin", cell.origin());
         } else if (derived instanceof LabelStatistics statistics) {
             node.put("as", "statistics").putPOJO("keys", statistics.keys()).putPOJO("values", statistics.values());
         }
@@ -107,6 +117,13 @@ final class PreprocessingJson {
                         node.required("origin").asDouble(),
                         node.path("direction").asInt());
             case "code" -> Code.of(column(node), sources.get(0), element);
+            case "cell" ->
+                new Cell(
+                        column(node),
+                        sources.get(0),
+                        element,
+                        node.required("exponent").asInt(),
+                        node.required("origin").floatValue());
             case "day" ->
                 new Day(column(node), sources.get(0), node.required("first").asInt());
             case "statistics" ->

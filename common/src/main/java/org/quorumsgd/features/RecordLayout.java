@@ -81,6 +81,8 @@ public final class RecordLayout {
                 record[at] = code.of(row);
             } else if (derived.get(i) instanceof Day day) {
                 record[at] = day.index(record[from + begins[day.source()]]);
+            } else if (derived.get(i) instanceof Cell cell) {
+                record[at] = cell.index(record[from + begins[cell.source()] + cell.element()]);
             } else if (derived.get(i) instanceof LabelStatistics statistics) {
                 statistics.write(statistics.key(this, record, from), record, at);
             }

@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
 import org.quorumsgd.features.BinnedNumber;
-import org.quorumsgd.features.Code;
 import org.quorumsgd.features.Column;
 import org.quorumsgd.features.Derived;
 import org.quorumsgd.features.Input;
@@ -17,7 +16,6 @@ import org.quorumsgd.features.InputBatch;
 import org.quorumsgd.features.LabelStatistics;
 import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.features.RecordLayout;
-import org.quorumsgd.features.ShiftedNumber;
 import org.quorumsgd.features.SparseRows;
 import org.quorumsgd.features.Transform;
 
@@ -90,11 +88,7 @@ final class SourceColumns {
                     pair.sources().stream().map(source -> ofColumn[source]).toList()));
             return SHARED;
         }
-        return of(
-                derived.sources().get(0),
-                derived instanceof Code code
-                        ? code.element()
-                        : derived instanceof ShiftedNumber shifted ? shifted.element() : 0);
+        return of(derived.sources().get(0), derived.element());
     }
 
     private int[] ofFeatures(ToIntFunction<Transform> ofTransform, ToIntFunction<BinnedNumber> ofBinned) {

@@ -109,9 +109,7 @@ public final class TableModel {
                                             column.name(),
                                             ColumnReading.of(
                                                     column.name(),
-                                                    column.kind() == org.quorumsgd.features.Column.Kind.DATE
-                                                            ? ColumnType.TIMESTAMP
-                                                            : ColumnType.OTHER,
+                                                    column.isDate() ? ColumnType.TIMESTAMP : ColumnType.OTHER,
                                                     WrittenForm.NONE)),
                                     ZoneId.of(table.path("zone").asText("UTC"))))
                             .toList());

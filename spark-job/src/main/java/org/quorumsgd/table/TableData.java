@@ -235,6 +235,11 @@ public final class TableData {
         return 1 - (double) scan.labels().stream().mapToLong(scan::rows).max().orElse(0) / trainingRows();
     }
 
+    /** Returns the share of the label's variance that simple terms explain in the sample. */
+    public double explainedShare() {
+        return source.statistics().detail().explained();
+    }
+
     public long testRows() {
         return source.scan().count(Part.TEST);
     }

@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import java.util.function.IntFunction;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
+import org.quorumsgd.features.Cell;
 import org.quorumsgd.features.Code;
 import org.quorumsgd.features.Column;
 import org.quorumsgd.features.Day;
@@ -38,6 +39,19 @@ record OnnxDerived(
                     "Add",
                     graph.clamp(graph.cast(distance, FLOAT), -ShiftedNumber.FURTHEST, ShiftedNumber.FURTHEST),
                     nanUnlessFinite);
+        }
+        if (derived instanceof Cell cell) {
+            String x = graph.columns(values.apply(cell.source()), LongStream.of(cell.element()));
+            String distance = graph.apply(
+                    "Floor",
+                    graph.apply(
+                            "Mul", graph.apply("Sub", x, graph.floats(cell.origin())), graph.floats(cell.density())));
+            String middle = graph.floats(Cell.MIDDLE);
+            return graph.apply(
+                    "Where",
+                    graph.apply("Less", graph.apply("Abs", distance), middle),
+                    graph.apply("Add", distance, middle),
+                    graph.floats(Column.UNSEEN));
         }
         if (derived instanceof Day day) {
             String index =

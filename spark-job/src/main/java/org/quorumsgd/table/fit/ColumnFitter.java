@@ -10,6 +10,7 @@ import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 import org.quorumsgd.config.Behaviour;
 import org.quorumsgd.features.CalendarPart;
+import org.quorumsgd.features.Cell;
 import org.quorumsgd.features.Code;
 import org.quorumsgd.features.Column;
 import org.quorumsgd.features.Day;
@@ -22,6 +23,7 @@ import org.quorumsgd.table.column.Feature;
 import org.quorumsgd.table.column.Fitting;
 import org.quorumsgd.table.column.StatedKinds;
 import org.quorumsgd.table.scan.CodeDetection;
+import org.quorumsgd.table.scan.DetailDetection;
 import org.quorumsgd.table.scan.Slot;
 import org.quorumsgd.table.scan.StatisticsPass;
 import org.quorumsgd.table.scan.TableSource;
@@ -70,6 +72,7 @@ public final class ColumnFitter {
             }
             if (plan.isPresetFromV4()) {
                 IntStream.range(0, fitter.columns.size()).forEach(fitter::addExceptionalDays);
+                fitter.addCells();
             }
             fitter.addStatistics(
                     empty.with(fitter.columns).withDerived(fitter.derived).allColumns());
@@ -139,6 +142,29 @@ public final class ColumnFitter {
             CodeDetection detection = statistics.detection();
             ExceptionalDays.of(detection.sample().of(new Slot(feature, 0)), detection.targets())
                     .forEach(day -> derived.add(Day.indicator(date.name(), feature, day)));
+        }
+    }
+
+    /** A warm start keeps the earlier grids, as far as their columns still allow. */
+    private void addCells() {
+        List<String> names = columns.stream().map(Column::name).toList();
+        List<List<Cell>> kept = earlier.cells().stream()
+                .map(level -> level.stream()
+                        .map(cell -> new Cell(
+                                cell.column(),
+                                names.indexOf(earlier.all().get(cell.source()).name()),
+                                cell.element(),
+                                cell.exponent(),
+                                cell.origin()))
+                        .toList())
+                .filter(level -> level.stream()
+                        .allMatch(cell -> cell.source() >= 0
+                                && DetailDetection.isOpen(selected, new Slot(cell.source(), cell.element()))))
+                .toList();
+        for (List<Cell> level : kept.isEmpty() ? statistics.detail().cells() : kept) {
+            int first = columns.size() + derived.size();
+            derived.addAll(level);
+            encoded.add(IntStream.range(first, first + level.size()).boxed().toList());
         }
     }
 

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.LongStream;
 import org.quorumsgd.features.BinnedNumber;
+import org.quorumsgd.features.Cell;
 import org.quorumsgd.features.Column;
 import org.quorumsgd.features.Derived;
 import org.quorumsgd.features.LabelStatistics;
@@ -18,16 +19,23 @@ import org.quorumsgd.features.Transform;
  *
  * @param all its {@link Preprocessing#allColumns}
  * @param sameLabels whether its label statistics mean what the later ones do
+ * @param cells those of each level of its grids, whose statistics are not among the derived columns here
  */
-public record EarlierColumns(List<Column> all, List<Derived> derived, boolean sameLabels) {
-    public static final EarlierColumns NONE = new EarlierColumns(List.of(), List.of(), false);
+public record EarlierColumns(List<Column> all, List<Derived> derived, boolean sameLabels, List<List<Cell>> cells) {
+    public static final EarlierColumns NONE = new EarlierColumns(List.of(), List.of(), false, List.of());
 
     public static EarlierColumns of(Preprocessing earlier, Preprocessing later) {
         return new EarlierColumns(
                 earlier.allColumns(),
-                earlier.derived(),
+                earlier.derived().stream()
+                        .filter(each -> earlier.cellsOf(each).isEmpty())
+                        .toList(),
                 earlier.labelNames().equals(later.labelNames())
-                        && earlier.classes().equals(later.classes()));
+                        && earlier.classes().equals(later.classes()),
+                earlier.derived().stream()
+                        .map(earlier::cellsOf)
+                        .filter(cells -> !cells.isEmpty())
+                        .toList());
     }
 
     Optional<Column> named(String name) {
@@ -38,10 +46,10 @@ public record EarlierColumns(List<Column> all, List<Derived> derived, boolean sa
         return named(CategoryFitter.statisticsName(List.of(name))).isPresent();
     }
 
-    /** Returns the same without its pairs, so that they are chosen anew. */
+    /** Returns the same without its pairs and grids, so that they are chosen anew. */
     public EarlierColumns withoutPairs() {
         return new EarlierColumns(
-                all, derived.stream().filter(each -> each.sources().size() == 1).toList(), sameLabels);
+                all, derived.stream().filter(each -> each.sources().size() == 1).toList(), sameLabels, List.of());
     }
 
     <T extends Derived> Optional<T> derived(String name, Class<T> type) {

@@ -109,7 +109,7 @@ record NumberFitter(
 
     private Optional<BinnedNumber> fit(Column column, int index, CalendarPart part, float[] sampled, boolean isTime) {
         float[] values = isTime && part == CalendarPart.NONE && plan.isPresetFromV4()
-                ? levelled(sampled, column.kind() == Column.Kind.DATE)
+                ? levelled(sampled, column.isDate())
                 : sampled;
         return BinFitter.fit(
                         index,

@@ -60,6 +60,20 @@ final class IdLeaks {
                         + forecast(name));
             }
         }
+        preprocessing.derived().stream()
+                .map(preprocessing::cellsOf)
+                .flatMap(cells -> cells.stream()
+                        .filter(cell -> cells.size() == 1
+                                || preprocessing.columns().get(cell.source()).isDate()))
+                .map(cell -> new Slot(cell.source(), cell.element()))
+                .distinct()
+                .filter(slot -> holdsOutAtRandom()
+                        && preprocessing.derived().stream()
+                                .noneMatch(each -> each instanceof Day day
+                                        && !day.isIndicator()
+                                        && day.source() == slot.feature()))
+                .forEach(slot -> warnings.add("The model learns short intervals of " + name(slot)
+                        + "; if that is a time, " + forecast(name(slot))));
         for (long index : new TreeSet<>(kept.keySet())) {
             if (sources(index).size() > 1
                     && Objects.requireNonNull(findings.get(index)).labelsExcludeEachOther()) {

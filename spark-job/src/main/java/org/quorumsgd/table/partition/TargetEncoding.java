@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.ToIntBiFunction;
 import java.util.stream.Collectors;
@@ -17,6 +18,7 @@ import java.util.stream.LongStream;
 import org.apache.spark.api.java.JavaRDD;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.quorumsgd.config.Behaviour;
+import org.quorumsgd.features.Cell;
 import org.quorumsgd.features.Day;
 import org.quorumsgd.features.Derived;
 import org.quorumsgd.features.ExactOffset;
@@ -49,16 +51,19 @@ record TargetEncoding(
         Map<Integer, Sums> sums)
         implements Serializable {
 
-    /** So many of the folds get no statistics of their day. From them the network learns to predict days that it has not seen. */
+    /** So many of the folds get no statistics of their day or time. From them the network learns to predict days that it has not seen. */
     private static final double WITHOUT_DAY = 0.3;
 
     /** Weights and labels are summed as multiples of its inverse. */
     static final double FIXED_POINT = 1 << 24;
 
+    /** A grid is only there if its cells differ much, so their means are shrunk less. */
+    private static final double PRIOR_ROWS_OF_A_CELL = 2;
+
     private static final int ENTRIES_OF_A_BLOCK = 1 << 19;
 
     /** The rows, the weight and the weighted targets of each value, and the part of them that is {@link Folds#hidden hidden} from each fold. */
-    record Sums(LongSums ofValues, LongSums hidden, long fewestRows) implements Serializable {}
+    record Sums(LongSums ofValues, LongSums hidden, long fewestRows, double priorRows) implements Serializable {}
 
     /** Returns the indices of the statistics among the derived columns. */
     private int[] columns() {
@@ -104,7 +109,11 @@ record TargetEncoding(
         List<Derived> derived = new ArrayList<>(preprocessing.derived());
         for (int i : columns()) {
             LongSums found = kept.getOrDefault((long) i, new LongSums(2 + targets.count()));
-            Sums own = new Sums(found.merged(Folds.BITS), folding.hidden(found), Vocabularies.fewestRowsOfAnId(scan));
+            Sums own = new Sums(
+                    found.merged(Folds.BITS),
+                    folding.hidden(found),
+                    Vocabularies.fewestRowsOfAnId(scan),
+                    isOfCells(column(i)) ? PRIOR_ROWS_OF_A_CELL : LabelTargets.PRIOR_ROWS);
             all.put(i, own);
             derived.set(i, table(column(i), own, behaviour));
         }
@@ -121,13 +130,14 @@ record TargetEncoding(
 
     private int mostValues(LabelStatistics of) {
         return targets.mostValues(IntStream.of(columns())
-                .filter(i -> column(i).sources().size() == of.sources().size())
+                .filter(i -> column(i).sources().size() == of.sources().size() && isOfCells(column(i)) == isOfCells(of))
                 .count());
     }
 
     /** A limit holds for each bucket of {@link FrequentSums}, and so could drop values for which there is room. */
     private boolean hasRoomForAll(LabelStatistics of) {
         return of.sources().size() == 1
+                && !isOfCells(of)
                 && preprocessing
                                 .allColumns()
                                 .get(of.sources().get(0))
@@ -222,7 +232,7 @@ record TargetEncoding(
             double sum = (of.ofValues.sum(value, 1 + j) - of.hidden.sum(fold, 1 + j)) / FIXED_POINT;
             double number = rows < of.fewestRows
                     ? 0
-                    : j == 0 ? StrictMath.log1p((double) rows) : targets.statistic(j - 1, sum, weight);
+                    : j == 0 ? StrictMath.log1p((double) rows) : targets.statistic(j - 1, sum, weight, of.priorRows);
             to[at + j] = (float) (Math.round(1000 * number) / 1000.0);
         }
     }
@@ -232,6 +242,8 @@ record TargetEncoding(
         if (sums.isEmpty()) {
             return row -> row.getBinary(TableDealer.RECORD);
         }
+        Set<Integer> ofTimes =
+                sums.keySet().stream().filter(i -> mayBeOfTimes(column(i))).collect(Collectors.toSet());
         RecordLayout layout = preprocessing.layout();
         ToIntBiFunction<InternalRow, float[]> folds = folding.ofPartition();
         return row -> {
@@ -242,7 +254,7 @@ record TargetEncoding(
                 int at = layout.begin(preprocessing.columns().size() + i, record, header.length());
                 if (fold == Folds.NONE) {
                     column(i).write(key, record, at);
-                } else if (fold < WITHOUT_DAY * folding.count() && isOfDays(column(i))) {
+                } else if (fold < WITHOUT_DAY * folding.count() && ofTimes.contains(i)) {
                     column(i).write(LabelStatistics.UNKNOWN, record, at);
                 } else {
                     int value = of.ofValues.find(key);
@@ -253,7 +265,22 @@ record TargetEncoding(
         };
     }
 
-    private boolean isOfDays(LabelStatistics statistics) {
+    private boolean isOfCells(LabelStatistics statistics) {
+        return !preprocessing.cellsOf(statistics).isEmpty();
+    }
+
+    /** A single number with a grid is often a time or a serial number. */
+    private boolean mayBeOfTimes(LabelStatistics statistics) {
+        List<Cell> cells = preprocessing.cellsOf(statistics);
+        if (!cells.isEmpty()) {
+            return !header.timed()
+                    && (cells.size() == 1
+                            || cells.stream()
+                                    .anyMatch(cell -> preprocessing
+                                            .columns()
+                                            .get(cell.source())
+                                            .isDate()));
+        }
         int source = statistics.sources().get(0) - preprocessing.columns().size();
         return source >= 0 && preprocessing.derived().get(source) instanceof Day;
     }

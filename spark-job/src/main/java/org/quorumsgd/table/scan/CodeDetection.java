@@ -1,10 +1,10 @@
 package org.quorumsgd.table.scan;
 
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
@@ -15,6 +15,7 @@ import org.quorumsgd.features.Code;
 import org.quorumsgd.random.RandomStreams;
 import org.quorumsgd.table.column.Feature;
 import org.quorumsgd.table.column.StatedKinds;
+import org.quorumsgd.table.column.TextKind;
 import org.quorumsgd.table.select.SelectedColumns;
 
 /**
@@ -49,53 +50,73 @@ public record CodeDetection(SelectedColumns columns, SampleColumns sample, doubl
                 && length <= BinFitter.LONGEST_BINNED;
     }
 
-    /** Returns the numbers that are stated or found to be codes. */
-    List<Slot> codes() {
-        List<Slot> codes = new ArrayList<>();
+    /** Returns the numbers that are stated or found to be codes. Earlier behaviours have no test of the detail. */
+    List<Slot> codes(Optional<DetailDetection> detail) {
+        Map<Slot, Verdict> verdicts = new LinkedHashMap<>();
         for (int i = 0; i < columns.features().size(); i++) {
             Feature feature = columns.features().get(i);
             int length = feature.kind().hasNumbers() ? sample.values()[i].length : 0;
             for (int j = 0; j < length; j++) {
-                if (feature.stated().of(j).isCategorical()
-                        || (looksAt(feature, j, length) && isCode(new Slot(i, j), feature.name()))) {
-                    codes.add(new Slot(i, j));
-                }
+                Slot slot = new Slot(i, j);
+                verdicts.put(
+                        slot,
+                        feature.stated().of(j).isCategorical()
+                                ? Verdict.CODE
+                                : looksAt(feature, j, length)
+                                        ? verdict(slot, feature.name(), detail.isPresent())
+                                        : Verdict.NUMBER);
             }
         }
-        return codes;
+        verdicts.values().removeIf(Verdict.NUMBER::equals);
+        List<Slot> texts = IntStream.range(0, columns.features().size())
+                .filter(i -> columns.features().get(i).kind() instanceof TextKind)
+                .mapToObj(i -> new Slot(i, 0))
+                .toList();
+        return verdicts.keySet().stream()
+                .filter(slot -> verdicts.get(slot) == Verdict.CODE
+                        || detail.isEmpty()
+                        || detail.get().valuesPay(slot, Stream.concat(verdicts.keySet().stream(), texts.stream())))
+                .toList();
+    }
+
+    private enum Verdict {
+        NUMBER,
+        CODE_IF_IT_PAYS,
+        CODE
     }
 
     /** Rows with the same code have similar labels, and rows with neighbouring codes do not. */
-    private boolean isCode(Slot slot, String name) {
+    private Verdict verdict(Slot slot, String name, boolean knowsAmounts) {
         double[] x = sample.of(slot);
         double largest =
                 columns.features().get(slot.feature()).storage().isIntegral() ? Double.MAX_VALUE : Code.LARGEST;
         if (DoubleStream.of(x)
                 .anyMatch(
                         value -> Double.isFinite(value) && (value != Math.rint(value) || Math.abs(value) > largest))) {
-            return false;
+            return Verdict.NUMBER;
         }
         ValueGroups groups = sample.groups(slot);
         if (groups.count() <= FEW_VALUES) {
             return ValueGroups.of(x.length, row -> Double.isFinite(x[row]), row -> Float.floatToIntBits((float) x[row]))
-                            .count()
-                    < groups.count();
+                                    .count()
+                            < groups.count()
+                    ? Verdict.CODE
+                    : Verdict.NUMBER;
         }
         ValueGroups.Evidence evidence = groups.evidence(targets);
         double ofIdentity = evidence.within() - Math.max(0, evidence.nearby());
         boolean isShown = ofIdentity > OVERWHELMING || ofIdentity > Math.max(SIGNIFICANT, evidence.nearby());
         // The sample of a large table has too few rows of each id to show a weak effect.
-        return isShown
-                || (isPartial()
-                        && repeats(groups)
-                        && (NAME_OF_A_CODE.matcher(name).matches() || hasErraticSizes(groups)));
+        boolean isLikely = isPartial()
+                && repeats(groups)
+                && (NAME_OF_A_CODE.matcher(name).matches()
+                        || (spikes(groups).count() >= 10 && !(knowsAmounts && isOftenRound(x, groups))));
+        return isLikely ? Verdict.CODE : isShown ? Verdict.CODE_IF_IT_PAYS : Verdict.NUMBER;
     }
 
     /** Returns whether rows of one day have more similar labels than rows of neighbouring days, as after a storm or a campaign. */
     public boolean daysMatter(Slot date) {
-        double[] x = sample.of(date);
-        ValueGroups days = ValueGroups.of(
-                x.length, row -> Math.abs(x[row]) < CalendarPart.FURTHEST_DAYS, row -> (long) Math.floor(x[row]));
+        ValueGroups days = days(date);
         ValueGroups.Evidence evidence = days.evidence(targets);
 
         return days.count() > FEW_VALUES && evidence.within() - Math.max(0, evidence.nearby()) > SIGNIFICANT;
@@ -114,6 +135,12 @@ public record CodeDetection(SelectedColumns columns, SampleColumns sample, doubl
         return Stream.of(targets).anyMatch(target -> groups.fading(target, row -> days[row] >= start) > SIGNIFICANT);
     }
 
+    ValueGroups days(Slot date) {
+        double[] x = sample.of(date);
+        return ValueGroups.of(
+                x.length, row -> Math.abs(x[row]) < CalendarPart.FURTHEST_DAYS, row -> (long) Math.floor(x[row]));
+    }
+
     private boolean isPartial() {
         return rows > 3L * sample.rows();
     }
@@ -122,13 +149,25 @@ public record CodeDetection(SelectedColumns columns, SampleColumns sample, doubl
         return groups.companions() * rows / sample.rows() >= 0.2;
     }
 
-    /** Neighbouring values of a quantity are about equally frequent. Round numbers are an exception, and do no harm as codes. */
-    private static boolean hasErraticSizes(ValueGroups groups) {
+    /** The frequent values of an amount of money mostly end in 0, 5 or 9. Of a code's, three in ten do. */
+    private static boolean isOftenRound(double[] x, ValueGroups groups) {
+        double[] values = DoubleStream.of(x)
+                .filter(Double::isFinite)
+                .map(value -> value + 0.0)
+                .sorted()
+                .distinct()
+                .toArray();
+        return values.length == groups.count()
+                && spikes(groups)
+                                .filter(i -> values[i] % 5 == 0 || Math.abs(values[i] % 10) == 9)
+                                .count()
+                        > 0.7 * spikes(groups).count();
+    }
+
+    /** Neighbouring values of a quantity are about equally frequent. */
+    private static IntStream spikes(ValueGroups groups) {
         int[] sizes = groups.sizes();
-        return IntStream.range(1, sizes.length - 1)
-                        .filter(i -> sizes[i] > 10 * Math.max(sizes[i - 1], sizes[i + 1]))
-                        .count()
-                >= 10;
+        return IntStream.range(1, sizes.length - 1).filter(i -> sizes[i] > 10 * Math.max(sizes[i - 1], sizes[i + 1]));
     }
 
     /** Returns whether rows with the same value have similar labels. */

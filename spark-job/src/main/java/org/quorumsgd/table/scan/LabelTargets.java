@@ -22,7 +22,7 @@ import org.quorumsgd.task.Link;
  */
 public record LabelTargets(Link link, Roles roles, double meanWeight, List<Target> targets) implements Serializable {
     /** A mean is shrunk towards that of all rows, as if it had so many average rows more. */
-    static final double PRIOR_ROWS = 5;
+    public static final double PRIOR_ROWS = 5;
 
     /** Further classes or labels get no statistics. */
     static final int MOST = 16;
@@ -145,8 +145,8 @@ public record LabelTargets(Link link, Roles roles, double meanWeight, List<Targe
     }
 
     /** Returns the shrunken mean of some rows' values; of a class, as the change in its log odds. */
-    public double statistic(int target, double weightedSum, double weight) {
-        double shift = weightedSum / (weight + PRIOR_ROWS);
+    public double statistic(int target, double weightedSum, double weight, double priorRows) {
+        double shift = weightedSum / (weight + priorRows);
         double prior = targets.get(target).mean;
         return link == Link.SOFTMAX ? logit(prior + shift) - logit(prior) : shift;
     }

@@ -45,10 +45,10 @@ final class RowSample implements Serializable {
         }
     }
 
-    /** Takes a row of {@link SelectedColumns#select} as its weight, its labels, its features and its time. An array is preceded by its length. */
-    void add(long hash, InternalRow row, SelectedColumns columns) {
+    /** Takes a row of {@link SelectedColumns#select} as its weight, its labels, its features, its time and its entity. An array is preceded by its length. */
+    void add(long hash, InternalRow row, SelectedColumns columns, double entity) {
         int width = 2 * columns.features().size();
-        double[] numbers = new double[2 + columns.labels().size() + width];
+        double[] numbers = new double[3 + columns.labels().size() + width];
         int at = 0;
         numbers[at++] = NumberStorage.FLOAT.number(row, Role.WEIGHT.place());
         for (int label = 0; label < columns.labels().size(); label++) {
@@ -73,6 +73,7 @@ final class RowSample implements Serializable {
             place++;
         }
         numbers[at++] = row.getDouble(Role.TIME.place());
+        numbers[at++] = entity;
         widest = Math.max(widest, width);
         add(hash, Arrays.copyOf(numbers, at));
     }
@@ -99,13 +100,19 @@ final class RowSample implements Serializable {
         double[][][] values = new double[lengths.length][][];
         Arrays.setAll(values, i -> new double[features.get(i).isArray() ? lengths[i] : 1][size]);
         SampleColumns sample = new SampleColumns(
-                new double[size], new double[size], new double[size][], values, new int[lengths.length][size]);
+                new double[size],
+                new double[size],
+                new double[size],
+                new double[size][],
+                values,
+                new int[lengths.length][size]);
         Iterator<double[]> each = rows.values().iterator();
         for (int row = 0; row < size; row++) {
             double[] numbers = each.next();
             int at = 1 + columns.labels().size();
             sample.weights()[row] = numbers[0];
-            sample.times()[row] = numbers[numbers.length - 1];
+            sample.times()[row] = numbers[numbers.length - 2];
+            sample.entities()[row] = numbers[numbers.length - 1];
             sample.labels()[row] = Arrays.copyOfRange(numbers, 1, at);
             for (int i = 0; i < values.length; i++) {
                 int count = features.get(i).isArray() ? (int) numbers[at++] : 1;

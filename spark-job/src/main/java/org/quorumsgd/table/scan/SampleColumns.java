@@ -7,12 +7,14 @@ import org.quorumsgd.features.Code;
  * A {@link RowSample} by column. A text is a hash, a sparse vector is its mean magnitude, and a missing value is NaN.
  *
  * @param times NaN without a time column
+ * @param entities their positions; NaN unless the table is split by entity
  * @param labels by row and label
  * @param values by feature, element and row
  * @param lowBits the last 32 bits of integers by feature and row, which tell apart those that are one double
  */
 @SuppressWarnings("ArrayRecordComponent") // no one compares samples
-public record SampleColumns(double[] weights, double[] times, double[][] labels, double[][][] values, int[][] lowBits) {
+public record SampleColumns(
+        double[] weights, double[] times, double[] entities, double[][] labels, double[][][] values, int[][] lowBits) {
     int rows() {
         return weights.length;
     }

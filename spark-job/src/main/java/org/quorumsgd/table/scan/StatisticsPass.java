@@ -5,6 +5,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.apache.spark.api.java.JavaRDD;
 import org.apache.spark.sql.Dataset;
@@ -33,7 +34,12 @@ public record StatisticsPass(
         implements Serializable {
     static final int BLOCK_BYTES = 1 << 20;
 
-    public record Result(TableScan scan, Vocabularies vocabularies, LabelTargets targets, CodeDetection detection) {}
+    public record Result(
+            TableScan scan,
+            Vocabularies vocabularies,
+            LabelTargets targets,
+            CodeDetection detection,
+            DetailDetection.Detail detail) {}
 
     Result over(Dataset<Row> selected) {
         return TaskErrors.unwrapped(() -> {
@@ -56,14 +62,18 @@ public record StatisticsPass(
                         .filter(feature ->
                                 columns.binned() && !scan.column(feature).isComplete())
                         .toArray();
-                List<Slot> codes = columns.derives() ? detection.codes() : List.of();
+                Optional<DetailDetection> detail = columns.derives() && behaviour.isAtLeast(Behaviour.V4)
+                        ? Optional.of(new DetailDetection(detection))
+                        : Optional.empty();
+                List<Slot> codes = columns.derives() ? detection.codes(detail) : List.of();
                 try (CountedValues counted =
                         new ValueCounter(selected.sparkSession(), found, scan, behaviour).count(large, codes)) {
                     return new Result(
                             scan,
                             Vocabularies.of(counted, codes, new IdRule(columns, scan, detection), targets, behaviour),
                             targets,
-                            detection);
+                            detection,
+                            detail.map(test -> test.find(codes)).orElse(DetailDetection.Detail.NONE));
                 }
             } finally {
                 // A local context that stops during the removal prints a stack trace.

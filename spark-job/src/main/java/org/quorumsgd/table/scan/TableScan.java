@@ -11,6 +11,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.unsafe.types.UTF8String;
+import org.quorumsgd.config.SplitBy;
 import org.quorumsgd.random.RandomStreams;
 import org.quorumsgd.run.Part;
 import org.quorumsgd.split.PositionSketch;
@@ -89,7 +90,11 @@ public final class TableScan implements Serializable {
             lastTime = time > lastTime && time < Float.MAX_VALUE ? time : lastTime;
         }
         if (training && selected.binned() && sample.wants(rowHash)) {
-            sample.add(rowHash, row, selected);
+            sample.add(
+                    rowHash,
+                    row,
+                    selected,
+                    pass.split().rule().by() == SplitBy.ENTITY ? pass.split().position(row, rowHash) : Double.NaN);
         }
     }
 

@@ -43,6 +43,24 @@ record ValueGroups(int[] ofRow, int[] sizes) {
         return groups;
     }
 
+    /** Numbers the groups as they come, which is faster. A negative key is no value. */
+    static ValueGroups unordered(long[] keys) {
+        LongSums sizes = new LongSums(1);
+        long[] one = {1};
+        int[] ofRow = new int[keys.length];
+        for (int row = 0; row < keys.length; row++) {
+            if (keys[row] >= 0) {
+                sizes.add(keys[row], one, 0);
+            }
+            ofRow[row] = sizes.find(keys[row]);
+        }
+        return new ValueGroups(
+                ofRow,
+                IntStream.range(0, sizes.size())
+                        .map(group -> (int) sizes.sum(group, 0))
+                        .toArray());
+    }
+
     int count() {
         return sizes.length;
     }

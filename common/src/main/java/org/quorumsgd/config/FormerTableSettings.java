@@ -6,8 +6,29 @@ import java.util.Map;
 final class FormerTableSettings {
     private FormerTableSettings() {}
 
+    static sealed class V3 extends TableSettings {
+        V3(Map<Key<?>, Object> stated, TableSize size) {
+            super(stated, size);
+        }
+
+        @Override
+        boolean isPredictable() {
+            return false;
+        }
+
+        @Override
+        boolean isWide() {
+            return false;
+        }
+
+        @Override
+        double leastImprovement() {
+            return 0;
+        }
+    }
+
     /** Also those of the first behaviour. */
-    static final class V2 extends TableSettings {
+    static final class V2 extends V3 {
         V2(Map<Key<?>, Object> stated, TableSize size) {
             super(stated, size);
         }

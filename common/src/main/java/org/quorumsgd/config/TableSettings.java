@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  * Chooses the training settings of the table preset from the size of the data and the number of agents. A key that the user gives stays,
  * and the later choices follow it. docs/tables.md explains the rules. These are the rules of new runs; see {@link FormerTableSettings} for the others.
  */
-sealed class TableSettings permits FormerTableSettings.V2 {
+sealed class TableSettings permits FormerTableSettings.V3 {
     /** The largest ensemble. Further members gain next to nothing, and each costs time in scoring. */
     private static final int MOST_GROUPS = 8;
 
@@ -32,6 +32,9 @@ sealed class TableSettings permits FormerTableSettings.V2 {
 
     /** A warm start makes this share of the passes, and at least one for each group. */
     private static final double WARM_SHARE = 0.375;
+
+    private static final double PREDICTABLE = 0.35;
+    private static final List<Integer> WIDE = List.of(256, 256);
 
     private static final double RATE = 0.01;
     private static final int FEWEST_STEPS = 500;
@@ -74,7 +77,8 @@ sealed class TableSettings permits FormerTableSettings.V2 {
     static Map<Key<?>, Object> choose(Map<Key<?>, Object> stated, TableSize size) {
         TableSettings settings = switch (Behaviour.of(PythonSettings.value(stated, Keys.BEHAVIOUR))) {
             case V1, V2 -> new FormerTableSettings.V2(stated, size);
-            case V3, V4 -> new TableSettings(stated, size);
+            case V3 -> new FormerTableSettings.V3(stated, size);
+            case V4 -> new TableSettings(stated, size);
         };
         settings.chooseNetwork();
         settings.chooseGroups();
@@ -87,9 +91,27 @@ sealed class TableSettings permits FormerTableSettings.V2 {
 
     private void chooseNetwork() {
         choose(Keys.MODEL_BACKEND, Backend.JAVA);
-        choose(Keys.MODEL_HIDDEN, effort == Effort.BEST ? List.of(256, 256) : List.of(128, 128));
-        choose(Keys.MODEL_DROPOUT, isClassification() && rows < 100_000 ? 0.15 : 0.05);
+        choose(Keys.MODEL_HIDDEN, effort == Effort.BEST || isWide() ? WIDE : List.of(128, 128));
+        choose(
+                Keys.MODEL_DROPOUT,
+                isClassification() && rows < 100_000 ? 0.15 : isRich() && !isClassification() ? 0 : 0.05);
         choose(Keys.MODEL_L2, rounded((isClassification() ? 9 : 1) / Math.max(rows, 300)));
+    }
+
+    /** A network soon learns all there is in a noisy label, and goes on finding detail in one that its columns largely decide. */
+    boolean isPredictable() {
+        return size.explainedShare() >= PREDICTABLE;
+    }
+
+    private boolean isRich() {
+        return isPredictable() && rows >= 100_000;
+    }
+
+    /** A warm start keeps its width, although the table may have crossed a limit. */
+    boolean isWide() {
+        return size.earlierLayers().isEmpty()
+                ? isRich() && effort != Effort.FAST
+                : size.earlierLayers().equals(WIDE);
     }
 
     private void chooseGroups() {
@@ -159,6 +181,9 @@ sealed class TableSettings permits FormerTableSettings.V2 {
     /** More than two agents share the work of a quarter more passes than two, which gives each member of a full ensemble all of its own. */
     double plannedEpochs() {
         double passes = Math.rint(Math.min(passes(rows), Math.max(2, MOST_EXAMPLES / rows)));
+        if (isPredictable()) {
+            passes = Math.rint(Math.max(passes, Math.min(Math.min(40, 2 * passes), 3 * MOST_EXAMPLES / rows)));
+        }
         passes = switch (effort) {
             case FAST -> Math.ceil(passes / 4);
             case DEFAULT -> passes;
@@ -290,7 +315,12 @@ sealed class TableSettings permits FormerTableSettings.V2 {
                 && groupSize() <= 2
                 && value(Keys.SELECTION_METRIC) == SelectionMetric.LOSS;
         choose(Keys.SELECTION_PATIENCE, Optional.of(isEager ? 4 : (int) Math.max(4, evaluations(epochs()) / 3)));
-        choose(Keys.SELECTION_MIN_IMPROVEMENT, isEager ? 0.003 : 0.0);
+        choose(Keys.SELECTION_MIN_IMPROVEMENT, isEager ? 0.003 : leastImprovement());
+    }
+
+    /** On a large table, smaller gains are no noise. */
+    double leastImprovement() {
+        return effort == Effort.BEST || (rows >= 100_000 && !isRich()) ? 0 : 0.003;
     }
 
     private boolean statesAny(Key<?>... keys) {

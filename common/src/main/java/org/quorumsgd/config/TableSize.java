@@ -1,13 +1,28 @@
 package org.quorumsgd.config;
 
+import java.util.List;
+
 /**
  * What the settings of the table preset depend on in the data.
  *
  * @param features the features of all the network's inputs, counting each bin and category
  * @param minorityShare the share of the training rows that are not of the most frequent class
+ * @param explainedShare how much of the label's variance a sum of simple terms explains, from 0 to 1
+ * @param earlierLayers the hidden layers of the model that a warm start continues, if any
  */
 public record TableSize(
-        long trainingRows, long validationRows, int features, boolean hasTwoClasses, double minorityShare) {
+        long trainingRows,
+        long validationRows,
+        int features,
+        boolean hasTwoClasses,
+        double minorityShare,
+        double explainedShare,
+        List<Integer> earlierLayers) {
+    public TableSize(
+            long trainingRows, long validationRows, int features, boolean hasTwoClasses, double minorityShare) {
+        this(trainingRows, validationRows, features, hasTwoClasses, minorityShare, 0, List.of());
+    }
+
     public TableSize(long trainingRows, long validationRows, int features) {
         this(trainingRows, validationRows, features, false, 1);
     }

@@ -128,4 +128,18 @@ final class TableSettingsTest {
         Configuration mlp = ConfigurationLoader.fromText("data { format = table, path = rows }", "test", List.of());
         assertThat(mlp.forTable(new TableSize(5000, 100, 30))).isSameAs(mlp);
     }
+
+    private static Configuration large(String text, double explained, Integer... earlierLayers) {
+        return given(text).forTable(new TableSize(250_000, 60_000, 300, false, 1, explained, List.of(earlierLayers)));
+    }
+
+    @Test
+    void aPredictableLabelGetsMorePassesAndUnitsAndAWarmStartKeepsItsWidth() {
+        assertThat(large("", 0.8).value(Keys.EPOCHS))
+                .isEqualTo(2 * large("", 0.1).value(Keys.EPOCHS));
+        assertThat(large("behaviour = 3", 0.8)).isEqualTo(large("behaviour = 3", 0.1));
+        assertThat(List.of(large("", 0.8), large("", 0.1), large("", 0.8, 128, 128), large("", 0.1, 256, 256)))
+                .map(chosen -> chosen.value(Keys.MODEL_HIDDEN).get(0))
+                .containsExactly(256, 128, 128, 256);
+    }
 }

@@ -37,6 +37,13 @@ final class RunWarnings {
         return nested;
     }
 
+    /** Shows advice, which is no warning and is not kept. */
+    void advise(String text) {
+        if (!nested) {
+            console.note(text);
+        }
+    }
+
     /** Shows and keeps a warning. */
     void add(String warning) {
         if (warnings.add(line(warning))) {

@@ -12,6 +12,7 @@ import org.quorumsgd.agent.ParameterBlock;
 import org.quorumsgd.agent.Split;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.Keys;
+import org.quorumsgd.config.ModelPreset;
 import org.quorumsgd.config.SelectionMetric;
 import org.quorumsgd.driver.Interruption;
 import org.quorumsgd.ensemble.DivergedException;
@@ -24,6 +25,7 @@ import org.quorumsgd.run.DeliveredModel;
 import org.quorumsgd.run.RunStatus;
 import org.quorumsgd.selection.Candidate;
 import org.quorumsgd.selection.GroupChoice;
+import org.quorumsgd.selection.LateProgress;
 import org.quorumsgd.selection.Selection;
 import org.quorumsgd.selection.SelectionFigure;
 import org.quorumsgd.selection.SelectionRules;
@@ -135,6 +137,7 @@ final class TrainingRun {
 
     Outcome run(Observer observer) throws IOException {
         MeasuredRound last = null;
+        LateProgress progress = new LateProgress(plannedRounds, selection);
         isAtLimit = loop.rounds() > 0 && reachesLimit();
         try {
             while (!hasEnded()) {
@@ -143,6 +146,7 @@ final class TrainingRun {
                 }
                 MeasuredRound round = round();
                 observer.completed(round);
+                progress.add(selection);
                 last = round.withoutVectors();
             }
             if (last == null) { // resumed where it ends
@@ -150,6 +154,10 @@ final class TrainingRun {
             }
         } catch (DivergedException e) {
             return outcome(RunStatus.DIVERGED, last, e.getMessage() + instability);
+        }
+        if (configuration.value(Keys.MODEL_PRESET) == ModelPreset.TABLE
+                && configuration.chosenKeys().contains(Keys.EPOCHS)) {
+            progress.advice(configuration.value(Keys.EPOCHS)).ifPresent(warnings::advise);
         }
         return outcome(RunStatus.DONE, last, null);
     }

@@ -129,13 +129,16 @@ record TableWorkload(
                 scanned.validationRows(),
                 scanned.features(),
                 scanned.classes().size() == 2,
-                scanned.minorityShare());
+                scanned.minorityShare(),
+                scanned.explainedShare(),
+                from.map(earlier -> earlier.run().configuration().value(Keys.MODEL_HIDDEN))
+                        .orElse(List.of()));
         boolean hasNewColumns = from.map(earlier -> earlier.run().preparation())
                 .map(scanned::changesSince)
                 .filter(ChangedColumns::needFullTraining)
                 .isPresent();
         return from.isEmpty()
-                        || (from.get().hasModelOf(given) && !hasNewColumns)
+                        || (from.get().hasModelOf(given.forTable(size)) && !hasNewColumns)
                         || !given.chosenKeys().contains(Keys.EPOCHS)
                 ? given.forTable(size)
                 : given.withChoicesOf(given.startingFrom(Optional.empty()).forTable(size));

@@ -21,20 +21,21 @@ public record GroupVariant(double rate, double dropout, double l2, boolean hasBi
             new GroupVariant(1.5, 2, 3, true),
             new GroupVariant(1.5, 1, 3, false));
 
-    /** From behaviour 4 on, these factors of the penalty replace those above. The large ones switch many weak columns off. */
+    /** From behaviour 4 on, a classifier has these factors of the penalty. The large ones switch many weak columns off. */
     private static final List<Double> PENALTIES = List.of(1.0, 30.0, 1.0, 10.0, 0.3, 3.0, 30.0, 10.0);
 
     /** Returns the variant of each group, or none if the groups are alike. */
     public static List<GroupVariant> of(Configuration configuration) {
         int groups = configuration.value(Keys.MODEL_VARIED) ? configuration.value(Keys.GROUPS) : 0;
         return IntStream.range(0, groups)
-                .mapToObj(group -> of(group % ALL.size(), configuration.behaviour()))
+                .mapToObj(group -> of(group % ALL.size(), configuration))
                 .toList();
     }
 
-    private static GroupVariant of(int index, Behaviour behaviour) {
+    private static GroupVariant of(int index, Configuration configuration) {
         GroupVariant first = ALL.get(index);
-        return behaviour.isAtLeast(Behaviour.V4)
+        return configuration.behaviour().isAtLeast(Behaviour.V4)
+                        && configuration.value(Keys.MODEL_LOSS).isOfClasses()
                 ? new GroupVariant(first.rate, first.dropout, PENALTIES.get(index), first.hasBins)
                 : first;
     }

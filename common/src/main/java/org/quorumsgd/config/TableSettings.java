@@ -318,9 +318,14 @@ sealed class TableSettings permits FormerTableSettings.V3 {
         choose(Keys.SELECTION_MIN_IMPROVEMENT, isEager ? 0.003 : leastImprovement());
     }
 
-    /** On a large table, smaller gains are no noise. */
+    /** Smaller gains matter on a large table, and in figures with a large constant part. */
     double leastImprovement() {
-        return effort == Effort.BEST || (rows >= 100_000 && !isRich()) ? 0 : 0.003;
+        return effort == Effort.BEST
+                        || value(Keys.SELECTION_METRIC) != SelectionMetric.LOSS
+                        || !(isClassification() || value(Keys.MODEL_LOSS) == TrainingLoss.SQUARED)
+                        || (rows >= 100_000 && !isRich())
+                ? 0
+                : 0.003;
     }
 
     private boolean statesAny(Key<?>... keys) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 final class EffortTest {
@@ -42,5 +43,15 @@ final class EffortTest {
         assertThat(of("groups=1").value(Keys.COUPLING_PERIOD_RULE)).isEqualTo(PeriodRule.SPREAD);
         assertThat(of("groups=1", "coupling.period=5").value(Keys.COUPLING_PERIOD_RULE))
                 .isEqualTo(PeriodRule.FIXED);
+    }
+
+    @Test
+    void onlyNewClassifiersHaveGroupsWithAFarHigherPenalty() {
+        assertThat(Stream.of("behaviour=4", "behaviour=3", "model.loss=squared")
+                        .map(key -> ConfigurationLoader.fromText(
+                                "model.preset = table, data.path = rows", "test", List.of(key)))
+                        .map(configuration ->
+                                GroupVariant.of(configuration).get(1).l2()))
+                .containsExactly(30.0, 3.0, 3.0);
     }
 }

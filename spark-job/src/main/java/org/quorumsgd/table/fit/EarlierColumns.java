@@ -19,7 +19,7 @@ import org.quorumsgd.features.Transform;
  *
  * @param all its {@link Preprocessing#allColumns}
  * @param sameLabels whether its label statistics mean what the later ones do
- * @param cells those of each level of its grids, whose statistics are not among the derived columns here
+ * @param cells those of each level of its grids
  */
 public record EarlierColumns(List<Column> all, List<Derived> derived, boolean sameLabels, List<List<Cell>> cells) {
     public static final EarlierColumns NONE = new EarlierColumns(List.of(), List.of(), false, List.of());
@@ -27,9 +27,7 @@ public record EarlierColumns(List<Column> all, List<Derived> derived, boolean sa
     public static EarlierColumns of(Preprocessing earlier, Preprocessing later) {
         return new EarlierColumns(
                 earlier.allColumns(),
-                earlier.derived().stream()
-                        .filter(each -> earlier.cellsOf(each).isEmpty())
-                        .toList(),
+                earlier.derived(),
                 earlier.labelNames().equals(later.labelNames())
                         && earlier.classes().equals(later.classes()),
                 earlier.derived().stream()
@@ -49,7 +47,12 @@ public record EarlierColumns(List<Column> all, List<Derived> derived, boolean sa
     /** Returns the same without its pairs and grids, so that they are chosen anew. */
     public EarlierColumns withoutPairs() {
         return new EarlierColumns(
-                all, derived.stream().filter(each -> each.sources().size() == 1).toList(), sameLabels, List.of());
+                all,
+                derived.stream()
+                        .filter(each -> each.sources().size() == 1 && !isOfCells(each.sources()))
+                        .toList(),
+                sameLabels,
+                List.of());
     }
 
     <T extends Derived> Optional<T> derived(String name, Class<T> type) {
@@ -68,11 +71,16 @@ public record EarlierColumns(List<Column> all, List<Derived> derived, boolean sa
                 .orElse(List.of());
     }
 
+    private boolean isOfCells(List<Integer> sources) {
+        String name = all.get(sources.get(0)).name();
+        return cells.stream().anyMatch(level -> level.get(0).column().name().equals(name));
+    }
+
     /** Returns the names of the columns of each pair that has statistics. */
     List<List<String>> pairs() {
         return derived.stream()
                 .map(Derived::sources)
-                .filter(sources -> sources.size() > 1)
+                .filter(sources -> sources.size() > 1 && !isOfCells(sources))
                 .map(sources -> sources.stream().map(i -> all.get(i).name()).toList())
                 .toList();
     }
@@ -84,6 +92,9 @@ public record EarlierColumns(List<Column> all, List<Derived> derived, boolean sa
                 derived(later.column().name(), LabelStatistics.class).orElse(null);
         if (known == null || !sameLabels) {
             return later;
+        }
+        if (isOfCells(known.sources())) {
+            return later.with(known.keys(), known.values());
         }
         long[] keys = new long[known.keys().length];
         long unit = 1;

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -60,20 +61,8 @@ final class IdLeaks {
                         + forecast(name));
             }
         }
-        preprocessing.derived().stream()
-                .map(preprocessing::cellsOf)
-                .flatMap(cells -> cells.stream()
-                        .filter(cell -> cells.size() == 1
-                                || preprocessing.columns().get(cell.source()).isDate()))
-                .map(cell -> new Slot(cell.source(), cell.element()))
-                .distinct()
-                .filter(slot -> holdsOutAtRandom()
-                        && preprocessing.derived().stream()
-                                .noneMatch(each -> each instanceof Day day
-                                        && !day.isIndicator()
-                                        && day.source() == slot.feature()))
-                .forEach(slot -> warnings.add("The model learns short intervals of " + name(slot)
-                        + "; if that is a time, " + forecast(name(slot))));
+        checkGrids();
+
         for (long index : new TreeSet<>(kept.keySet())) {
             if (sources(index).size() > 1
                     && Objects.requireNonNull(findings.get(index)).labelsExcludeEachOther()) {
@@ -107,6 +96,36 @@ final class IdLeaks {
         } else if (holdsOutAtRandom()) {
             doubt(slot, id).ifPresent(warnings::add);
         }
+    }
+
+    private void checkGrids() {
+        new TreeMap<>(findings)
+                .entrySet().stream()
+                        .filter(each -> each.getValue().labelIsConstant() && holdsOutAtRandom())
+                        .map(each -> preprocessing.cellsOf(
+                                preprocessing.derived().get(each.getKey().intValue())))
+                        .filter(cells -> !cells.isEmpty())
+                        .map(cells -> cells.stream()
+                                .map(cell -> name(new Slot(cell.source(), cell.element())))
+                                .collect(Collectors.joining(" and ")))
+                        .distinct()
+                        .forEach(grid -> warnings.add("Rows that are close in " + grid
+                                + " have nearly the same label; if they belong to one customer or site, the validation and test figures are too good for new ones, unless you set "
+                                + Keys.DATA_ENTITY_COLUMN.name()));
+        preprocessing.derived().stream()
+                .map(preprocessing::cellsOf)
+                .flatMap(cells -> cells.stream()
+                        .filter(cell -> cells.size() == 1
+                                || preprocessing.columns().get(cell.source()).isDate()))
+                .map(cell -> new Slot(cell.source(), cell.element()))
+                .distinct()
+                .filter(slot -> holdsOutAtRandom()
+                        && preprocessing.derived().stream()
+                                .noneMatch(each -> each instanceof Day day
+                                        && !day.isIndicator()
+                                        && day.source() == slot.feature()))
+                .forEach(slot -> warnings.add("The model learns short intervals of " + name(slot)
+                        + "; if that is a time, " + forecast(name(slot))));
     }
 
     private void warnOfUnused(String name) {

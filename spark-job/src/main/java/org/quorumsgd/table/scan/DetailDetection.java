@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.quorumsgd.features.BinFitter;
@@ -31,7 +32,7 @@ public final class DetailDetection {
     private static final int MOST_GRIDS = 3;
     private static final int MOST_PAIRED = 8;
     private static final int MOST_LEVELS = 5;
-    private static final int MOST_TARGETS = 4;
+
     private static final int ROWS_OF_A_CATEGORY = 30;
 
     /** Each level has four times the cells of the one before it, and level 0 has those of the bins. */
@@ -77,7 +78,7 @@ public final class DetailDetection {
                         ids.add(each.getKey());
                     }
                 });
-        double[][] targets = Stream.of(detection.targets()).limit(MOST_TARGETS).toArray(double[][]::new);
+        double[][] targets = detection.targets();
         variation = 1e-12 + OutOfFold.of(sample, targets).error();
         coarse = OutOfFold.of(
                 sample,
@@ -121,7 +122,12 @@ public final class DetailDetection {
 
     /** Each grid must add to the ids, the days and the grids before it. */
     Detail find(List<Slot> codes) {
-        List<Slot> open = terms.keySet().stream()
+        // Unless the split is by entity, as a final training's is not, nothing keeps an entity's labels from its own
+        // cells.
+        boolean mixesEntities = !detection.columns().roles().entity().isEmpty()
+                && !coarse.inOrder()
+                && DoubleStream.of(sample.entities()).allMatch(Double::isNaN);
+        List<Slot> open = (mixesEntities ? Stream.<Slot>empty() : terms.keySet().stream())
                 .filter(slot -> term(slot).width() > 1e-30
                         && term(slot).width() < 1e30
                         && isOpen(detection.columns(), slot)

@@ -27,7 +27,7 @@ public record LabelTargets(Link link, Roles roles, double meanWeight, List<Targe
     /** Further classes or labels get no statistics. */
     static final int MOST = 16;
 
-    /** All statistics together keep at most so many numbers, those of the most frequent values. */
+    /** All statistics together keep at most so many numbers, those of the most frequent values, and grids as many again. */
     private static final int MOST_NUMBERS = 1 << 21;
 
     /** This keeps sums in fixed point from overflowing. */

@@ -30,6 +30,7 @@ public record Roles(
         String offset,
         String split,
         String time,
+        String entity,
         boolean isExposure,
         boolean skipsWeightless,
         boolean subtractsOffset,

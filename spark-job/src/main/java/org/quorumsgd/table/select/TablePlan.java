@@ -110,6 +110,7 @@ public record TablePlan(
                 column.apply(isExposure ? Keys.DATA_EXPOSURE_COLUMN : Keys.DATA_OFFSET_COLUMN),
                 column.apply(Keys.DATA_SPLIT_COLUMN),
                 column.apply(Keys.DATA_TIME_COLUMN),
+                column.apply(Keys.DATA_ENTITY_COLUMN),
                 isExposure,
                 run.behaviour().isAtLeast(Behaviour.V2),
                 isFromV3 && run.value(Keys.DATA_OFFSET_COLUMN).isPresent() && target.link() == Link.IDENTITY,

@@ -26,6 +26,8 @@ final class DetailDetectionTest {
             DoubleStream.generate(() -> Double.NaN).limit(ROWS).toArray();
     private final double[] entities = times.clone();
 
+    private String entity = "";
+
     DetailDetectionTest() {
         Stream.of(values).forEach(column -> column[0] = random.doubles(ROWS).toArray());
     }
@@ -34,7 +36,7 @@ final class DetailDetectionTest {
         List<Feature> features = Stream.of("a", "b", "c")
                 .map(name -> new Feature(name, NumberKind.FLOAT))
                 .toList();
-        Roles roles = new Roles(List.of("y"), "", "", "", "", false, false, false, false);
+        Roles roles = new Roles(List.of("y"), "", "", "", "", entity, false, false, false, false);
         double[] y = new double[ROWS];
         Arrays.setAll(
                 y, row -> label.applyAsDouble(values[0][0][row], values[1][0][row]) + 0.3 * random.nextGaussian());
@@ -71,8 +73,11 @@ final class DetailDetectionTest {
         Arrays.setAll(values[0][0], row -> row % 500 + 0.5);
         DoubleBinaryOperator erratic = (a, b) -> Math.sin(a * a);
         assertThat(grids(erratic)).contains(List.of(0));
+        entity = "customer";
+        assertThat(grids(erratic)).isEmpty();
         Arrays.setAll(entities, row -> row % 500);
         assertThat(grids(erratic)).isEmpty();
+        assertThat(grids((a, b) -> Math.sin(900 * b))).containsExactly(List.of(1));
         Arrays.fill(entities, Double.NaN);
         Arrays.setAll(times, row -> row % 500);
         assertThat(grids(erratic)).isEmpty();

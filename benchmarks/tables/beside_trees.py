@@ -10,7 +10,7 @@ import json
 import shutil
 import statistics
 import subprocess
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from functools import partial
 from importlib.metadata import version
 from pathlib import Path
@@ -78,7 +78,11 @@ def fit_catboost(table: Table, training: Examples, validation: Examples) -> Any:
 def fit_lightgbm(table: Table, training: Examples, validation: Examples) -> Any:
     estimator = lightgbm.LGBMClassifier if table.has_classes else lightgbm.LGBMRegressor
     model = estimator(n_estimators=MOST_TREES, early_stopping_round=PATIENCE, n_jobs=1, verbose=-1)
-    return model.fit(*training, eval_set=[validation])
+    model.fit(*training, eval_set=[validation])
+    if table.refits:
+        model.set_params(n_estimators=model.best_iteration_, early_stopping_round=0)
+        model.fit(*map(pd.concat, zip(training, validation, strict=True)))
+    return model
 
 
 def fit_xgboost(table: Table, training: Examples, validation: Examples) -> Any:
@@ -101,29 +105,22 @@ def tree_loss(table: Table, file: Path, library: str) -> float:
 
 
 def quorum_loss(table: Table, file: Path, work: Path, program: Path, settings: list[str]) -> float:
-    """Runs init, train and score. Of a table that is split by time, Quorum chooses its own validation rows."""
+    """Runs train. Of a table that is split by time, Quorum chooses its own validation rows."""
     shutil.rmtree(work, ignore_errors=True)
     work.mkdir()
     rows = pd.read_csv(file, dtype=str, na_filter=False)
-    test = rows.query("split == 'test'").drop(columns="split")
-    truth = targets(table, rows[table.label])[test.index]
     if table.is_split_by_time:
-        rows = rows.drop(index=test.index, columns="split")
-        test.to_csv(work / "test.csv", index=False)
-        settings = ["data.test-path=test.csv", *settings]
+        is_test = rows.pop("split") == "test"
+        rows[is_test].to_csv(work / "test.csv", index=False)
+        rows, settings = rows[~is_test], ["data.test-path=test.csv", *settings]
     rows.to_csv(work / "rows.csv", index=False)
-    test.drop(columns=table.label).to_csv(work / "unlabelled.csv", index_label="position")
-    commands = (
-        ["init", "rows.csv", f"--label={table.label}", "--to=rows.conf"],
-        ["train", "rows.conf", "--out=.", "--run-id=run", *(f"--set={setting}" for setting in settings)],
-        ["score", "run", "--data=unlabelled.csv", "--keep=position", "--to=scores"],
-    )
+    command = [str(program), "train", "rows.csv", f"--label={table.label}", "--out=.", "--run-id=run"]
+    command += [f"--set={each}" for each in (settings if table.has_classes else ["model.loss=squared", *settings])]
     with (work / "log.txt").open("w") as log:
-        for command in commands:
-            if subprocess.call([program, *command], cwd=work, stdout=log, stderr=log):
-                raise SystemExit(f"quorum {command[0]} has failed; see {log.name}")
-    scores = pd.read_parquet(work / "scores").astype({"position": int}).set_index("position").loc[test.index]
-    return loss(table, truth, scores.probability.tolist() if table.has_classes else scores.prediction)
+        if subprocess.call(command, cwd=work, stdout=log, stderr=log):
+            raise SystemExit(f"quorum train has failed; see {log.name}")
+    summary = json.loads((work / "run/summary.json").read_text())
+    return float(summary["test_loss"] if table.has_classes else summary["test_measures"]["rmse"])
 
 
 def cached(file: Path, measure: Callable[[], float]) -> float:
@@ -132,13 +129,13 @@ def cached(file: Path, measure: Callable[[], float]) -> float:
     return float(file.read_text())
 
 
-def compare(name: str, table: Table, options: argparse.Namespace) -> float:
+def compare(name: str, table: Table, peers: Sequence[str], options: argparse.Namespace) -> float:
     """Prints the row of a table, and returns its ratio."""
     directory = options.work / name
     directory.mkdir(parents=True, exist_ok=True)
     file = directory / f"{name}.csv"
     table.provide(file, options.clones)
-    trees = [cached(directory / f"{each}-{version(each)}.txt", partial(tree_loss, table, file, each)) for each in TREES]
+    trees = [cached(directory / f"{each}-{version(each)}.txt", partial(tree_loss, table, file, each)) for each in peers]
     program = options.quorum.resolve()
     key = hashlib.sha256(json.dumps([str(program), *options.set]).encode()).hexdigest()[:12]
     work = directory / f"quorum-{key}"
@@ -151,7 +148,7 @@ def compare(name: str, table: Table, options: argparse.Namespace) -> float:
     return ratio
 
 
-def main(tables: dict[str, Table]) -> None:
+def main(tables: dict[str, Table], peers: Sequence[str] = tuple(TREES)) -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("work", type=Path, help="the directory for tables, runs and results")
     parser.add_argument("--only", default=",".join(tables), metavar="TABLE,...", help="default: %(default)s")
@@ -163,9 +160,10 @@ def main(tables: dict[str, Table]) -> None:
     names = options.only.split(",")
     if not tables.keys() >= set(names):
         parser.error(f"Invalid --only: {options.only} (expected some of {', '.join(tables)})")
-    print(f"| Table | Test loss | Quorum | {' | '.join(TREES)} | Ratio |")
-    print("|---|---|" + "--:|" * (len(TREES) + 2))
-    ratios = {name: compare(name, tables[name], options) for name in names}
+    print(f"| Table | Test loss | Quorum | {' | '.join(peers)} | Ratio |")
+    print("|---|---|" + "--:|" * (len(peers) + 2))
+    ratios = {name: compare(name, tables[name], peers, options) for name in names}
     highest, worst = max((ratio, name) for name, ratio in ratios.items())
     print(f"\nGeometric mean: {statistics.geometric_mean(ratios.values()):.3f}. Highest: {highest:.3f} ({worst}).")
-    print(", ".join(f"{library} {version(library)}" for library in TREES))
+    print(f"Median: {statistics.median(ratios.values()):.3f}.")
+    print(", ".join(f"{library} {version(library)}" for library in peers))

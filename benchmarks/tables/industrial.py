@@ -13,12 +13,13 @@ from beside_trees import main
 from public_table import Source, Table, r_data, random_split, sample, time_split, zipped_csv
 
 
-def _sales(file: BytesIO) -> pd.DataFrame:
-    """Walmart's Store Sales Forecasting (Kaggle, 2014), for one store in seven."""
+def sales(file: BytesIO, one_in: int = 7) -> pd.DataFrame:
+    """Walmart's Store Sales Forecasting (Kaggle, 2014), for one store in so many."""
     weeks = zipped_csv(file, "train.csv.zip", "train.csv")
     conditions = zipped_csv(file, "features.csv.zip", "features.csv")
     stores = zipped_csv(file, "stores.csv")
-    rows = weeks.query("Store % 7 == 1").merge(stores, on="Store").merge(conditions, on=["Store", "Date", "IsHoliday"])
+    weeks = weeks[(weeks.Store - 1) % one_in == 0]
+    rows = weeks.merge(stores, on="Store").merge(conditions, on=["Store", "Date", "IsHoliday"])
     return time_split(rows, "Date")
 
 
@@ -78,7 +79,7 @@ TABLES = {
             "f3d6ed5581fe267d727e3780bb6406a0378ddd69",
             "walmart-recruiting-store-sales-forecasting.zip",
         ),
-        _sales,
+        sales,
         "076935aa8031b57e38ea0ebd18ad6371e1c691d1f3ae8b04e7cd76b65ec765ea",
         label="Weekly_Sales",
         is_split_by_time=True,

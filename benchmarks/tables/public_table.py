@@ -49,12 +49,13 @@ class Source:
 class Table:
     """A table and its task. Only the trees are told which columns are dates, codes and texts."""
 
-    source: Source
-    build: Callable[[BytesIO], pd.DataFrame]
+    source: Source | tuple[Source, ...]
+    build: Callable[..., pd.DataFrame]
     sha256: str
     label: str
     has_classes: bool = False
     is_split_by_time: bool = False
+    refits: bool = False  # whether LightGBM is trained again, on the validation rows too
     dates: tuple[str, ...] = ()
     codes: tuple[str, ...] = ()
     texts: tuple[str, ...] = ()
@@ -63,7 +64,9 @@ class Table:
         """Writes the table with a column split, unless the file already holds it."""
         if file.exists() and _sha256(file) == self.sha256:
             return
-        self.build(self.source.read(clones)).to_csv(file, float_format="%.10g", lineterminator="\n", index=False)
+        sources = self.source if isinstance(self.source, tuple) else (self.source,)
+        rows = self.build(*(source.read(clones) for source in sources))
+        rows.to_csv(file, float_format="%.10g", lineterminator="\n", index=False)
         if _sha256(file) != self.sha256:
             raise SystemExit(f"Invalid SHA-256 of {file}: {_sha256(file)} (expected {self.sha256})")
 
@@ -94,6 +97,10 @@ def _uniform(count: int, seed: int) -> NDArray[np.float64]:
 
 def sample(rows: pd.DataFrame, share: float) -> pd.DataFrame:
     return rows.loc[_uniform(len(rows), SAMPLE_SEED) < share]
+
+
+def shuffled(rows: pd.DataFrame) -> pd.DataFrame:
+    return rows.iloc[np.argsort(_uniform(len(rows), SAMPLE_SEED))]
 
 
 def random_split(rows: pd.DataFrame, boundaries: tuple[float, ...] = BOUNDARIES) -> pd.DataFrame:

@@ -10,7 +10,9 @@ SMALL = {"features_col": ["*"], "agents": 2, "model_preset": "table", "model_hid
 
 
 def places(spark, seed, count):
-    inputs = spark.range(0, count, 1, 1).selectExpr(f"array(0, 40 + rand({seed})) north", f"rand({seed + 9}) - 120 east")
+    inputs = spark.range(0, count, 1, 1).selectExpr(
+        f"array(0, 40 + rand({seed})) north", f"rand({seed + 9}) - 120 east"
+    )
     return inputs.selectExpr("*", "2 * sin(60 * north[1]) * sin(60 * east) label")
 
 

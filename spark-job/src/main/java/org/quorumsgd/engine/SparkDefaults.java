@@ -84,8 +84,10 @@ public final class SparkDefaults {
         KEEPS_MEMORY.forEach(
                 (variable, value) -> defaults.put("spark.executorEnv." + variable, said(environment, variable, value)));
         // A vector of more than half a region of G1 makes it mark the whole heap, in every round.
-        // Huge pages save most of the page faults of a growing heap.
-        String options = "-XX:G1HeapRegionSize=32m -XX:+UseTransparentHugePages " + MARKS_LATE + " " + OPTIMIZES_LATE;
+        // Huge pages save most of the page faults of a growing heap. A JVM on any other system than Linux refuses the
+        // option.
+        String pages = System.getProperty("os.name").equals("Linux") ? "-XX:+UseTransparentHugePages " : "";
+        String options = "-XX:G1HeapRegionSize=32m " + pages + MARKS_LATE + " " + OPTIMIZES_LATE;
         if (ModuleFinder.ofSystem().find(Sums.MODULE).isPresent()) {
             options += " " + Sums.JVM_OPTION;
         }

@@ -64,6 +64,19 @@ final class FirstUseIT {
         }
     }
 
+    @Test
+    void aMacWithoutFlockBuildsAndRehearsesNoNativeModel() throws IOException {
+        script("bin/flock", "exit 127");
+        script("bin/uname", "echo Darwin arm64");
+        script("bin/rehearsal", "echo $1 $2 >commands");
+        script("bin/share-classes", Files.readString(JobProcess.REPOSITORY.resolve("bin/share-classes")));
+        try (JobProcess mac = start(
+                "PATH=$PWD/bin:$PATH; bin/quorum --version && mv bin/rehearsal bin/quorum && bin/share-classes")) {
+            assertRanTheFinishedJar(mac);
+        }
+        assertThat(clone.resolve("commands")).content().startsWith("init ").contains("rows.csv");
+    }
+
     private JobProcess start(String command) {
         return JobProcess.start(
                 clone,

@@ -34,7 +34,7 @@ spec:
             seccompProfile: {type: RuntimeDefault}
           containers:
             - name: batch
-              image: quorum:0.3.0
+              image: quorum:0.4.0
               env:
                 - name: POD_IP
                   valueFrom: {fieldRef: {fieldPath: status.podIP}}

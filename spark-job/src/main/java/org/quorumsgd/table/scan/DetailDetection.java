@@ -42,6 +42,7 @@ public final class DetailDetection {
     private final SampleColumns sample;
     private final Map<Slot, CoarseTerm> terms = new LinkedHashMap<>();
     private final List<Slot> ids = new ArrayList<>();
+    private final OutOfFold labels;
     private final OutOfFold coarse;
     private final double variation;
 
@@ -79,7 +80,8 @@ public final class DetailDetection {
                     }
                 });
         double[][] targets = detection.targets();
-        variation = 1e-12 + OutOfFold.of(sample, targets).error();
+        labels = OutOfFold.of(sample, targets);
+        variation = 1e-12 + labels.error();
         coarse = OutOfFold.of(
                 sample,
                 Stream.of(targets)
@@ -157,11 +159,9 @@ public final class DetailDetection {
                 .toList();
         List<List<Cell>> cells = new ArrayList<>();
         for (int count = 0; count < MOST_GRIDS; count++) {
-
+            OutOfFold before = rest;
             List<Grid> paying = grids.stream()
-                    .filter(grid -> grid.gain.share() > LEAST_SHARE
-                            && grid.gain.squares() > LEAST_SHARE_OF_LABEL * variation
-                            && grid.gain.significance() > SIGNIFICANT)
+                    .filter(grid -> pays(grid.gain) && pays(gainOfMeanLabels(grid, before)))
                     .sorted(Comparator.comparingDouble(grid -> -grid.gain.share()))
                     .toList();
             if (paying.isEmpty()) {
@@ -180,6 +180,33 @@ public final class DetailDetection {
         return new Detail(cells, free > sample.rows() / 2.0 ? 1 - rest.error() / variation * sample.rows() / free : 0);
     }
 
+    private boolean pays(OutOfFold.Gain gain) {
+        return gain.share() > LEAST_SHARE
+                && gain.squares() > LEAST_SHARE_OF_LABEL * variation
+                && gain.significance() > SIGNIFICANT;
+    }
+
+    /**
+     * Repeats a grid's test with what the network gets, which is the cells' mean labels and not their mean residuals. In cells of few rows, the
+     * effects of other columns can drown the detail.
+     */
+    private OutOfFold.Gain gainOfMeanLabels(Grid grid, OutOfFold before) {
+        OutOfFold smooth = afterBins(grid.slots, before);
+        OutOfFold rest = smooth;
+        OutOfFold averaged = afterBins(grid.slots, labels);
+        for (List<Cell> level : grid.levels) {
+            ValueGroups groups = groups(level);
+            rest = rest.after(groups, averaged);
+            averaged = averaged.after(groups);
+        }
+        return rest.gainOver(smooth);
+    }
+
+    /** Returns what is left after the cells that a network resolves without a grid. */
+    private OutOfFold afterBins(List<Slot> slots, OutOfFold before) {
+        return (slots.size() > 1 ? before.after(groups(level(slots, -1))) : before).after(groups(level(slots, 0)));
+    }
+
     /** Returns the grids with the most significant one first. */
     private List<Grid> tried(Stream<List<Slot>> candidates, OutOfFold rest) {
         return candidates.toList().parallelStream()
@@ -191,7 +218,7 @@ public final class DetailDetection {
     /** Refines a grid until its cells no longer divide, or most rows of the whole table would be alone in theirs. */
     private Grid grid(List<Slot> slots, OutOfFold before) {
         ValueGroups groups = groups(level(slots, 0));
-        OutOfFold smooth = (slots.size() > 1 ? before.after(groups(level(slots, -1))) : before).after(groups);
+        OutOfFold smooth = afterBins(slots, before);
         OutOfFold rest = smooth;
         List<List<Cell>> levels = new ArrayList<>();
         for (int level = 1; level <= FINEST_LEVEL; level++) {

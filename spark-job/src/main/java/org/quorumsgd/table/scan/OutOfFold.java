@@ -51,10 +51,14 @@ record OutOfFold(int[][] folds, boolean inOrder, double[][] residuals) {
 
     /** Returns what is left once the groups' means have explained what they can. */
     OutOfFold after(ValueGroups groups) {
-        return new OutOfFold(
-                folds,
-                inOrder,
-                Stream.of(residuals).map(y -> less(y, means(groups, y))).toArray(double[][]::new));
+        return after(groups, this);
+    }
+
+    /** Returns what is left once the groups' means of another test's residuals have explained what they can. */
+    OutOfFold after(ValueGroups groups, OutOfFold averaged) {
+        double[][] rest = new double[residuals.length][];
+        Arrays.setAll(rest, target -> less(residuals[target], means(groups, averaged.residuals[target])));
+        return new OutOfFold(folds, inOrder, rest);
     }
 
     private double[] means(ValueGroups groups, double[] y) {

@@ -69,6 +69,12 @@ final class DetailDetectionTest {
     }
 
     @Test
+    void detailThatAnotherColumnDrownsInTheMeanLabelsGetsNoGrid() {
+        assertThat(grids((a, b) -> Math.sin(14_000 * b))).containsExactly(List.of(1));
+        assertThat(grids((a, b) -> 15 * (a - 0.5) + Math.sin(14_000 * b))).isEmpty();
+    }
+
+    @Test
     void neitherAnEntitysOwnRowsNorLaterOnesCount() {
         Arrays.setAll(values[0][0], row -> row % 500 + 0.5);
         DoubleBinaryOperator erratic = (a, b) -> Math.sin(a * a);

@@ -47,7 +47,7 @@ public final class Gate {
         SummaryChecks.notFinite(summary).ifPresent(gate.findings::add);
         Optional<Dataset<Row>> rows = workload.assignedRows(session);
         TableProfile table = rows.isPresent()
-                ? gate.checkTable(rows.get(), saved(run, plan))
+                ? gate.checkTable(rows.get(), saved(run, plan).firstRun(List.of()))
                 : TableProfile.ofSize(workload.examplesPerEpoch());
         if (gate.labels.isEmpty() && lastGood.isPresent()) {
             lastGood.get()

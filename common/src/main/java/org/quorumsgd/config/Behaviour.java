@@ -27,7 +27,8 @@ public enum Behaviour {
      * Label statistics come from earlier rows if the table has a time column, and an id that gives labels away has none. The newest days share one
      * level. A warm start learns changed columns anew and forgets values that have left the table. Contributions are centred on the training rows.
      * A preset without a stated backend takes the one that can use the GPUs, and GPUs that stay unused do not decide the number of agents.
-     * With dynamic allocation, agents are chosen for the maximum number of executors.
+     * With dynamic allocation, agents are chosen for the maximum number of executors. Deep networks have long rounds. Lists, maps and
+     * structs are features, places and times get grids, and a predictable label is trained longer.
      */
     V4;
 

@@ -49,7 +49,7 @@ public record ChosenPlacement(Place place, String reason, boolean possible) impl
 
     private static final Pattern ONE_JVM = Pattern.compile("local(\\[[^],]*])?");
 
-    /** Bytes of all positions from which on slices are faster than the way through the driver (docs/performance.md). */
+    /** Bytes of all positions from which on slices are faster than the way through the driver (benchmarks/README.md). */
     private static final long LARGE_ROUND = 32L << 20;
 
     /** auto shards what the driver cannot hold, and what it would slow down. */

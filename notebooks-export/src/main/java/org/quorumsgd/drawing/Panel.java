@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Pattern;
 import java.util.stream.DoubleStream;
 import org.knowm.xchart.XYChart;
 import org.knowm.xchart.XYChartBuilder;
@@ -26,6 +27,8 @@ public final class Panel {
     public static final Color INK = new Color(0x222222);
 
     private static final Color FAINT = new Color(0xE2E2E2);
+    private static final Pattern LEGEND_LINE = Pattern.compile(".{1,44}(?: |$)|.{44}");
+    private static final int MAX_LEGEND_LINES = 3;
     private static final int MAX_MARKED_POINTS = 40;
     private static final int BAND_ALPHA = 50;
 
@@ -129,12 +132,25 @@ public final class Panel {
         if (!curve.isEmpty()) {
             curves.add(curve);
             XYSeries series = chart.addSeries(name, curve.x(), curve.y());
+            series.setLabel(wrapped(name));
             series.setLineColor(color);
             series.setLineStyle(new BasicStroke(1.8f, BasicStroke.CAP_ROUND, BasicStroke.JOIN_ROUND));
             series.setMarkerColor(color);
             series.setMarker(curve.size() <= MAX_MARKED_POINTS ? SeriesMarkers.CIRCLE : SeriesMarkers.NONE);
         }
         return this;
+    }
+
+    /** Breaks a name into a few short lines, because the legend would otherwise take the room of the plot. */
+    private static String wrapped(String name) {
+        List<String> lines = LEGEND_LINE
+                .matcher(name)
+                .results()
+                .map(line -> line.group().strip())
+                .toList();
+        return lines.size() <= MAX_LEGEND_LINES
+                ? String.join("\n", lines)
+                : String.join("\n", lines.subList(0, MAX_LEGEND_LINES)) + "…";
     }
 
     /** Adds a dashed curve that the legend does not name. */

@@ -12,9 +12,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.apache.spark.ml.linalg.SQLDataTypes;
 import org.apache.spark.ml.linalg.Vector;
+import org.apache.spark.scheduler.SparkListener;
+import org.apache.spark.scheduler.SparkListenerBlockUpdated;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
@@ -92,6 +95,25 @@ final class TableDataTest {
         assertThatThrownBy(() -> TableData.open(session, configuration(settings)))
                 .hasMessageStartingWith(line.strip())
                 .hasMessageNotContaining("\n");
+    }
+
+    @Test
+    void theCachedStatisticsOfASmallTableAreSmall() throws Exception {
+        List<Long> bytes = new CopyOnWriteArrayList<>();
+        SparkListener listener = new SparkListener() {
+            @Override
+            public void onBlockUpdated(SparkListenerBlockUpdated updated) {
+                if (updated.blockUpdatedInfo().blockId().isRDD()) {
+                    bytes.add(updated.blockUpdatedInfo().memSize());
+                }
+            }
+        };
+        session.sparkContext().addSparkListener(listener);
+        TableData.open(session, configuration("data.table = \"SELECT * FROM customers WHERE monthly IS NOT NULL\""));
+        session.sparkContext().listenerBus().waitUntilEmpty();
+        session.sparkContext().removeSparkListener(listener);
+
+        assertThat(bytes).anyMatch(size -> size > 0).allMatch(size -> size < 4 << 20);
     }
 
     @Test

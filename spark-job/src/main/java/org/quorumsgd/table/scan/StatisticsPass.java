@@ -6,12 +6,14 @@ import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.ObjIntConsumer;
 import java.util.stream.IntStream;
 import org.apache.spark.api.java.JavaRDD;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.storage.StorageLevel;
+import org.apache.spark.unsafe.types.UTF8String;
 import org.quorumsgd.config.Behaviour;
 import org.quorumsgd.reading.MergeTree;
 import org.quorumsgd.reading.TaskErrors;
@@ -82,9 +84,19 @@ public record StatisticsPass(
         });
     }
 
+    /** A cached scan refers to this and not to its partition, through whose rows Spark's estimate of the scan's size would visit the whole executor. */
+    private static final class Uncounted implements ObjIntConsumer<UTF8String> {
+        private TextCounts block = new TextCounts();
+
+        @Override
+        public void accept(UTF8String text, int column) {
+            block.add(column, text, 1);
+        }
+    }
+
     private final class Partition implements Iterator<Serializable> {
-        private TextCounts uncounted = new TextCounts();
-        private final TableScan scan = new TableScan(columns, (text, column) -> uncounted.add(column, text, 1));
+        private final Uncounted uncounted = new Uncounted();
+        private final TableScan scan = new TableScan(columns, uncounted);
         private final Iterator<InternalRow> rows;
         private final Deque<Serializable> blocks = new ArrayDeque<>();
         private boolean ended;
@@ -101,13 +113,14 @@ public record StatisticsPass(
         @Override
         public Serializable next() {
             if (blocks.isEmpty()) {
-                uncounted = new TextCounts();
+                TextCounts texts = new TextCounts();
+                uncounted.block = texts;
                 NumberCounts numbers = new NumberCounts(columns.features().size());
-                while (uncounted.bytes() < BLOCK_BYTES && !numbers.isFull() && rows.hasNext()) {
+                while (texts.bytes() < BLOCK_BYTES && !numbers.isFull() && rows.hasNext()) {
                     scan.add(rows.next(), StatisticsPass.this, numbers);
                 }
                 ended = !rows.hasNext();
-                blocks.addAll(ended ? List.of(uncounted, numbers, scan) : List.of(uncounted, numbers));
+                blocks.addAll(ended ? List.of(texts, numbers, scan) : List.of(texts, numbers));
             }
             return blocks.remove();
         }

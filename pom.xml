@@ -89,7 +89,9 @@
     <jvm.tests>-Xmx2g -XX:+UseSerialGC -XX:+UseTransparentHugePages</jvm.tests>
     <!-- Where most of what is loaded runs a few times only: the optimising compiler would cost more than it saves. -->
     <jvm.light-tests>-Xmx2g -Xms1g -XX:+UseSerialGC -XX:+UseTransparentHugePages -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=0.25
-      -XX:ReservedCodeCacheSize=240m -XX:MetaspaceSize=512m ${spark.small-buffers}</jvm.light-tests>
+      -XX:ReservedCodeCacheSize=240m -XX:MetaspaceSize=512m ${spark.small-buffers} ${spark.code-cache}</jvm.light-tests>
+    <!-- Tests repeat the same queries in new contexts, and Spark keeps only 100 of its generated classes by default. -->
+    <spark.code-cache>-Dspark.sql.codegen.cache.maxEntries=2000</spark.code-cache>
     <!-- Spark clears megabytes for every job and every sort. -->
     <spark.small-buffers>-Dspark.broadcast.blockSize=256k -Dspark.buffer.pageSize=1m</spark.small-buffers>
     <!-- JVMs of unit tests side by side: tests wait as often as they compute. -->

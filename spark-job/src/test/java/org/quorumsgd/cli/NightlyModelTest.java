@@ -67,6 +67,10 @@ final class NightlyModelTest {
                 .isLessThan(new RunFiles(run(1)).summary().steps() / 2);
         // The first model has not seen the new shop. The final one is left with the noise, whose RMSE is 0.71.
         assertThat(new RunFiles(run(3)).summary().testMeasures().get("rmse")).isGreaterThan(5);
+        // The column noise has fine detail, which the new shop's labels drown.
+        assertThat(run(1).resolve("preparation.json")).content().contains("noise (cells");
+        assertThat(run(3).resolve("preparation.json")).content().doesNotContain("noise (cells");
+        assertThat(run(3).resolve("warnings.txt")).content().contains("grids of the earlier model no longer pay");
         Path report = directory.resolve("scores.json");
         InProcess.run("score", run(3).toString(), "--data=" + directory.resolve("sales.csv"), "--report=" + report);
         assertThat(ReleasedRunsTest.json(Files.readString(report))

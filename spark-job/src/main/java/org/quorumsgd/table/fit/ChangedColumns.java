@@ -12,6 +12,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.PlainLine;
+import org.quorumsgd.features.Cell;
 import org.quorumsgd.features.Code;
 import org.quorumsgd.features.Column;
 import org.quorumsgd.features.Derived;
@@ -25,7 +26,7 @@ import org.quorumsgd.table.scan.TableSource;
  * How a table differs from that of the model which a warm start continues.
  *
  * @param names the columns and elements of arrays that are learnt anew, among {@link Preprocessing#allColumns}
- * @param needFullTraining whether a column has changed, is new or is gone
+ * @param needFullTraining whether a column has changed, is new or is gone, or the grids no longer pay
  * @param areMost whether so few inputs are left that the earlier weights would be a worse start than random ones
  * @param warnings one line each
  */
@@ -70,6 +71,11 @@ public record ChangedColumns(Set<String> names, boolean needFullTraining, boolea
         if (areMost) {
             warnings.add("Most columns differ from those of the earlier model, so training starts from random weights");
         }
+        boolean losesGrids = source.statistics().detail().isDrowned()
+                && earlier.derived().stream().anyMatch(Cell.class::isInstance);
+        if (losesGrids) {
+            warnings.add("The fine grids of the earlier model no longer pay, and are left out");
+        }
         constrained(earlier).stream()
                 .filter(name -> !constrained(fresh).contains(name))
                 .forEach(name -> warnings.add("The earlier model has a monotone constraint on " + name
@@ -77,7 +83,9 @@ public record ChangedColumns(Set<String> names, boolean needFullTraining, boolea
                         + " to keep it"));
         return new ChangedColumns(
                 names,
-                kept < inputs || earlier.columns().size() > fresh.columns().size(),
+                losesGrids
+                        || kept < inputs
+                        || earlier.columns().size() > fresh.columns().size(),
                 areMost,
                 warnings.stream().map(PlainLine::of).toList());
     }

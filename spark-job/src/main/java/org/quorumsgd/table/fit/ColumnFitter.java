@@ -145,9 +145,8 @@ public final class ColumnFitter {
         }
     }
 
-    /** A warm start keeps the earlier grids, as far as their columns still allow, and as long as any grid pays. */
+    /** A warm start keeps the earlier grids, as far as their columns still allow. */
     private void addCells() {
-        List<List<Cell>> found = statistics.detail().cells();
         List<String> names = columns.stream().map(Column::name).toList();
         List<List<Cell>> kept = earlier.cells().stream()
                 .map(level -> level.stream()
@@ -162,7 +161,7 @@ public final class ColumnFitter {
                         .allMatch(cell -> cell.source() >= 0
                                 && DetailDetection.isOpen(selected, new Slot(cell.source(), cell.element()))))
                 .toList();
-        for (List<Cell> level : kept.isEmpty() || found.isEmpty() ? found : kept) {
+        for (List<Cell> level : kept.isEmpty() ? statistics.detail().cells() : kept) {
             int first = columns.size() + derived.size();
             derived.addAll(level);
             encoded.add(IntStream.range(first, first + level.size()).boxed().toList());

@@ -49,9 +49,10 @@ public final class DetailDetection {
     /**
      * @param cells the cells and pairs of cells that get label statistics
      * @param explained the share of the label's variance that the bins, categories, ids and grids explain in a sum
+     * @param isDrowned whether the label clearly has fine detail, and yet no grid pays. A sample that is merely too small does not show that.
      */
-    public record Detail(List<List<Cell>> cells, double explained) {
-        static final Detail NONE = new Detail(List.of(), 0);
+    public record Detail(List<List<Cell>> cells, double explained, boolean isDrowned) {
+        static final Detail NONE = new Detail(List.of(), 0, false);
     }
 
     /** @param levels the cells of each level, one for each slot */
@@ -157,6 +158,7 @@ public final class DetailDetection {
                                 rest)
                                 .stream())
                 .toList();
+        boolean hasDetail = grids.stream().anyMatch(grid -> isClear(grid.gain));
         List<List<Cell>> cells = new ArrayList<>();
         for (int count = 0; count < MOST_GRIDS; count++) {
             OutOfFold before = rest;
@@ -177,13 +179,16 @@ public final class DetailDetection {
                 - terms.values().stream()
                         .mapToInt(term -> term.groups().count())
                         .sum();
-        return new Detail(cells, free > sample.rows() / 2.0 ? 1 - rest.error() / variation * sample.rows() / free : 0);
+        double explained = free > sample.rows() / 2.0 ? 1 - rest.error() / variation * sample.rows() / free : 0;
+        return new Detail(cells, explained, hasDetail && cells.isEmpty());
+    }
+
+    private static boolean isClear(OutOfFold.Gain gain) {
+        return gain.share() > LEAST_SHARE && gain.significance() > SIGNIFICANT;
     }
 
     private boolean pays(OutOfFold.Gain gain) {
-        return gain.share() > LEAST_SHARE
-                && gain.squares() > LEAST_SHARE_OF_LABEL * variation
-                && gain.significance() > SIGNIFICANT;
+        return isClear(gain) && gain.squares() > LEAST_SHARE_OF_LABEL * variation;
     }
 
     /**

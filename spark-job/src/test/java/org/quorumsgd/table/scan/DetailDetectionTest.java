@@ -47,12 +47,15 @@ final class DetailDetectionTest {
                 rows);
     }
 
+    private DetailDetection.Detail detail(DoubleBinaryOperator label) {
+        return new DetailDetection(detection(ROWS, label)).find(List.of());
+    }
+
     private List<List<Integer>> grids(DoubleBinaryOperator label) {
-        return new DetailDetection(detection(ROWS, label))
-                .find(List.of()).cells().stream()
-                        .map(level -> level.stream().map(Cell::source).toList())
-                        .distinct()
-                        .toList();
+        return detail(label).cells().stream()
+                .map(level -> level.stream().map(Cell::source).toList())
+                .distinct()
+                .toList();
     }
 
     private List<Slot> codes(long rows, DoubleBinaryOperator label) {
@@ -72,6 +75,10 @@ final class DetailDetectionTest {
     void detailThatAnotherColumnDrownsInTheMeanLabelsGetsNoGrid() {
         assertThat(grids((a, b) -> Math.sin(14_000 * b))).containsExactly(List.of(1));
         assertThat(grids((a, b) -> 15 * (a - 0.5) + Math.sin(14_000 * b))).isEmpty();
+        assertThat(detail((a, b) -> 15 * (a - 0.5) + Math.sin(14_000 * b)).isDrowned())
+                .isTrue();
+        assertThat(detail((a, b) -> Math.sin(14_000 * b)).isDrowned()).isFalse();
+        assertThat(detail((a, b) -> a).isDrowned()).isFalse();
     }
 
     @Test

@@ -2,6 +2,7 @@ package org.quorumsgd.gate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.util.List;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
@@ -12,7 +13,7 @@ import org.quorumsgd.table.LocalSession;
 
 final class ProfilePassTest {
     @Test
-    void emptyListsAndMapsAreMissing() {
+    void emptyListsAndMapsAreMissing() throws IOException {
         try (SparkSession session = LocalSession.open()) {
             Dataset<Row> rows = session.sql(
                     "SELECT array_repeat(id, int(id % 2)) tags, if(id = 0, map(), map(id, 1)) amounts FROM range(4)");

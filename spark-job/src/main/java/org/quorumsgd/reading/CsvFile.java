@@ -114,8 +114,11 @@ record CsvFile(String name, CsvDialect dialect, TableLayout layout) implements S
                     MALFORMED + path + ": " + String.valueOf(line).strip() + " (expected " + width
                             + " values, one for each column; \"mode=DROPMALFORMED\" in data.options leaves such rows out)");
         };
-        // Spark rejects a query that refers to the corrupt row alone.
+        // Spark neither merges later filters with a nondeterministic one nor moves them below it. Their parsers would
+        // otherwise get the header.
+        // It rejects a query that refers to the corrupt row alone.
         return udf(keeps, DataTypes.BooleanType)
+                .asNondeterministic()
                 .apply(quoted(CORRUPT), quoted(layout.names().get(0)));
     }
 }

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.data.io.HadoopFiles;
@@ -112,6 +113,28 @@ final class TextFilesTest {
         String ratings = "rating,rent\nGood,1\nPoor,2\nGood,3\n";
         assertThat(rows("ratings.csv", ratings + "Average,4\n", utf8)).hasSize(4);
         assertThat(rows("summary.csv", ratings + "Total,6\nAverage,2\n", utf8)).hasSize(3);
+    }
+
+    /** Spark merges filters, and in a wide table evaluates what their conditions share before the first of them. */
+    @ParameterizedTest
+    @ValueSource(ints = {2, 15, 120})
+    void noFilterOnTheTypedRowsParsesTheTitleTheHeaderOrTheTotal(int width) throws IOException {
+        String header =
+                IntStream.range(0, width).mapToObj(i -> "x" + i).collect(Collectors.joining(",", "city,", "\n"));
+        String rows =
+                "Lyon" + ",1".repeat(width) + "\nKöln" + ",2".repeat(width) + "\nGent" + ",3".repeat(width) + "\n";
+        String report = "Rents" + ",".repeat(width) + "\n" + header + rows + "Total" + ",6".repeat(width) + "\n";
+        for (String text : List.of(header + rows, report)) {
+            Path file = Files.writeString(directory.resolve(text.length() + ".csv"), text);
+            for (String wholeStages : List.of("false", "true")) {
+                session.conf().set("spark.sql.codegen.wholeStage", wholeStages);
+                Dataset<Row> table = new TableOpener(Sources.configuration(file, "")).open(session);
+
+                assertThat(table.filter("x0 > 1 AND x0 + x1 < 20").count()).isEqualTo(2);
+                assertThat(table.filter("x1 IS NOT NULL").count()).isEqualTo(3);
+                assertThat(table.join(table.select("x0"), "x0").count()).isEqualTo(3);
+            }
+        }
     }
 
     /** The first lines are plain, so only the pass over all rows can find out. */

@@ -158,6 +158,7 @@ final class BatchCommand implements Callable<Integer> {
             report.printTable();
             return ExitCode.DONE;
         }
+        application.checkOutput(toDo.values());
         Optional<String> cells = options.night().map(night -> BatchDirectory.cells(options.name(batch), night));
         batch.notes().forEach(console::println);
         if (!toDo.isEmpty()) {

@@ -12,8 +12,10 @@ import org.quorumsgd.config.Problems;
 import org.quorumsgd.driver.ExitCode;
 import org.quorumsgd.export.Export;
 import org.quorumsgd.files.HadoopDirectory;
+import org.quorumsgd.files.OutputPlace;
 import org.quorumsgd.report.Directory;
 import org.quorumsgd.session.RunLauncher;
+import org.quorumsgd.session.SparkApplication;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -59,6 +61,9 @@ final class ExportCommand implements Callable<Integer> {
         problems.throwIfAny();
         if (export == null || target == null) {
             throw new IllegalStateException("nothing to write and no problem");
+        }
+        try (SparkApplication application = SparkApplication.ofReading("export")) {
+            application.requireLasting(OutputPlace.of("--to", to, hadoop));
         }
         Path path = new Path(target.path());
         List<String> kept = Export.changedNotebooks(target);

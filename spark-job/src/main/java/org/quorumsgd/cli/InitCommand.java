@@ -16,6 +16,7 @@ import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.ModelPreset;
 import org.quorumsgd.config.Notice;
 import org.quorumsgd.driver.ExitCode;
+import org.quorumsgd.files.OutputPlace;
 import org.quorumsgd.init.FirstConfiguration;
 import org.quorumsgd.preflight.ChosenAgents;
 import org.quorumsgd.preflight.Processor;
@@ -60,13 +61,14 @@ final class InitCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         try (SparkApplication application = SparkApplication.ofReading("init");
                 SharedSurveys surveys = new SharedSurveys()) {
-            return write();
+            return write(application);
         }
     }
 
-    private int write() throws IOException {
+    private int write(SparkApplication application) throws IOException {
         DataArgument source = new DataArgument(data, Optional.ofNullable(label), options);
         Path to = file != null ? file : Path.of(source.name() + ".conf");
+        application.requireLasting(OutputPlace.of("--to", to));
         if (Files.exists(to)) {
             throw existing(to);
         }

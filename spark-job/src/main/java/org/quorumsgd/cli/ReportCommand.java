@@ -11,6 +11,7 @@ import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.driver.ExitCode;
 import org.quorumsgd.files.HadoopDirectory;
+import org.quorumsgd.files.OutputPlace;
 import org.quorumsgd.files.ReportWriter;
 import org.quorumsgd.nights.Nights;
 import org.quorumsgd.report.Directory;
@@ -18,6 +19,7 @@ import org.quorumsgd.report.Figure;
 import org.quorumsgd.report.OwnFiles;
 import org.quorumsgd.report.Report;
 import org.quorumsgd.session.RunLauncher;
+import org.quorumsgd.session.SparkApplication;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -81,6 +83,13 @@ final class ReportCommand implements Callable<Integer> {
                 }
             }
             problems.throwIfAny();
+        }
+        try (SparkApplication application = SparkApplication.ofReading("report")) {
+            application.requireLasting(
+                    OutputPlace.of("--to", new Path(target.directory().path(), target.file()).toString(), hadoop));
+            if (pictures != null) {
+                application.requireLasting(OutputPlace.of("--figures", pictures.path(), hadoop));
+            }
         }
         ReportWriter.write(report, target.directory(), target.file());
         console.println("Report " + new Path(target.directory().path(), target.file()));

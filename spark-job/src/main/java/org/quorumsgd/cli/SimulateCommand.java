@@ -11,6 +11,7 @@ import org.quorumsgd.config.Problems;
 import org.quorumsgd.driver.EventLogs;
 import org.quorumsgd.driver.ExitCode;
 import org.quorumsgd.driver.Interruption;
+import org.quorumsgd.files.OutputPlace;
 import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.run.RunStatus;
 import org.quorumsgd.session.RunLauncher;
@@ -57,10 +58,13 @@ final class SimulateCommand implements Callable<Integer> {
             RunDirectory.check(RunLauncher.hadoop(), output, id, problems);
         }
         problems.throwIfAny();
+        OutputPlace place = OutputPlace.of("output directory", output, RunLauncher.hadoop());
+        place.requireUndeleted();
         SimulatedModel model = SimulatedModel.of(configuration);
         try (Interruption interruption = new Interruption();
                 EventLogs logs = new EventLogs(RunLauncher.hadoop(), output);
                 JavaSparkContext context = RunLauncher.openContext(id, logs, withVectors(new SparkConf()))) {
+            place.requireLasting(() -> context);
             RunDirectory directory = RunDirectory.create(RunLauncher.hadoop(), output, id);
             return new SimulationRun(context, model, directory, id, start, console).run(interruption).code;
         }

@@ -95,6 +95,7 @@ final class TrainCommand implements Callable<Integer> {
                 console.println("Run " + run.id() + " is done; nothing to resume");
                 return ExitCode.DONE.code;
             }
+            application.checkOutput(List.of(run));
             RunLauncher.announce(List.of(run.experiment()), console);
             return application.train(RunConsole.talking(console), launcher -> launcher.launch(run, start)).code;
         }

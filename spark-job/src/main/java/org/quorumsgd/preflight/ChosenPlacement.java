@@ -52,6 +52,11 @@ public record ChosenPlacement(Place place, String reason, boolean possible) impl
     /** Bytes of all positions from which on slices are faster than the way through the driver (benchmarks/README.md). */
     private static final long LARGE_ROUND = 32L << 20;
 
+    /** Returns whether executors write files of the run. */
+    public boolean writesOnExecutors() {
+        return place == Place.ONE_TASK || place == Place.SHARDS;
+    }
+
     /** auto shards what the driver cannot hold, and what it would slow down. */
     public static ChosenPlacement of(Experiment experiment, SparkConf conf) {
         ChosenPlacement fitting = byMemory(experiment, conf);

@@ -14,11 +14,14 @@ import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SaveMode;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.catalyst.analysis.NoSuchTableException;
+import org.apache.spark.sql.catalyst.catalog.SessionCatalog;
 import org.apache.spark.sql.connector.catalog.V1Table;
 import org.apache.spark.sql.connector.expressions.Transform;
 import org.apache.spark.sql.functions;
 import org.apache.spark.storage.StorageLevel;
+import org.quorumsgd.compat.Catalogs;
 import org.quorumsgd.score.ScoreDestination.Existing;
+import scala.Option;
 
 /**
  * A table whose connector commits a write by itself, as Delta, Iceberg and Hudi do.
@@ -42,6 +45,30 @@ record ConnectorOutput(
             return footprint.add(new Path(name));
         }
         return table.isPresent() ? footprint.addInput(session.table(name)) : footprint;
+    }
+
+    /** A new table will lie in the warehouse of its catalog, or in the directory of its database. */
+    @Override
+    public List<Path> directories() throws IOException {
+        if (byPath || table.isPresent()) {
+            return footprint().roots();
+        }
+        List<String> parts = List.of(name.split("\\.", -1));
+        Catalogs catalogs = new Catalogs(session);
+        String catalog = parts.size() > 1 && catalogs.has(parts.get(0))
+                ? parts.get(0)
+                : catalogs.current().name();
+        if (!catalog.equals(Outputs.SESSION_CATALOG)) {
+            Option<String> warehouse = session.conf().getOption("spark.sql.catalog." + catalog + ".warehouse");
+            return warehouse.isDefined() && warehouse.get().contains("/")
+                    ? List.of(new Path(warehouse.get()))
+                    : List.of();
+        }
+        SessionCatalog tables = session.sessionState().catalog();
+        String database = parts.size() > 1 ? parts.get(parts.size() - 2) : tables.getCurrentDatabase();
+        return tables.databaseExists(database)
+                ? List.of(new Path(tables.getDatabaseMetadata(database).locationUri()))
+                : List.of();
     }
 
     @Override

@@ -10,6 +10,7 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.hadoop.conf.Configuration;
@@ -126,6 +127,15 @@ public final class Footprint {
                 throw e.getCause();
             }
         }
+    }
+
+    /** Returns the paths that lie inside no other one. */
+    List<Path> roots() {
+        Set<String> keys = paths.stream().map(Footprint::key).collect(Collectors.toSet());
+        return paths.stream()
+                .filter(path -> Stream.iterate(path.getParent(), Objects::nonNull, Path::getParent)
+                        .noneMatch(above -> keys.contains(key(above))))
+                .toList();
     }
 
     /** Describes how a destination overlaps this input, as in "lies inside the input /data"; empty if it does not. */

@@ -1,6 +1,8 @@
 package org.quorumsgd.score;
 
 import java.io.IOException;
+import java.util.List;
+import org.apache.hadoop.fs.Path;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 
@@ -8,6 +10,11 @@ import org.apache.spark.sql.Row;
 interface Output {
     /** What the destination occupies. */
     Footprint footprint() throws IOException;
+
+    /** The directories that executors write into, as far as they are known. */
+    default List<Path> directories() throws IOException {
+        return footprint().roots();
+    }
 
     /**
      * Recovers from a {@code score} that was killed, and checks that rows can be written without harm.

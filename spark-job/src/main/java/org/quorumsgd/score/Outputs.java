@@ -20,7 +20,7 @@ import scala.Option;
 
 /** Finds out which kind of {@link Output} a destination is. */
 record Outputs(ScoreDestination to, SparkSession session) {
-    private static final String SESSION_CATALOG = "spark_catalog";
+    static final String SESSION_CATALOG = "spark_catalog";
 
     Output resolve() throws IOException {
         if (!to.table().hasPlace(session)) {

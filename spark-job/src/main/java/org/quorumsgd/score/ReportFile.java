@@ -7,13 +7,15 @@ import java.util.Optional;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
+import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.sql.SparkSession;
 import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.files.OutputPlace;
 import org.quorumsgd.files.TextFile;
 
 /** The file of {@code score --report}. */
 public record ReportFile(Path path, Configuration hadoop) {
-    /** @throws InvalidInputException if the report would replace or be mixed with the input, the scores, a run or a lake table */
+    /** @throws InvalidInputException if the report would replace or be mixed with the input, the scores, a run or a lake table, or would be lost */
     public static ReportFile checked(
             String name, SparkSession session, Footprint input, Optional<ScoreDestination> scores) throws IOException {
         Configuration hadoop = session.sparkContext().hadoopConfiguration();
@@ -37,6 +39,8 @@ public record ReportFile(Path path, Configuration hadoop) {
             throw InvalidInputException.of(
                     "Invalid --report: " + name + " (expected a separate file; it " + problem.get() + ")");
         }
+        OutputPlace.of("--report", path.toString(), hadoop)
+                .requireLasting(() -> JavaSparkContext.fromSparkContext(session.sparkContext()));
         return new ReportFile(path, hadoop);
     }
 

@@ -5,12 +5,15 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import org.apache.hadoop.fs.Path;
+import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.sql.DataFrameWriter;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.functions;
 import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.files.OutputPlace;
 import org.quorumsgd.files.UnwrittenException;
 
 /**
@@ -65,11 +68,12 @@ public record ScoreDestination(Table table, String format, Existing existing, Op
     /**
      * Checks before any work that rows may be written, and recovers from an earlier {@code score} that was killed.
      *
-     * @throws InvalidInputException if writing would harm the input, a run, a lake table or rows that nobody has given up
+     * @throws InvalidInputException if writing would harm the input, a run, a lake table or rows that nobody has given up, or if
+     *     the new rows would be lost
      */
     public void check(SparkSession session, Footprint input) throws IOException {
         try {
-            checked(session, input);
+            requireKept(checked(session, input), session);
         } catch (IOException e) {
             throw invalid("a place that can be written; " + firstLine(e));
         }
@@ -88,6 +92,29 @@ public record ScoreDestination(Table table, String format, Existing existing, Op
         output.prepare();
         checkVacant(output);
         return output;
+    }
+
+    private static void requireKept(Output output, SparkSession session) throws IOException {
+        JavaSparkContext context = JavaSparkContext.fromSparkContext(session.sparkContext());
+        for (Path directory : output.directories()) {
+            OutputPlace place = OutputPlace.of("destination", directory.toString(), context.hadoopConfiguration());
+            place.requireUndeleted();
+            place.requireShared(context);
+        }
+    }
+
+    /** Executors that have joined since the first check may have written to their own disks. */
+    private record AfterSharedWrite(Output output, SparkSession session, Review review) implements Review {
+        @Override
+        public boolean canReject() {
+            return review.canReject();
+        }
+
+        @Override
+        public Optional<String> approve() throws IOException {
+            requireKept(output, session);
+            return review.approve();
+        }
     }
 
     void checkVacant(Output output) throws IOException {
@@ -109,8 +136,9 @@ public record ScoreDestination(Table table, String format, Existing existing, Op
     public void write(Dataset<Row> rows, Review review) throws IOException {
         SparkSession session = rows.sparkSession();
         try {
-            checked(session, new Footprint(session.sparkContext().hadoopConfiguration()).addInput(rows))
-                    .write(rows, review);
+            Output output =
+                    checked(session, new Footprint(session.sparkContext().hadoopConfiguration()).addInput(rows));
+            output.write(rows, new AfterSharedWrite(output, session, review));
         } catch (UnwrittenException e) {
             throw e;
         } catch (IOException e) {

@@ -16,6 +16,7 @@ import org.quorumsgd.engine.Decommissioning;
 import org.quorumsgd.engine.JobLabels;
 import org.quorumsgd.experiment.Experiment;
 import org.quorumsgd.files.Checkpoints;
+import org.quorumsgd.files.OutputPlace;
 import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.files.WriterMark;
 import org.quorumsgd.preflight.ChosenPlacement;
@@ -57,9 +58,10 @@ record DriverHome(JavaSparkContext context) implements Home {
 
     private boolean isShared(Path directory) {
         try {
-            SharedDirectory.require(context, "output directory", directory, context.hadoopConfiguration());
+            OutputPlace.of("output directory", directory.toString(), context.hadoopConfiguration())
+                    .requireShared(context);
             return true;
-        } catch (InvalidInputException | IOException e) {
+        } catch (InvalidInputException e) {
             return false;
         }
     }

@@ -28,6 +28,7 @@ import org.quorumsgd.driver.ExitCode;
 import org.quorumsgd.driver.Interruption;
 import org.quorumsgd.engine.SparkDefaults;
 import org.quorumsgd.engine.StandInJob;
+import org.quorumsgd.files.OutputPlace;
 import org.quorumsgd.files.Scratch;
 import scala.Tuple2;
 
@@ -131,7 +132,7 @@ public final class GuestTraining {
 
     /** Refuses a directory for the run that the executors do not share with the driver. */
     public void requireShared(Path directory, Configuration hadoop) throws IOException {
-        SharedDirectory.require(context, "output_dir", directory, hadoop);
+        OutputPlace.of("output_dir", directory.toString(), hadoop).requireShared(context);
     }
 
     /** Returns a check of the application's GPUs for the runs with this Hadoop configuration. */

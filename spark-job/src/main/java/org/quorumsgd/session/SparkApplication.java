@@ -1,8 +1,8 @@
 package org.quorumsgd.session;
 
 import java.io.IOException;
+import java.util.Collection;
 import java.util.Optional;
-import org.apache.hadoop.fs.Path;
 import org.apache.spark.SparkConf;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.jspecify.annotations.Nullable;
@@ -10,6 +10,7 @@ import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.driver.EventLogs;
 import org.quorumsgd.driver.ExitCode;
 import org.quorumsgd.driver.Interruption;
+import org.quorumsgd.files.OutputPlace;
 import org.quorumsgd.files.Scratch;
 import org.quorumsgd.workload.TableSession;
 
@@ -42,9 +43,15 @@ public final class SparkApplication implements AutoCloseable {
         this.tables = TableSession.startedBy(this::contextForTables);
     }
 
-    /** Returns the application of the run or batch that writes to {@code output/id}. */
+    /**
+     * Returns the application of the run or batch that writes to {@code output/id}.
+     *
+     * @throws InvalidInputException if the cluster would delete that directory with the driver
+     */
     public static SparkApplication ofTraining(String id, org.apache.hadoop.conf.Configuration hadoop, String output) {
-        return new SparkApplication(id, hadoop, Optional.of(output));
+        SparkApplication application = new SparkApplication(id, hadoop, Optional.of(output));
+        application.outputPlace().requireUndeleted();
+        return application;
     }
 
     /** Returns the application of a command that only reads data. */
@@ -55,6 +62,20 @@ public final class SparkApplication implements AutoCloseable {
     /** Returns a check of this application's GPUs, which starts the context if it has to ask the executors. */
     public GpuCheck gpuCheck(RunConsole console) {
         return GpuCheck.of(this::context, hadoop, console);
+    }
+
+    /** Rejects a place that the driver is to write and in which the output would be lost. Starts the context if executors have to tell. */
+    public void requireLasting(OutputPlace place) {
+        place.requireLasting(this::context);
+    }
+
+    /** Rejects an output directory in which these runs would be lost, before they begin. */
+    public void checkOutput(Collection<PlannedRun> runs) {
+        if (runs.stream().anyMatch(run -> run.placement().writesOnExecutors())) {
+            requireSharedOutput();
+        } else if (!outputIsShared) {
+            requireLasting(outputPlace());
+        }
     }
 
     /** Trains in the context. From now on, a signal stops training after the current round instead of ending the process. */
@@ -88,15 +109,21 @@ public final class SparkApplication implements AutoCloseable {
     /** Executors write a table's rows beside the run, so an output directory that they cannot see is rejected before the table is read. */
     private JavaSparkContext contextForTables() {
         JavaSparkContext started = context();
-        if (output.isPresent() && !outputIsShared) {
-            try {
-                SharedDirectory.require(started, "output directory", new Path(output.get()), hadoop);
-                outputIsShared = true;
-            } catch (IOException | IllegalArgumentException e) {
-                // The plan of the run reports a directory that cannot be written.
-            }
+        if (output.isPresent()) {
+            requireSharedOutput();
         }
         return started;
+    }
+
+    private void requireSharedOutput() {
+        if (!outputIsShared) {
+            outputPlace().requireShared(context());
+            outputIsShared = true;
+        }
+    }
+
+    private OutputPlace outputPlace() {
+        return OutputPlace.of("output directory", output.orElseThrow(), hadoop);
     }
 
     /** An output directory that cannot be used has no logs; the plan of the run reports what is wrong with it. */

@@ -16,7 +16,8 @@ public final class Standalone implements AutoCloseable {
     private Standalone(Path directory, int port) {
         this.directory = directory;
         this.url = "spark://127.0.0.1:" + port;
-        this.master = daemon("master.Master", "--host", "127.0.0.1", "--port", "" + port, "--webui-port", "0");
+        this.master =
+                daemon(List.of(), "master.Master", "--host", "127.0.0.1", "--port", "" + port, "--webui-port", "0");
         master.await("master listens", () -> isListening(port));
     }
 
@@ -30,11 +31,22 @@ public final class Standalone implements AutoCloseable {
 
     /** A worker of two cores and 1 GB, which is one executor. */
     public JobProcess worker() {
-        return daemon("worker.Worker", "--host", "127.0.0.1", "--webui-port", "0", "-c", "2", "-m", "1g", url);
+        return worker(List.of());
     }
 
-    private JobProcess daemon(String name, String... arguments) {
-        List<String> command = new ArrayList<>(JobProcess.daemon(directory, name));
+    /** The same, but it finds an empty disk of its own in this directory. */
+    JobProcess workerWithOwnDisk(Path mountPoint) {
+        return worker(List.of(
+                "unshare", "-rm", "sh", "-c", "mount -t tmpfs tmpfs \"$0\" && exec \"$@\"", mountPoint.toString()));
+    }
+
+    private JobProcess worker(List<String> prefix) {
+        return daemon(prefix, "worker.Worker", "--host", "127.0.0.1", "--webui-port", "0", "-c", "2", "-m", "1g", url);
+    }
+
+    private JobProcess daemon(List<String> prefix, String name, String... arguments) {
+        List<String> command = new ArrayList<>(prefix);
+        command.addAll(JobProcess.daemon(directory, name));
         command.addAll(List.of(arguments));
         return JobProcess.start(directory, command.toArray(String[]::new));
     }

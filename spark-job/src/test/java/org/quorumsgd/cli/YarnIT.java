@@ -118,14 +118,15 @@ final class YarnIT {
             cluster.endsWith(job, ExitCode.DONE);
         }
         try (JobProcess job =
-                quorum(ONE_EXECUTOR, ClusterTable.score(cluster.uri("/runs/table"), table, cluster.uri("/scores")))) {
+                quorum(ONE_EXECUTOR, ClusterTable.score(cluster.uri("/runs/table"), table, "relative/scores"))) {
             cluster.endsWith(job, ExitCode.DONE);
         }
         new ClusterTable(directory.resolve("local-table"))
                 .assertSameAsLocal(
                         model,
                         cluster.copyOf("/runs/table"),
-                        cluster.copyOf("/scores").directory());
+                        cluster.copyOf("/user/" + System.getProperty("user.name") + "/relative/scores")
+                                .directory());
     }
 
     /** Python comes from an archive, whose relative path only the containers can resolve. The model's file comes by --files. */

@@ -106,6 +106,11 @@ final class KubernetesIT {
         try (JobProcess submission = submit("table.conf", "table", oneExecutor)) {
             assertThat(submission.exitCode()).as(said(submission)).isZero();
         }
+        try (JobProcess submission =
+                submit(ClusterTable.score("/data/quorum/runs/table", table, "scores"), oneExecutor)) {
+            assertThat(submission.exitCode()).as(said(submission)).isEqualTo(2);
+            assertThat(said(submission)).contains("Invalid destination: file:/opt/spark/work-dir/scores (");
+        }
         List<String> score = ClusterTable.score("/data/quorum/runs/table", table, "/data/quorum/runs/scores");
         try (JobProcess submission = submit(score, oneExecutor)) {
             assertThat(submission.exitCode()).as(said(submission)).isZero();
@@ -168,6 +173,20 @@ final class KubernetesIT {
             assertThat(submission.exitCode()).as(said(submission)).isEqualTo(2);
             assertThat(kubelet.log(driver().getMetadata().getName())).contains("did you mean coupling.gain?");
         }
+    }
+
+    @Tag("long")
+    @Test
+    void aRunThatWouldStayInTheDriversPodIsRefused() throws IOException {
+        configure(Map.of("run.conf", TRAINING));
+        try (JobProcess submission = submit(List.of("train", "/etc/quorum/run.conf"), List.of())) {
+            assertThat(submission.exitCode()).as(said(submission)).isEqualTo(2);
+            assertThat(kubelet.log(driver().getMetadata().getName()))
+                    .contains(
+                            "Invalid output directory: file:/opt/spark/work-dir/runs (",
+                            "deleted with the driver's pod)");
+        }
+        assertThat(server.done()).as("no executor was asked for").doesNotContain("create pods");
     }
 
     @Tag("long")

@@ -30,10 +30,12 @@ public enum Behaviour {
      * With dynamic allocation, agents are chosen for the maximum number of executors. Deep networks have long rounds. Lists, maps and
      * structs are features, places and times get grids, and a predictable label is trained longer.
      */
-    V4;
+    V4,
+    /** The version that is in development. It gives the results of the one before. */
+    V5;
 
     /** The version of new runs. */
-    public static final Behaviour LATEST = V4;
+    public static final Behaviour LATEST = V5;
 
     /** Returns the version in settings that are nested as in a manifest. Settings without one have the first version. */
     public static Behaviour in(Map<String, ?> settings) {

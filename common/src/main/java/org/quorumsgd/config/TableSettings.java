@@ -78,7 +78,7 @@ sealed class TableSettings permits FormerTableSettings.V3 {
         TableSettings settings = switch (Behaviour.of(PythonSettings.value(stated, Keys.BEHAVIOUR))) {
             case V1, V2 -> new FormerTableSettings.V2(stated, size);
             case V3 -> new FormerTableSettings.V3(stated, size);
-            case V4 -> new TableSettings(stated, size);
+            case V4, V5 -> new TableSettings(stated, size);
         };
         settings.chooseNetwork();
         settings.chooseGroups();

@@ -18,8 +18,9 @@ import org.apache.commons.io.FileUtils;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.quorumsgd.config.Behaviour;
 import org.quorumsgd.run.Summary;
 
@@ -34,10 +35,12 @@ final class ReleasedRunsTest {
 
     private static final Path SECOND_HOME = Path.of("target", "released-2");
 
-    /** bin/archive-runs has written these, whose predictions include contributions. */
+    /** bin/archive-runs has written these and the next, whose predictions include contributions. */
     private static final Path THIRD_HOME = Path.of("target", "released-d4c0c626");
 
-    private static void unpack(String commit, Path home) throws IOException {
+    private static final Path FOURTH_HOME = Path.of("target", "released-3dc2554d");
+
+    static void unpack(String commit, Path home) throws IOException {
         FileUtils.deleteDirectory(home.toFile());
         try (ZipInputStream zip =
                 new ZipInputStream(ReleasedRunsTest.class.getResourceAsStream("runs-" + commit + ".zip"))) {
@@ -49,11 +52,17 @@ final class ReleasedRunsTest {
         }
     }
 
-    private static Path home(String name) {
-        return Stream.of(HOME, SECOND_HOME, THIRD_HOME)
-                .filter(home -> Files.exists(home.resolve(name + ".conf")))
-                .findFirst()
-                .orElseThrow();
+    static Stream<Arguments> runs() {
+        return Stream.of(
+                        runs(HOME, "classes", "counts", "prices", "resnet"),
+                        runs(SECOND_HOME, "automatic", "quantiles", "threshold"),
+                        runs(THIRD_HOME, "ids", "forecast", "continued"),
+                        runs(FOURTH_HOME, "ids", "forecast", "continued"))
+                .flatMap(each -> each);
+    }
+
+    private static Stream<Arguments> runs(Path home, String... names) {
+        return Stream.of(names).map(name -> Arguments.of(home, name));
     }
 
     @BeforeAll
@@ -61,6 +70,7 @@ final class ReleasedRunsTest {
         unpack("e4a4e34c", HOME);
         unpack("9cf37c62", SECOND_HOME);
         unpack("d4c0c626", THIRD_HOME);
+        unpack("3dc2554d", FOURTH_HOME);
         // A manifest names a folder of images by its absolute path.
         Path manifest = HOME.resolve("interrupted/resnet/manifest.json");
         String images = "file:" + HOME.resolve("images").toAbsolutePath();
@@ -68,31 +78,19 @@ final class ReleasedRunsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "classes",
-                "counts",
-                "prices",
-                "resnet",
-                "automatic",
-                "quantiles",
-                "threshold",
-                "ids",
-                "forecast",
-                "continued"
-            })
-    void aCheckpointResumesToTheResultOfThatRelease(String name) {
+    @MethodSource("runs")
+    void aCheckpointResumesToTheResultOfThatRelease(Path home, String name) {
         InProcess resumed = InProcess.run(
                 "train",
-                home(name).resolve(name + ".conf").toString(),
-                "--out=" + home(name).resolve("interrupted"),
+                home.resolve(name + ".conf").toString(),
+                "--out=" + home.resolve("interrupted"),
                 "--run-id=" + name,
                 "--resume");
 
         assertThat(resumed.exitCode()).as("%s", resumed).isZero();
-        RunFiles run = new RunFiles(home(name).resolve("interrupted").resolve(name));
+        RunFiles run = new RunFiles(home.resolve("interrupted").resolve(name));
         assertThat(run.manifest().resumptions()).singleElement().matches(each -> each.afterRound() > 0);
-        Summary expected = whole(name);
+        Summary expected = whole(home, name);
         if (name.equals("resnet")) {
             assertThat(run.summary().testLoss()).isCloseTo(expected.testLoss(), within(0.01));
         } else {
@@ -101,59 +99,52 @@ final class ReleasedRunsTest {
             assertThat(run.summary().testLoss()).isEqualTo(expected.testLoss());
         }
         if (List.of("quantiles", "forecast", "continued").contains(name)) {
-            assertThat(home(name).resolve("interrupted/" + name + "/final/quorum.npy"))
-                    .hasSameBinaryContentAs(home(name).resolve("whole/" + name + "/final/quorum.npy"));
+            assertThat(home.resolve("interrupted/" + name + "/final/quorum.npy"))
+                    .hasSameBinaryContentAs(home.resolve("whole/" + name + "/final/quorum.npy"));
         }
     }
 
     @ParameterizedTest
-    @CsvSource({"automatic, 2", "quantiles, 2", "threshold, 2", "ids, 3"})
-    void aNewRunWithAnEarlierBehaviourHasTheResultOfThatRelease(String name, int behaviour) {
-        Path out = home(name).resolve("again");
+    @CsvSource({
+        "target/released-2, automatic, 2",
+        "target/released-2, quantiles, 2",
+        "target/released-2, threshold, 2",
+        "target/released-d4c0c626, ids, 3",
+        "target/released-3dc2554d, ids, 4"
+    })
+    void aNewRunWithAnEarlierBehaviourHasTheResultOfThatRelease(Path home, String name, int behaviour) {
+        Path out = home.resolve("again");
         InProcess trained = InProcess.run(
                 "train",
-                home(name).resolve(name + ".conf").toString(),
+                home.resolve(name + ".conf").toString(),
                 "--set=behaviour=" + behaviour,
                 "--out=" + out,
                 "--run-id=" + name);
 
         assertThat(trained.exitCode()).as("%s", trained).isZero();
         assertThat(new RunFiles(out.resolve(name)).summary().quorumSha256())
-                .isEqualTo(whole(name).quorumSha256());
+                .isEqualTo(whole(home, name).quorumSha256());
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "classes",
-                "counts",
-                "prices",
-                "resnet",
-                "automatic",
-                "quantiles",
-                "threshold",
-                "ids",
-                "forecast",
-                "continued"
-            })
-    void aModelKeepsItsTestRowsAndItsPredictions(String name) throws IOException {
-        String run = home(name).resolve("whole").resolve(name).toString();
+    @MethodSource("runs")
+    void aModelKeepsItsTestRowsAndItsPredictions(Path home, String name) throws IOException {
+        String run = home.resolve("whole").resolve(name).toString();
         assertThat(InProcess.run("score", run).out())
-                .anyMatch(line -> line.matches(
-                        String.format(Locale.ROOT, " +loss +%.4f", whole(name).testLoss())));
+                .anyMatch(line -> line.matches(String.format(
+                        Locale.ROOT, " +loss +%.4f", whole(home, name).testLoss())));
 
         boolean isImages = name.equals("resnet");
-        Path scores = home(name).resolve("scores").resolve(name + ".json");
+        Path scores = home.resolve("scores").resolve(name + ".json");
         InProcess scored = InProcess.run(
                 "score",
                 run,
-                "--data=" + home(name).resolve(isImages ? "images" : "rows.csv"),
+                "--data=" + home.resolve(isImages ? "images" : "rows.csv"),
                 "--keep=" + (isImages ? "label" : "x"),
-                "--contributions=" + home(name).equals(THIRD_HOME),
+                "--contributions=" + List.of(THIRD_HOME, FOURTH_HOME).contains(home),
                 "--to=" + scores);
         assertThat(scored.exitCode()).as("%s", scored).isZero();
-        List<String> expected =
-                Files.readAllLines(home(name).resolve("predictions").resolve(name + ".json"));
+        List<String> expected = Files.readAllLines(home.resolve("predictions").resolve(name + ".json"));
         if (isImages) {
             assertThat(lines(scores))
                     .zipSatisfy(
@@ -211,8 +202,8 @@ final class ReleasedRunsTest {
                 .toList();
     }
 
-    private static Summary whole(String name) {
-        return new RunFiles(home(name).resolve("whole").resolve(name)).summary();
+    private static Summary whole(Path home, String name) {
+        return new RunFiles(home.resolve("whole").resolve(name)).summary();
     }
 
     /** Returns the lines of all parts of Spark's output, in their order. */

@@ -23,6 +23,7 @@ nav:
       - Networks: docs/models-and-data.md
       - PyTorch models: docs/pytorch.md
       - Hyperparameter sweeps: docs/batches.md
+      - The gate of nightly retraining: docs/gate.md
       - Reports, the Spark UI and exports: docs/report.md
   - Predict:
       - Scoring: docs/scoring.md

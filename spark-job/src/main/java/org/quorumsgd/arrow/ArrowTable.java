@@ -119,6 +119,11 @@ public final class ArrowTable {
         return split.rule();
     }
 
+    /** Returns all rows with their own columns and those of {@link TableSplit#assigned}. */
+    public Dataset<Row> assignedRows(SparkSession session) {
+        return split.assigned(opener.open(session), opener.openTest(session));
+    }
+
     /** Returns the selected columns of the test rows. */
     public Dataset<Row> test() {
         StructType schema = schema();

@@ -1,7 +1,10 @@
 package org.quorumsgd.batch;
 
 import java.io.IOException;
+import java.io.PrintStream;
+import java.time.Instant;
 import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -33,12 +36,61 @@ public record LastNight(org.apache.hadoop.conf.Configuration hadoop, String outp
     /** Returns the newest run with this label that was delivered before a date. */
     Optional<RunDirectory> deliveredBefore(LocalDate date, String label) throws IOException {
         for (LocalDate night : nightsBefore(date)) {
-            if (RunDirectory.exists(hadoop, directory(night), label)
-                    && PlannedRun.isComplete(hadoop, directory(night), label)) {
-                return Optional.of(RunDirectory.open(hadoop, directory(night), label));
+            Optional<RunDirectory> run = delivered(night, label);
+            if (run.isPresent() && !isMisdated(night, label)) {
+                return run;
             }
         }
         return Optional.empty();
+    }
+
+    Optional<RunDirectory> delivered(LocalDate night, String label) throws IOException {
+        return RunDirectory.exists(hadoop, directory(night), label)
+                        && PlannedRun.isComplete(hadoop, directory(night), label)
+                ? Optional.of(RunDirectory.open(hadoop, directory(night), label))
+                : Optional.empty();
+    }
+
+    /** Returns whether a date has not begun anywhere at an instant. */
+    static boolean isAhead(LocalDate night, Instant now) {
+        return night.isAfter(LocalDate.ofInstant(now, ZoneOffset.MAX));
+    }
+
+    /** Returns whether a night was delivered ahead of its date, and one with an earlier date was delivered after it. */
+    boolean isMisdated(LocalDate night, String label) throws IOException {
+        Optional<RunDirectory> run = delivered(night, label);
+        if (run.isEmpty() || !isAhead(night, run.get().manifest().start())) {
+            return false;
+        }
+        Instant start = run.get().manifest().start();
+        for (LocalDate earlier : nightsBefore(night)) {
+            Optional<RunDirectory> other = delivered(earlier, label);
+            if (other.isPresent() && other.get().manifest().start().isAfter(start)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    LocalDate dateOf(RunDirectory run) {
+        return Nights.date(run.path().getParent().getName(), RunIds.safe(batch)).orElseThrow();
+    }
+
+    /** Points a label's name at its newest delivered run, and returns that. */
+    Optional<RunDirectory> publish(String label, PrintStream console) throws IOException {
+        Optional<RunDirectory> newest = deliveredBefore(LocalDate.MAX, label);
+        LastGoodLink link = link(label);
+        if (newest.isPresent()) {
+            link.pointTo(newest.get().path());
+            console.println("Last good model: " + link.directory() + ", from "
+                    + newest.get().path().getParent().getName());
+        } else {
+            if (held(label).isWithdrawn()) {
+                link.remove();
+            }
+            console.println("There is no last good model of " + label + ", because no night has delivered one");
+        }
+        return newest;
     }
 
     private List<LocalDate> nightsBefore(LocalDate date) throws IOException {

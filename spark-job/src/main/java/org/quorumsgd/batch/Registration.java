@@ -1,18 +1,54 @@
 package org.quorumsgd.batch;
 
 import java.io.IOException;
+import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.quorumsgd.config.Notice;
+import org.quorumsgd.config.PlainLine;
+import org.quorumsgd.config.Secrets;
 import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.session.PlannedRun;
 import org.quorumsgd.tracking.MlflowTracking;
 
 /** Chooses the runs of a batch that go into MLflow's registry, if the environment names a registered model. Its methods return warnings. */
 public final class Registration {
+    /** The alias of a batch's only retrained run. */
+    static final String ALIAS = "last-good";
+
     private Registration() {}
+
+    static String aliasAmongSeveral(String label) {
+        return ALIAS + "-" + label.replaceAll("[^\\w-]", "_");
+    }
+
+    /** Takes the aliases from a withdrawn run and gives them to another one, if there is one. Returns false if the server has failed. */
+    static boolean withdraw(RunDirectory run, Optional<RunDirectory> back, String label, PrintStream console)
+            throws IOException {
+        Optional<MlflowTracking> mlflow = registry();
+        if (mlflow.isEmpty()) {
+            if (MlflowTracking.hasLogged(run.files())) {
+                console.println(Notice.warning(
+                        "MLflow's alias has not moved; if the model is registered, repeat the command with"
+                                + " MLFLOW_TRACKING_URI and MLFLOW_REGISTERED_MODEL set"));
+            }
+            return true;
+        }
+        try {
+            mlflow.get()
+                    .moveAliases(List.of(ALIAS, aliasAmongSeveral(label)), run.files(), back.map(RunDirectory::files))
+                    .forEach(alias -> console.println(
+                            "MLflow's alias " + alias + (back.isPresent() ? " has moved too" : " is removed")));
+            return true;
+        } catch (IOException e) {
+            console.println(Notice.warning(
+                    PlainLine.of(Secrets.masked("MLflow's alias has not moved, so repeat the command: " + e))));
+            return false;
+        }
+    }
 
     /** Registers the last good models under their aliases. */
     public static List<String> ofLastGood(Map<String, RunDirectory> byAlias) {

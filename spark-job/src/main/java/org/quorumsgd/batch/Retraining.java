@@ -17,9 +17,9 @@ import org.quorumsgd.config.Secrets;
 import org.quorumsgd.driver.ExitCode;
 import org.quorumsgd.files.BatchLock;
 import org.quorumsgd.files.HeldRun;
-import org.quorumsgd.files.LastGoodLink;
 import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.gate.Gate;
+import org.quorumsgd.report.ShellText;
 import org.quorumsgd.run.RunIds;
 import org.quorumsgd.run.RunStatus;
 import org.quorumsgd.session.PlannedRun;
@@ -64,6 +64,9 @@ public final class Retraining {
     public void setAsideUndelivered(PrintStream console) throws IOException {
         for (String label : labels) {
             HeldRun run = nights.held(label);
+            if (nights.isMisdated(nights.tonight(), label) && !LastNight.isAhead(nights.tonight(), Instant.now())) {
+                run.hold(); // its date has come
+            }
             if (run.hasEndedUndelivered()) {
                 try (BatchLock lock =
                         BatchLock.take(nights.hadoop(), nights.output(), RunIds.safe(nights.batch()), Instant.now())) {
@@ -96,25 +99,54 @@ public final class Retraining {
         } catch (Exception e) { // Spark's exceptions are checked but not declared
             LoggerFactory.getLogger(Retraining.class).error("The gate failed for {}", plan.id(), e);
             String cause = Secrets.masked(e.toString().lines().findFirst().orElse(""));
-            result = new Gate.Result(List.of("it could not be checked (" + cause + ")"), List.of(), List.of());
+            String failure =
+                    "the gate itself has failed, which says nothing about the data or the model (" + cause + ")";
+            if (onChange == OnChange.REFUSE) {
+                launcher.refuse(
+                        plan,
+                        "Not delivered: " + failure + ". Repeat the command, or add " + ACCEPT
+                                + " to deliver the model unchecked.");
+                return false;
+            }
+            result = new Gate.Result(List.of(failure), List.of());
         }
         if (!result.reasons().isEmpty() && onChange == OnChange.REFUSE) {
             launcher.refuse(
                     plan,
                     "Not delivered: " + String.join("; ", result.reasons()) + ". "
-                            + (result.columns().isEmpty()
+                            + (result.warnings().isEmpty()
                                     ? ""
-                                    : "Columns that changed most: " + String.join(", ", result.columns()) + ". ")
+                                    : "Also, " + String.join("; ", result.warnings()) + ". ")
                             + "Correct the data and repeat the command, or add " + ACCEPT + " if the change is real.");
             return false;
         }
         launcher.release(
                 plan,
-                Stream.concat(
+                Stream.of(
                                 result.reasons().stream().map(reason -> "Accepted by " + ACCEPT + ": " + reason),
-                                result.warnings().stream().map(warning -> "Since the last good night: " + warning))
+                                result.warnings().stream().map(warning -> "Since the last good night: " + warning),
+                                doubtOfDate(plan.id()).stream())
+                        .flatMap(lines -> lines)
                         .toList());
         return true;
+    }
+
+    private Optional<String> doubtOfDate(String label) throws IOException {
+        if (LastNight.isAhead(nights.tonight(), Instant.now())) {
+            return Optional.of("The date " + nights.tonight()
+                    + " lies in the future. The next night that is delivered replaces this one, whatever its date");
+        }
+        Optional<RunDirectory> newest = nights.deliveredBefore(LocalDate.MAX, label);
+        return newest.isPresent()
+                        && nights.dateOf(newest.get()).isAfter(nights.tonight())
+                        && !LastNight.isAhead(
+                                nights.dateOf(newest.get()),
+                                newest.get().manifest().start())
+                ? Optional.of("This night does not become the last good one, because that of "
+                        + nights.dateOf(newest.get())
+                        + " is later. If that date was mistyped, run: bin/quorum withdraw "
+                        + ShellText.quoted(newest.get().path().getParent().toString()))
+                : Optional.empty();
     }
 
     /** Returns whether one of these runs has diverged. In an experiment that is a result, but here it leaves the night without a model. */
@@ -127,16 +159,7 @@ public final class Retraining {
     public Map<String, RunDirectory> publish(PrintStream console) throws IOException {
         Map<String, RunDirectory> published = new LinkedHashMap<>();
         for (String label : labels) {
-            Optional<RunDirectory> newest = nights.deliveredBefore(LocalDate.MAX, label);
-            if (newest.isPresent()) {
-                LastGoodLink link = nights.link(label);
-                link.pointTo(newest.get().path());
-                console.println("Last good model: " + link.directory() + ", from "
-                        + newest.get().path().getParent().getName());
-                published.put(alias(label), newest.get());
-            } else {
-                console.println("No night has delivered " + label + " yet");
-            }
+            nights.publish(label, console).ifPresent(run -> published.put(alias(label), run));
         }
         return published;
     }
@@ -162,6 +185,6 @@ public final class Retraining {
     }
 
     private String alias(String label) {
-        return "last-good" + (labels.size() == 1 ? "" : "-" + label.replaceAll("[^\\w-]", "_"));
+        return labels.size() == 1 ? Registration.ALIAS : Registration.aliasAmongSeveral(label);
     }
 }

@@ -40,6 +40,7 @@ import picocli.CommandLine.Command;
             ReportCommand.class,
             ShipCommand.class,
             InitCommand.class,
+            WithdrawCommand.class,
             CleanCommand.class
         },
         mixinStandardHelpOptions = true,

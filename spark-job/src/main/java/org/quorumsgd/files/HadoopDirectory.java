@@ -110,6 +110,12 @@ public final class HadoopDirectory implements Directory {
         AtomicFile.write(fileSystem, fileSystem.makeQualified(inside(file)), content);
     }
 
+    void delete(String file) throws IOException {
+        if (!fileSystem.delete(inside(file), false) && has(file)) {
+            throw new IOException("cannot delete " + inside(file));
+        }
+    }
+
     /** As exports write to it: files may stand in a folder below. */
     public Destination destination() {
         return new Destination() {

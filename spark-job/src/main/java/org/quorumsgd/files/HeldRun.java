@@ -1,6 +1,7 @@
 package org.quorumsgd.files;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.Set;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.Path;
@@ -9,6 +10,9 @@ import org.quorumsgd.run.RunStatus;
 
 /** A run is held from before its first file until it has passed the gate, so that no kill leaves an unchecked run that looks delivered. */
 public record HeldRun(RunDirectory run) {
+    private static final String WITHDRAWN =
+            "Withdrawn after its delivery. Correct the data and repeat the night's command to train it again.\n";
+
     /** The run need not have begun. */
     public static HeldRun of(Configuration hadoop, String night, String label) {
         return new HeldRun(RunDirectory.locate(hadoop, night, label));
@@ -26,6 +30,20 @@ public record HeldRun(RunDirectory run) {
         if (!run.fileSystem().delete(beside("held"), false) && isHeld()) {
             throw new IOException("cannot delete " + beside("held"));
         }
+    }
+
+    /** Holds a delivered run again, so that no later night starts from it. It can still be loaded until {@link #refuseWithdrawn}. */
+    public void withdraw() throws IOException {
+        AtomicFile.write(
+                run.fileSystem(), beside("held"), out -> out.write(WITHDRAWN.getBytes(StandardCharsets.UTF_8)));
+    }
+
+    public boolean isWithdrawn() throws IOException {
+        return isHeld() && run.fileSystem().getFileStatus(beside("held")).getLen() > 0;
+    }
+
+    public void refuseWithdrawn() throws IOException {
+        run.write(NightlyFiles.REFUSED, out -> out.write(WITHDRAWN.getBytes(StandardCharsets.UTF_8)));
     }
 
     /** Returns whether the training has come to an end without passing the gate. */

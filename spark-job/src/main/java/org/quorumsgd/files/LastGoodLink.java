@@ -44,6 +44,11 @@ public record LastGoodLink(HadoopDirectory directory) {
         return directory.has(NightlyFiles.LINK);
     }
 
+    /** Leaves the name without a model. */
+    public void remove() throws IOException {
+        directory.delete(NightlyFiles.LINK);
+    }
+
     /** Moves the link in one step. The run must be complete. */
     public void pointTo(Path run) throws IOException {
         String line = run.getParent().getName() + "/" + run.getName() + "\n";

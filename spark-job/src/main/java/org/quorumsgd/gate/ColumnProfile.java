@@ -1,54 +1,48 @@
 package org.quorumsgd.gate;
 
-import java.util.Comparator;
-import java.util.Locale;
-import java.util.stream.Stream;
-import org.quorumsgd.report.Digits;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.quorumsgd.values.ColumnType;
 
 /**
- * The statistics of a column. They are floats, which hides the order in which Spark has added the rows.
+ * The statistics of a column in some rows.
  *
- * @param missing the share of the rows without a value
- * @param varies whether it has at least two values
- * @param mean NaN unless it holds numbers
+ * @param present the number of rows that have a value
+ * @param numbers of numbers, booleans and dates, which count in days
+ * @param sizes of the absolute values of numbers
+ * @param values the number of rows of each value that is frequent in the table
  */
-record ColumnProfile(String name, float missing, boolean varies, float mean, float deviation) {
-    /** @param size about 1 for a change as large as the column's own variation */
-    record Change(double size, String text) {}
-
-    static ColumnProfile absent(String name) {
-        return new ColumnProfile(name, 1, false, Float.NaN, Float.NaN);
+record ColumnProfile(ColumnType type, long present, Moments numbers, Moments sizes, Map<String, Long> values) {
+    ColumnProfile plus(ColumnProfile other) {
+        Map<String, Long> both = new TreeMap<>(values);
+        other.values.forEach((value, rows) -> both.merge(value, rows, Long::sum));
+        return new ColumnProfile(
+                type, present + other.present, numbers.plus(other.numbers), sizes.plus(other.sizes), both);
     }
 
-    /** Returns whether the column has lost its variation, or the values of half of all rows. */
-    boolean hasCollapsedSince(ColumnProfile before) {
-        return (before.varies && !varies) || missing - before.missing > 0.5;
+    long rowsOf(String value) {
+        return values.getOrDefault(value, 0L);
     }
 
-    Change since(ColumnProfile before) {
-        double scale = Math.max(deviation, before.deviation);
-        return Stream.of(
-                        new Change(
-                                4 * Math.abs(missing - before.missing),
-                                String.format(
-                                        Locale.ROOT,
-                                        "%s (missing %.0f %% -> %.0f %%)",
-                                        name,
-                                        100 * before.missing,
-                                        100 * missing)),
-                        new Change(
-                                before.varies && !varies ? 2 : 0,
-                                name + (missing == 1 ? " (now empty)" : " (now constant)")),
-                        new Change(Math.abs(mean - before.mean) / scale, text("mean", before.mean, mean)),
-                        new Change(
-                                Math.abs(deviation - before.deviation) / scale,
-                                text("standard deviation", before.deviation, deviation)))
-                .filter(change -> !Double.isNaN(change.size))
-                .max(Comparator.comparingDouble(Change::size))
-                .orElseThrow();
+    /** Returns whether a value may name something, as texts and whole numbers do. */
+    boolean isCategory(String value) {
+        return type == ColumnType.TEXT
+                || type == ColumnType.BOOLEAN
+                || (type == ColumnType.NUMBER && !value.contains("."));
     }
 
-    private String text(String what, double from, double to) {
-        return name + " (" + what + " " + Digits.of(from, 3) + " -> " + Digits.of(to, 3) + ")";
+    Optional<String> mostFrequent() {
+        return values.entrySet().stream().max(Map.Entry.comparingByValue()).map(Map.Entry::getKey);
+    }
+
+    /** Returns whether it is known to have several values. */
+    boolean varies() {
+        return values.isEmpty() ? numbers.deviation() > 0 : !isConstant();
+    }
+
+    /** Returns whether all rows that have a value have the same one. */
+    boolean isConstant() {
+        return mostFrequent().filter(value -> rowsOf(value) == present).isPresent();
     }
 }

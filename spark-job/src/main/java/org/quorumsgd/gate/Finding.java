@@ -2,55 +2,27 @@ package org.quorumsgd.gate;
 
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import org.quorumsgd.config.PlainLine;
 
 /**
- * Something that looks like an accident.
+ * Something that looks like an accident. It either refuses the night or is a warning.
  *
- * @param check the name by which the next night recognises it
- * @param size grows with the accident, and is comparable between nights
+ * @param lasting the changes that later nights may have too, if this one is delivered
  */
-record Finding(String check, Severity severity, String text, double size) {
-    /** An accepted change may vary by this factor, as it does between weekdays. */
-    private static final double ACCEPTED_FACTOR = 3;
-
-    /** What later nights know of a finding. */
-    record Failure(String check, double size) {}
-
-    enum Severity {
-        REFUSAL,
-        /** It lasts for many nights, so it is only a warning if the last good night had it at a similar size. */
-        REFUSAL_IF_NEW,
-        WARNING
+record Finding(boolean refuses, String text, List<Change> lasting) {
+    static Finding refusal(String format, Object... values) {
+        return warning(format, values).refusingIf(true);
     }
 
-    static Finding refusal(String check, String format, Object... values) {
-        return new Finding(check, Severity.REFUSAL, PlainLine.of(String.format(Locale.ROOT, format, values)), 1);
+    static Finding warning(String format, Object... values) {
+        return new Finding(false, PlainLine.of(String.format(Locale.ROOT, format, values)), List.of());
     }
 
-    Finding as(Severity other) {
-        return new Finding(check, other, text, size);
+    Finding refusingIf(boolean isSevere) {
+        return new Finding(isSevere, text, lasting);
     }
 
-    Finding sized(double other) {
-        return new Finding(check, severity, text, other);
-    }
-
-    /** @param accepted the checks that the last good night failed */
-    boolean refuses(List<Failure> accepted) {
-        return severity == Severity.REFUSAL
-                || (severity == Severity.REFUSAL_IF_NEW && excuse(accepted).isEmpty());
-    }
-
-    /** An excused finding keeps the size that was accepted, so that the excuse cannot grow from night to night. */
-    Failure remembered(List<Failure> accepted) {
-        return excuse(accepted).orElse(new Failure(check, size));
-    }
-
-    private Optional<Failure> excuse(List<Failure> accepted) {
-        return accepted.stream()
-                .filter(earlier -> earlier.check().equals(check) && size <= ACCEPTED_FACTOR * earlier.size())
-                .findFirst();
+    Finding lasting(Change change) {
+        return new Finding(refuses, text, List.of(change));
     }
 }

@@ -1,7 +1,6 @@
 package org.quorumsgd.gate;
 
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -10,21 +9,20 @@ import org.quorumsgd.config.SplitBy;
 import org.quorumsgd.model.SavedRun;
 import org.quorumsgd.run.EvaluationReport;
 import org.quorumsgd.run.SplitRule;
+import org.quorumsgd.run.TimeColumn;
 
 /**
  * The night that a retrained model is compared with.
  *
- * @param first its model that has not seen the held-out rows
+ * @param split nothing for images
  * @param unimportant the columns whose permutation importance is within chance
+ * @param heldOutTonightsRows whether its model has not been trained on the rows that tonight holds out at random
  */
-record LastGood(SavedRun first, NightProfile profile, Set<String> unimportant) {
-    private static final double HOLIDAY_DAYS = 7;
-    /** Of a table's period, if its times have no known unit. */
-    private static final double HOLIDAY_SHARE = 0.05;
-
+record LastGood(NightRecord record, Optional<SplitRule> split, Set<String> unimportant, boolean heldOutTonightsRows) {
     private static final double MOST_CHANGED_ROWS = 0.25;
 
-    static LastGood of(SavedRun run) throws IOException {
+    /** @param tonight the run whose model has not seen tonight's held-out rows */
+    static LastGood of(SavedRun run, SavedRun tonight) throws IOException {
         Optional<EvaluationReport> evaluation = run.directory().has(EvaluationReport.FILE)
                 ? Optional.of(EvaluationReport.fromJson(
                         EvaluationReport.FILE, run.directory().read(EvaluationReport.FILE)))
@@ -34,43 +32,13 @@ record LastGood(SavedRun first, NightProfile profile, Set<String> unimportant) {
                 .filter(column -> column.increase() <= 2 * column.standardError())
                 .map(EvaluationReport.ColumnImportance::name)
                 .collect(Collectors.toSet());
-        return new LastGood(run.firstRun(List.of()), NightProfile.of(run, evaluation), unimportant);
-    }
-
-    /** Checks one of tonight's labels: on the sample and, if that shows no accident, in the whole table. */
-    List<Finding> findingsIn(LabelRows sample, TableProfile table, Timeline timeline, boolean hasUnseenRows) {
-        List<Finding> findings = new ArrayList<>();
-        profile.labels().stream()
-                .filter(before -> before.name().equals(sample.name()))
-                .forEach(before -> findings.addAll(new LabelChecks(before, sample, timeline).findings(hasUnseenRows)));
-        if (findings.stream().allMatch(finding -> finding.severity() == Finding.Severity.WARNING)) {
-            table.labelSince(profile.table(), sample.name()).ifPresent(findings::add);
-        }
-        return findings;
-    }
-
-    Timeline timeline(SplitRule tonight, TableProfile table) throws IOException {
-        double newest = Double.isNaN(profile.table().newest())
-                ? first.seenRows().last()
-                : profile.table().newest();
-        return first.split()
-                .filter(rule -> rule.by() == SplitBy.TIME && rule.columns().equals(tonight.columns()))
-                .filter(rule -> Double.isFinite(rule.trainingEnd())
-                        && Double.isFinite(newest)
-                        && Double.isFinite(table.newest()))
-                .map(rule -> new Timeline(
-                        rule.trainingEnd(),
-                        newest,
-                        table.newest(),
-                        rule.dates() ? HOLIDAY_DAYS : HOLIDAY_SHARE * (table.newest() - table.oldest())))
-                .orElse(Timeline.NONE);
-    }
-
-    /** Returns whether this night held out what a later one does. Rows that are split by a hash of their values change sides with them. */
-    boolean heldOutTheRowsOf(SavedRun tonight) throws IOException {
-        SplitRule later = tonight.split().orElseThrow();
-        return first.split().filter(rule -> covers(rule, later)).isPresent()
+        SavedRun first = run.firstRun(List.of());
+        Optional<SplitRule> split = first.split();
+        // Rows that are split by a hash of their values change sides with them.
+        boolean heldOut = split.flatMap(earlier -> tonight.split().filter(later -> covers(earlier, later)))
+                        .isPresent()
                 && !(first.seenRows().shareMissingIn(tonight.seenRows()) > MOST_CHANGED_ROWS);
+        return new LastGood(NightRecord.of(run, evaluation), split, unimportant, heldOut);
     }
 
     static boolean covers(SplitRule earlier, SplitRule later) {
@@ -81,5 +49,18 @@ record LastGood(SavedRun first, NightProfile profile, Set<String> unimportant) {
                         ? later.testFraction() <= earlier.testFraction()
                                 && later.validationFraction() <= earlier.validationFraction()
                         : later.trainingEnd() >= earlier.trainingEnd());
+    }
+
+    /** Returns whether it has recorded periods of this time column. */
+    boolean isTimedBy(Optional<TimeColumn> time) {
+        return !record.periods().isEmpty()
+                && time.filter(column -> column.name().equals(record.time())).isPresent();
+    }
+
+    /** Returns the time from which it held out all rows, or NaN if its split is not by time. */
+    double heldOutFrom() {
+        return split.filter(rule -> rule.by() == SplitBy.TIME)
+                .map(SplitRule::trainingEnd)
+                .orElse(Double.NaN);
     }
 }

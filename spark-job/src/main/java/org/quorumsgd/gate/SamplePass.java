@@ -3,158 +3,253 @@ package org.quorumsgd.gate;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
 import java.util.Optional;
-import java.util.stream.DoubleStream;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.commons.math3.stat.StatUtils;
 import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.catalyst.InternalRow;
-import org.apache.spark.sql.catalyst.expressions.UnsafeArrayData;
 import org.apache.spark.sql.expressions.Window;
 import org.apache.spark.sql.functions;
-import org.apache.spark.sql.types.DataTypes;
-import org.apache.spark.sql.types.StructType;
-import org.quorumsgd.config.InvalidInputException;
+import org.apache.spark.sql.types.StructField;
+import org.jspecify.annotations.Nullable;
+import org.quorumsgd.config.Key;
+import org.quorumsgd.config.Keys;
+import org.quorumsgd.data.ComposedText;
 import org.quorumsgd.features.Preprocessing;
-import org.quorumsgd.gate.LabelRows.Example;
+import org.quorumsgd.gate.Sample.Example;
 import org.quorumsgd.model.SavedRun;
+import org.quorumsgd.reading.SparkColumn;
 import org.quorumsgd.reading.TableReading;
 import org.quorumsgd.run.Part;
+import org.quorumsgd.run.TimeColumn;
 import org.quorumsgd.score.Labels;
-import org.quorumsgd.score.ModelColumns;
-import org.quorumsgd.score.RowScoring;
 import org.quorumsgd.split.TableSplit;
+import org.quorumsgd.table.scan.LabelName;
 import org.quorumsgd.task.Regression;
 import org.quorumsgd.task.Task;
+import org.quorumsgd.values.ColumnType;
+import org.quorumsgd.workload.AssignedRows;
 
-/** Applies tonight's model and the last good one to a sample of the rows that either held out. The sample depends only on the rows' values. */
+/** Reads tonight's table twice: to count its rows, and to draw a sample that depends only on their values. */
 final class SamplePass {
     private static final int MOST_ROWS = 100_000;
-    private static final int MOST_OUTPUTS = 1_000_000;
-    private static final String ORDER = "_quorum_order";
-    private static final String TONIGHT = "_quorum_tonight";
-    private static final String LAST = "_quorum_last";
-    private static final int FIRST_LABEL = 5;
+    private static final int MOST_CELLS = 2_000_000;
+    /** Of the period of nearly all rows. A time that lies further outside it, as a placeholder in 1970 or 2099 does, counts as missing. */
+    private static final double STRAY = 0.1;
 
+    private static final String VALUE = "_quorum_value_";
+    private static final String COPY = "_quorum_copy";
+    private static final String DRAW = "_quorum_draw";
+    private static final String IDENTITY = "_quorum_identity";
+    private static final String WHOLE = "_quorum_whole";
+    /** The position of the first value in a collected row. */
+    private static final int FIRST_VALUE = 7;
+
+    private final AssignedRows table;
     private final SavedRun tonight;
-    private final Preprocessing preprocessing;
-    private final Task task;
+    private final Optional<Task> task;
+    private final Profile earlier;
+    /** The columns of both nights. */
+    private final Map<String, ColumnType> types = new LinkedHashMap<>();
 
-    SamplePass(SavedRun tonight) {
+    private final List<String> own;
+    /** The time from which rows are new, or NaN. */
+    private final double newFrom;
+
+    SamplePass(AssignedRows table, SavedRun tonight, Optional<LastGood> last) {
+        this.table = table;
         this.tonight = tonight;
-        this.preprocessing = Objects.requireNonNull(tonight.preparation());
-        this.task = preprocessing.task();
+        this.task = Optional.ofNullable(tonight.preparation()).map(Preprocessing::task);
+        this.earlier = last.map(night -> night.record().table()).orElse(Profile.EMPTY);
+        this.newFrom = last.filter(night -> night.isTimedBy(table.time()))
+                .map(night -> night.record().end())
+                .orElse(Double.NaN);
+        this.own = Stream.of(
+                        table.labels().stream(),
+                        table.features().stream(),
+                        table.time().map(TimeColumn::name).stream(),
+                        named(Keys.DATA_ENTITY_COLUMN).map(StructField::name).stream())
+                .flatMap(names -> names)
+                .distinct()
+                .toList();
+        own.forEach(name ->
+                types.put(name, SparkColumn.typeOf(field(name).orElseThrow().dataType())));
+        earlier.columns()
+                .forEach((name, column) -> types.putIfAbsent(
+                        name,
+                        field(name)
+                                .map(found -> SparkColumn.typeOf(found.dataType()))
+                                .orElse(column.type())));
     }
 
-    /** Returns the sample for each label. */
-    List<LabelRows> over(Dataset<Row> table, Column time, Timeline timeline, Optional<SavedRun> last)
-            throws IOException {
-        Column heldOut = functions
-                .lower(functions.trim(TableSplit.part(table)))
-                .isInCollection(Stream.of(Part.VALIDATION, Part.TEST)
-                        .flatMap(part -> part.names().stream())
-                        .toList());
-        Dataset<Row> rows = sample(table.filter(
-                Double.isNaN(timeline.heldOutFrom()) ? heldOut : heldOut.or(time.geq(timeline.heldOutFrom()))));
-        rows = scored(rows, tonight, TONIGHT);
-        rows = last.isPresent() && isComparable(last.get(), table.schema())
-                ? scored(rows, last.get(), LAST)
-                : rows.withColumn(LAST, functions.lit(null));
-        Column weight = task.weightColumn().isEmpty() ? functions.lit(1) : TableReading.quoted(task.weightColumn());
+    private Optional<StructField> field(String name) {
+        return TableReading.find(table.rows().schema(), name);
+    }
+
+    private Optional<StructField> named(Key<Optional<String>> key) {
+        return tonight.configuration().value(key).map(ComposedText::of).flatMap(this::field);
+    }
+
+    /** @param last the last good run */
+    Night night(Optional<SavedRun> last, boolean hasClasses) throws IOException {
+        Column weight = task.map(Task::weightColumn)
+                .filter(name -> !name.isEmpty())
+                .map(name -> functions.coalesce(TableReading.quoted(name).cast("double"), functions.lit(1.0)))
+                .orElse(functions.lit(1.0));
+        // A PyTorch model also gets the rows without a label.
+        Dataset<Row> rows = table.rows()
+                .filter(table.labels().stream()
+                        .filter(label -> task.isPresent())
+                        .map(label ->
+                                SampleValues.of(field(label).orElseThrow()).isNotNull())
+                        .reduce(weight.gt(0), Column::and));
+        Column time = functions.nanvl(TableSplit.time(rows), functions.lit(null).cast("double"));
+        Column isNew = Double.isNaN(newFrom) ? functions.lit(false) : time.geq(newFrom);
+        Column classes = hasClasses && task.isPresent()
+                ? SampleValues.of(field(table.labels().get(0)).orElseThrow())
+                : functions.lit(null).cast("string");
+        Row counts = rows.agg(functions.count("*"), functions.count_if(isNew), functions.collect_set(classes))
+                .head();
+
+        double most = Math.min(
+                MOST_ROWS,
+                MOST_CELLS
+                        / (types.size()
+                                + 2 * task.map(known -> known.loss().outputs()).orElse(0)));
+        Column isSampled = functions.col(DRAW).lt(most / Math.max(1, counts.getLong(0)));
+        Dataset<Row> drawn = drawn(rows)
+                .filter(isSampled.or(isNew.and(functions.col(DRAW).lt(most / 4 / Math.max(1, counts.getLong(1))))));
         List<Column> columns = new ArrayList<>(List.of(
-                functions.col(TONIGHT),
-                functions.col(LAST),
+                functions.col(DRAW),
                 time,
-                heldOut,
-                functions.coalesce(weight.cast("double"), functions.lit(1.0))));
-        preprocessing
-                .labelNames()
-                .forEach(name -> columns.addAll(Labels.columns(table.schema().apply(name), functions.lit(null))));
-        InternalRow[] found = rows.select(columns.toArray(Column[]::new))
+                isHeldOut(rows),
+                functions.col(COPY).gt(1),
+                weight,
+                functions.col(SampleModels.TONIGHT),
+                functions.col(SampleModels.LAST)));
+        IntStream.range(0, types.size()).forEach(index -> columns.add(functions.col(VALUE + index)));
+        table.labels().stream()
+                .filter(label -> task.isPresent())
+                .forEach(label -> columns.addAll(Labels.columns(field(label).orElseThrow(), functions.lit(null))));
+        InternalRow[] found = SampleModels.appended(drawn, tonight, last)
+                .select(columns.toArray(Column[]::new))
                 .queryExecution()
                 .executedPlan()
                 .executeCollect();
-        return IntStream.range(0, task.labels().size())
-                .mapToObj(label -> read(found, label))
+        Arrays.sort(found, Comparator.comparingDouble(row -> row.getDouble(0)));
+        int sampled = (int) Stream.of(found)
+                .filter(row -> row.getDouble(0) < most / counts.getLong(0))
+                .count();
+
+        List<Example> examples = read(found, sampled);
+        Sample all = new Sample(Sample.Layout.of(types, examples, earlier), examples);
+        return new Night(
+                table.labels(),
+                task,
+                hasClasses,
+                own,
+                table.time(),
+                tonight.split().orElseThrow(),
+                counts.getLong(0),
+                counts.getList(2).stream().map(LabelName::of).collect(Collectors.toCollection(TreeSet::new)),
+                new Sample(all.layout(), examples.subList(0, sampled)),
+                all.where(row -> row.time() >= newFrom));
+    }
+
+    private static Column isHeldOut(Dataset<Row> rows) {
+        return functions.coalesce(
+                functions
+                        .lower(functions.trim(TableSplit.part(rows)))
+                        .isInCollection(Stream.of(Part.VALIDATION, Part.TEST)
+                                .flatMap(part -> part.names().stream())
+                                .toList()),
+                functions.lit(false));
+    }
+
+    /**
+     * Adds each row's values, and a uniform number. Copies of a row are numbered, so that they are drawn independently. A column that is new
+     * tonight does not make rows distinct, because the join that brought it may have repeated them.
+     */
+    private Dataset<Row> drawn(Dataset<Row> rows) {
+        Map<String, Column> added = new LinkedHashMap<>();
+        types.keySet()
+                .forEach(name -> added.put(
+                        VALUE + added.size(), field(name).map(SampleValues::of).orElse(functions.lit(null))));
+        Column values = SampleValues.hash(own.stream()
+                .filter(name ->
+                        earlier.columns().isEmpty() || earlier.column(name).isPresent())
+                .sorted()
+                .flatMap(name -> field(name).stream()));
+        added.put(
+                IDENTITY,
+                named(Keys.DATA_ID_COLUMN)
+                        .map(id -> functions
+                                .when(SampleValues.of(id).isNull(), values)
+                                .otherwise(SampleValues.hash(Stream.of(id))))
+                        .orElse(values));
+        added.put(WHOLE, SampleValues.hash(Stream.of(rows.schema().fields())));
+        return rows.withColumns(added)
+                .withColumn(
+                        COPY,
+                        functions.row_number().over(Window.partitionBy(IDENTITY).orderBy(WHOLE)))
+                .withColumn(
+                        DRAW,
+                        functions
+                                .shiftrightunsigned(
+                                        functions.xxhash64(functions.col(IDENTITY), functions.col(COPY)), 11)
+                                .cast("double")
+                                .multiply(0x1p-53));
+    }
+
+    private List<Example> read(InternalRow[] rows, int sampled) {
+        double[] times = Stream.of(rows)
+                .limit(sampled)
+                .filter(row -> !row.isNullAt(1))
+                .mapToDouble(row -> row.getDouble(1))
+                .toArray();
+        double first = StatUtils.percentile(times, 1);
+        double last = StatUtils.percentile(times, 99);
+        List<ColumnType> kinds = List.copyOf(types.values());
+        List<Labels> labels = IntStream.range(
+                        0, task.isPresent() ? table.labels().size() : 0)
+                .mapToObj(label -> new Labels(task.orElseThrow().classes(), FIRST_VALUE + kinds.size() + 2 * label))
                 .toList();
-    }
-
-    /** Copies of a row are numbered, so that they are drawn independently. */
-    private Dataset<Row> sample(Dataset<Row> rows) {
-        Column hash = functions.xxhash64(Stream.of(rows.schema().fields())
-                .filter(field -> !field.dataType().catalogString().contains("map<")) // which Spark cannot hash
-                .map(field -> TableReading.quoted(field.name()))
-                .toArray(Column[]::new));
-        Column copy = functions.row_number().over(Window.partitionBy(hash).orderBy(hash));
-        return rows.withColumn(ORDER, functions.xxhash64(hash, copy))
-                .orderBy(ORDER)
-                .limit(Math.min(MOST_ROWS, MOST_OUTPUTS / task.loss().outputs()));
-    }
-
-    private boolean isComparable(SavedRun last, StructType schema) {
-        Preprocessing earlier = last.preparation();
-        if (earlier == null
-                || earlier.loss() != preprocessing.loss()
-                || !earlier.labelNames().equals(preprocessing.labelNames())
-                || !earlier.task().levels().equals(task.levels())) {
-            return false;
-        }
-        try {
-            ModelColumns.ofTable(schema, earlier);
-            return true;
-        } catch (InvalidInputException columnsHaveChanged) {
-            return false;
-        }
-    }
-
-    /** Adds a model's predictions as an array, with classes in tonight's order. */
-    private Dataset<Row> scored(Dataset<Row> rows, SavedRun run, String name) throws IOException {
-        Preprocessing own = Objects.requireNonNull(run.preparation());
-        int[] classes = task.classes().stream().mapToInt(own.classes()::indexOf).toArray();
-        return RowScoring.append(
-                rows,
-                run.forNewRows().model(),
-                ModelColumns.ofTable(rows.schema(), own),
-                List.of(DataTypes.createStructField(
-                        name, DataTypes.createArrayType(DataTypes.DoubleType, false), false)),
-                (model, record, outputs, base, values) -> values[0] = UnsafeArrayData.fromPrimitiveArray(
-                        model.task() instanceof Regression regression
-                                ? regression.predict(outputs, base)
-                                : IntStream.of(classes)
-                                        .mapToDouble(index -> index < 0 ? 0 : outputs[index])
-                                        .toArray()));
-    }
-
-    private LabelRows read(InternalRow[] rows, int label) {
-        Labels labels = new Labels(task.classes(), FIRST_LABEL + 2 * label);
         List<Example> examples = new ArrayList<>();
         for (InternalRow row : rows) {
-            double value = task instanceof Regression ? labels.number(row) : labels.index(row);
-            boolean isKnown = task instanceof Regression ? Double.isFinite(value) : value >= 0;
-            double[] predicted = predictions(row, 0, label);
-            if (isKnown && predicted.length > 0 && row.getDouble(4) > 0) {
-                examples.add(new Example(
-                        row.isNullAt(2) ? Double.NaN : row.getDouble(2),
-                        row.getBoolean(3),
-                        row.getDouble(4) * task.weightOf(value),
-                        value,
-                        predicted,
-                        predictions(row, 1, label)));
-            }
+            List<@Nullable Object> values = new ArrayList<>(kinds.size());
+            kinds.forEach(type -> values.add(SampleValues.read(row, FIRST_VALUE + values.size(), type)));
+            double time = row.isNullAt(1) ? Double.NaN : row.getDouble(1);
+            examples.add(new Example(
+                    Math.max(first - time, time - last) <= STRAY * (last - first) ? time : Double.NaN,
+                    row.getBoolean(2),
+                    row.getBoolean(3),
+                    row.getDouble(4),
+                    values,
+                    labels.stream().mapToDouble(label -> target(label, row)).toArray(),
+                    predictions(row, 5),
+                    predictions(row, 6)));
         }
-        return new LabelRows(preprocessing.labelNames().get(label), task, examples);
+        return examples;
     }
 
-    private double[] predictions(InternalRow row, int column, int label) {
-        double[] all =
-                row.isNullAt(column) ? new double[0] : row.getArray(column).toDoubleArray();
-        int each = DoubleStream.of(all).allMatch(Double::isFinite)
-                ? all.length / task.labels().size()
-                : 0;
-        return Arrays.copyOfRange(all, label * each, (label + 1) * each);
+    private double target(Labels label, InternalRow row) {
+        if (task.orElseThrow() instanceof Regression) {
+            return label.number(row);
+        }
+        int index = label.index(row);
+        return index < 0 ? Double.NaN : index;
+    }
+
+    private static double[] predictions(InternalRow row, int column) {
+        return row.isNullAt(column) ? new double[0] : row.getArray(column).toDoubleArray();
     }
 }

@@ -210,9 +210,9 @@ public record FirstLook(
 
     private static List<String> warnings(SampledColumn label, List<SampledColumn> features) {
         List<String> warnings = new ArrayList<>();
-        for (String leak : Leaks.of(label, features)) {
-            warnings.add(
-                    leak + ", which looks like a leak; in data.features, leave out what is not known when you predict");
+        for (Leaks.Leak leak : Leaks.of(label, features)) {
+            warnings.add(leak.text()
+                    + ", which looks like a leak; in data.features, leave out what is not known when you predict");
         }
         Stream.concat(Stream.of(label), features.stream())
                 .filter(SampledColumn::holdsNumbersAsText)

@@ -5,16 +5,16 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.DoubleBinaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.values.ColumnType;
 
 /** Finds columns that give the label away. A model that uses them looks perfect, and fails if they are not known in advance. */
-final class Leaks {
+public final class Leaks {
     /** With fewer rows than this that differ from the most frequent label, a column can match the label by chance. */
     private static final int FEWEST_ROWS = 15;
 
@@ -26,9 +26,34 @@ final class Leaks {
 
     private Leaks() {}
 
-    /** Returns one sentence for each leak. */
-    static List<String> of(SampledColumn label, List<SampledColumn> features) {
-        List<String> leaks = new ArrayList<>();
+    /** The columns that give the label away, and a sentence that says how. */
+    public record Leak(List<String> columns, String text) {}
+
+    /** How a label may follow from two columns. */
+    private enum Formula {
+        SUM,
+        DIFFERENCE,
+        PRODUCT,
+        QUOTIENT;
+
+        double of(double a, double b) {
+            return switch (this) {
+                case SUM -> a + b;
+                case DIFFERENCE -> a - b;
+                case PRODUCT -> a * b;
+                case QUOTIENT -> a / b;
+            };
+        }
+
+        /** Returns the size of the terms, to which rounding errors are proportional. */
+        double scale(double a, double b) {
+            return this == QUOTIENT ? 0 : Math.abs(a) + Math.abs(b);
+        }
+    }
+
+    /** Searches a sample for them. */
+    public static List<Leak> of(SampledColumn label, List<SampledColumn> features) {
+        List<Leak> leaks = new ArrayList<>();
         List<SampledColumn> numbers = new ArrayList<>();
         Set<String> determining = features.parallelStream()
                 .filter(feature -> feature.type() != ColumnType.OTHER && determines(feature, label))
@@ -37,8 +62,10 @@ final class Leaks {
         for (SampledColumn feature : features) {
             if (determining.contains(feature.name())) {
                 boolean isCopy = feature.values().equals(label.values());
-                leaks.add("Column " + feature.name() + (isCopy ? " equals" : " determines") + " the label "
-                        + label.name());
+                leaks.add(new Leak(
+                        List.of(feature.name()),
+                        "Column " + feature.name() + (isCopy ? " equals" : " determines") + " the label "
+                                + label.name()));
             } else if (feature.type() == ColumnType.NUMBER && numbers.size() < MOST_PAIRED_COLUMNS) {
                 numbers.add(feature);
             }
@@ -99,34 +126,38 @@ final class Leaks {
                 && classes <= feature.distinct();
     }
 
-    private static List<String> pairs(SampledColumn label, List<SampledColumn> columns) {
-        List<String> leaks = new ArrayList<>();
+    private static List<Leak> pairs(SampledColumn label, List<SampledColumn> columns) {
+        List<Leak> leaks = new ArrayList<>();
         double[] y = label.numbers();
         long varying = minority(label.values());
         List<double[]> x = columns.stream().map(SampledColumn::numbers).toList();
         for (int i = 0; i < x.size(); i++) {
             for (int j = 0; j < x.size(); j++) {
-                String names = " of the columns " + columns.get(i).name() + " and "
-                        + columns.get(j).name();
-                if (i < j && gives(y, x.get(i), x.get(j), Double::sum, varying)) {
-                    leaks.add("The label " + label.name() + " is the sum" + names);
-                } else if (i != j && gives(y, x.get(i), x.get(j), (a, b) -> a - b, varying)) {
-                    leaks.add("The label " + label.name() + " is the difference" + names);
-                } else if (i < j && gives(y, x.get(i), x.get(j), (a, b) -> a * b, varying)) {
-                    leaks.add("The label " + label.name() + " is the product" + names);
+                for (Formula formula : Formula.values()) {
+                    boolean isSymmetric = formula == Formula.SUM || formula == Formula.PRODUCT;
+                    if ((isSymmetric ? i < j : i != j) && gives(y, x.get(i), x.get(j), formula, varying)) {
+                        List<String> names =
+                                List.of(columns.get(i).name(), columns.get(j).name());
+                        leaks.add(new Leak(
+                                names,
+                                "The label " + label.name() + " is the "
+                                        + formula.name().toLowerCase(Locale.ROOT) + " of the columns "
+                                        + String.join(" and ", names)));
+                        break;
+                    }
                 }
             }
         }
         return leaks;
     }
 
-    private static boolean gives(double[] y, double[] a, double[] b, DoubleBinaryOperator formula, long varying) {
+    private static boolean gives(double[] y, double[] a, double[] b, Formula formula, long varying) {
         long errors = 0;
         long unknown = 0;
         for (int row = 0; row < y.length && isRare(errors, varying); row++) {
-            double miss = Math.abs(formula.applyAsDouble(a[row], b[row]) - y[row]);
+            double miss = Math.abs(formula.of(a[row], b[row]) - y[row]);
             unknown += Double.isNaN(miss) ? 1 : 0;
-            errors += miss > TOLERANCE * (Math.abs(a[row]) + Math.abs(b[row]) + Math.abs(y[row])) ? 1 : 0;
+            errors += miss > TOLERANCE * (formula.scale(a[row], b[row]) + Math.abs(y[row])) ? 1 : 0;
         }
         return isRare(errors, varying - unknown);
     }

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructField;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.features.HashedWords;
@@ -26,7 +27,7 @@ import org.quorumsgd.values.MissingValues;
  * @param values doubles or texts, with null for a missing value
  * @param present the number of rows of the whole table that have a value
  */
-record SampledColumn(StructField field, List<@Nullable Object> values, long present) {
+public record SampledColumn(StructField field, List<@Nullable Object> values, long present) {
     private static final Pattern IDENTIFIER = Pattern.compile("(?i:(.*[_\\W])?(uu|gu)?id)|.*[a-z]I[dD]");
 
     private static final Pattern TIME = Pattern.compile("(?i)(.*[_\\W])?(time(stamp)?|date|ts|year|yr|season)");
@@ -37,6 +38,12 @@ record SampledColumn(StructField field, List<@Nullable Object> values, long pres
 
     private static final int WIDTH = 128;
     private static final int EMBEDDING_WIDTH = 16;
+
+    /** Describes values without their table, as far as {@link Leaks} need it. */
+    public static SampledColumn of(String name, ColumnType type, List<@Nullable Object> values) {
+        return new SampledColumn(
+                DataTypes.createStructField(name, SparkColumn.typeFor(type), true), values, values.size());
+    }
 
     String name() {
         return field.name();

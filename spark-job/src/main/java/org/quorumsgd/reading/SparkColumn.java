@@ -49,6 +49,18 @@ public record SparkColumn(ColumnReading reading) implements Serializable {
         return type instanceof StringType ? ColumnType.TEXT : ColumnType.OTHER;
     }
 
+    /** Returns one of Spark's types whose {@link #typeOf} is this one. */
+    public static DataType typeFor(ColumnType type) {
+        return switch (type) {
+            case NUMBER -> DataTypes.DoubleType;
+            case BOOLEAN -> DataTypes.BooleanType;
+            case DATE -> DataTypes.DateType;
+            case TIMESTAMP -> DataTypes.TimestampType;
+            case TEXT -> DataTypes.StringType;
+            case OTHER -> DataTypes.NullType;
+        };
+    }
+
     /** Returns the reading of a column whose source knows its type. */
     static ColumnReading typed(String name, DataType type) {
         WrittenForm form = type instanceof IntegralType ? WrittenForm.INTEGER : WrittenForm.NONE;

@@ -55,6 +55,12 @@ public record TableSplit(
         return timed(withParts(table));
     }
 
+    /** Does the same, and appends the rows of {@code data.test-path}. */
+    public Dataset<Row> assigned(Dataset<Row> table, Optional<Dataset<Row>> test) {
+        Dataset<Row> rows = assigned(table);
+        return test.map(more -> rows.unionByName(assignedToTest(more), true)).orElse(rows);
+    }
+
     private Dataset<Row> withParts(Dataset<Row> table) {
         if (rule.by() == SplitBy.NONE) {
             return table.withColumn(PART, nameOf(Part.TRAINING));

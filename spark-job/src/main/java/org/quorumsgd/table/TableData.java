@@ -164,11 +164,8 @@ public final class TableData {
 
     /** Returns all rows with their own columns and those of {@link TableSplit#assigned}. */
     public Dataset<Row> assignedRows(SparkSession session) {
-        Dataset<Row> rows = source.split().assigned(source.reader().open(session));
-        return source.reader()
-                .openTest(session)
-                .map(test -> rows.unionByName(source.split().assignedToTest(test), true))
-                .orElse(rows);
+        return source.split()
+                .assigned(source.reader().open(session), source.reader().openTest(session));
     }
 
     public TableSplit fittedSplit() {

@@ -11,7 +11,9 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Base64;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -128,11 +130,30 @@ final class MlflowServer {
                 false);
     }
 
+    /** Returns the aliases of a version of a registered model. */
+    List<String> aliases(String name, String version) throws IOException {
+        String query =
+                "model-versions/get?name=" + URLEncoder.encode(name, StandardCharsets.UTF_8) + "&version=" + version;
+        List<String> aliases = new ArrayList<>();
+        send(request("mlflow/" + query).GET(), false)
+                .orElseThrow()
+                .at("/model_version/aliases")
+                .forEach(alias -> aliases.add(alias.asText()));
+        return aliases;
+    }
+
     JsonNode post(String call, Map<String, Object> body) throws IOException {
-        String json = JSON.writeValueAsString(body);
+        return withBody("POST", call, body);
+    }
+
+    void delete(String call, Map<String, Object> body) throws IOException {
+        withBody("DELETE", call, body);
+    }
+
+    private JsonNode withBody(String method, String call, Map<String, Object> body) throws IOException {
         HttpRequest.Builder request = request("mlflow/" + call)
                 .header("Content-Type", "application/json")
-                .POST(HttpRequest.BodyPublishers.ofString(json));
+                .method(method, HttpRequest.BodyPublishers.ofString(JSON.writeValueAsString(body)));
         return send(request, false).orElseThrow();
     }
 

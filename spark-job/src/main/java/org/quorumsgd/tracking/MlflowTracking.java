@@ -110,6 +110,35 @@ public final class MlflowTracking {
         }
     }
 
+    /** Returns whether a run has been logged to any server. */
+    public static boolean hasLogged(HadoopDirectory directory) throws IOException {
+        return directory.has(FILE);
+    }
+
+    /** Moves those of some aliases that name a run's version to another run, or without one deletes them. Returns them. */
+    public List<String> moveAliases(List<String> aliases, HadoopDirectory from, Optional<HadoopDirectory> to)
+            throws IOException {
+        String name = variable("MLFLOW_REGISTERED_MODEL").orElseThrow();
+        Optional<String> version = hasLogged(from)
+                ? server.version(
+                        name, JSON.readValue(from.read(FILE), Known.class).run())
+                : Optional.empty();
+        List<String> moved = version.isEmpty()
+                ? List.of()
+                : server.aliases(name, version.get()).stream()
+                        .filter(aliases::contains)
+                        .toList();
+        for (String alias : moved) {
+            if (to.isPresent()) {
+                log(MlflowRecord.of(to.get()));
+                register(to.get(), name, Optional.of(alias));
+            } else {
+                server.delete("registered-models/alias", Map.of("name", name, "alias", alias));
+            }
+        }
+        return moved;
+    }
+
     private void register(HadoopDirectory directory, String name, Optional<String> alias) throws IOException {
         Known known = JSON.readValue(directory.read(FILE), Known.class);
         if (known.artifacts() == null || !directory.has("MLmodel")) {

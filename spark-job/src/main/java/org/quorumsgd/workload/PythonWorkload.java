@@ -173,6 +173,17 @@ record PythonWorkload(
     }
 
     @Override
+    public Optional<AssignedRows> assignedRows(SparkSession session) {
+        List<String> names = List.of(table.schema().fieldNames());
+        String label = configuration.value(Keys.DATA_LABEL_COLUMN);
+        return Optional.of(new AssignedRows(
+                table.assignedRows(session),
+                names.stream().filter(label::equals).toList(),
+                names.stream().filter(name -> !name.equals(label)).toList(),
+                table.fittedSplit().time()));
+    }
+
+    @Override
     public boolean hasValidationData() {
         return table.validationRows() > 0;
     }

@@ -9,8 +9,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.spark.api.java.JavaSparkContext;
-import org.apache.spark.sql.Dataset;
-import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 import org.quorumsgd.config.Behaviour;
 import org.quorumsgd.config.Configuration;
@@ -181,8 +179,14 @@ record TableWorkload(
     }
 
     @Override
-    public Optional<Dataset<Row>> assignedRows(SparkSession session) {
-        return Optional.of(table.assignedRows(session));
+    public Optional<AssignedRows> assignedRows(SparkSession session) {
+        return Optional.of(new AssignedRows(
+                table.assignedRows(session),
+                table.preprocessing().labelNames(),
+                table.preprocessing().columns().stream()
+                        .map(column -> column.name())
+                        .toList(),
+                table.fittedSplit().time()));
     }
 
     @Override

@@ -5,8 +5,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.spark.api.java.JavaSparkContext;
-import org.apache.spark.sql.Dataset;
-import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 import org.quorumsgd.agent.EvaluationSums;
 import org.quorumsgd.config.Configuration;
@@ -67,8 +65,8 @@ public interface Workload {
         return Optional.empty();
     }
 
-    /** Returns the rows of a table with the part that each is in. Images and Python models have none. */
-    default Optional<Dataset<Row>> assignedRows(SparkSession session) {
+    /** Returns the rows of a table with the part that each is in. Images have none. */
+    default Optional<AssignedRows> assignedRows(SparkSession session) {
         return Optional.empty();
     }
 

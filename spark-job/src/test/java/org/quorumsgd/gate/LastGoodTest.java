@@ -22,8 +22,8 @@ final class LastGoodTest {
 
     @Test
     void onlyARandomSplitTellsTheNumberOfRows() {
-        assertThat(NightProfile.estimatedRows(rule(SplitBy.RANDOM, 0.2), 200)).isEqualTo(1000);
-        assertThat(NightProfile.estimatedRows(rule(SplitBy.TIME, 0.2), 200)).isZero();
-        assertThat(NightProfile.estimatedRows(rule(SplitBy.ENTITY, 0.2), 200)).isZero();
+        assertThat(FormerRecord.estimatedRows(rule(SplitBy.RANDOM, 0.2), 200)).isEqualTo(1000);
+        assertThat(FormerRecord.estimatedRows(rule(SplitBy.TIME, 0.2), 200)).isZero();
+        assertThat(FormerRecord.estimatedRows(rule(SplitBy.ENTITY, 0.2), 200)).isZero();
     }
 }

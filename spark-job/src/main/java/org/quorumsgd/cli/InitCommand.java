@@ -16,7 +16,7 @@ import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.ModelPreset;
 import org.quorumsgd.config.Notice;
 import org.quorumsgd.driver.ExitCode;
-import org.quorumsgd.files.OutputPlace;
+import org.quorumsgd.driver.OutputPlace;
 import org.quorumsgd.init.FirstConfiguration;
 import org.quorumsgd.preflight.ChosenAgents;
 import org.quorumsgd.preflight.Processor;

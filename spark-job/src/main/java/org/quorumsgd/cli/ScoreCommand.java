@@ -29,6 +29,7 @@ import org.quorumsgd.score.ScoreDestination;
 import org.quorumsgd.score.ScoreReview;
 import org.quorumsgd.score.ScoredTable;
 import org.quorumsgd.score.Table;
+import org.quorumsgd.score.TrainingValues;
 import org.quorumsgd.session.RunLauncher;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -114,6 +115,12 @@ final class ScoreCommand implements Callable<Integer> {
     private @Nullable Double maxUnseen;
 
     @Option(
+            names = "--fail-on-warnings",
+            description =
+                    "Writes no rows and fails if the data report has a warning, such as of a column that is empty or far out of range.")
+    private boolean failsOnWarnings;
+
+    @Option(
             names = "--contributions",
             description = "Also writes each column's contribution to the prediction (its SHAP value).")
     private boolean contributions;
@@ -191,6 +198,7 @@ final class ScoreCommand implements Callable<Integer> {
                             + key + "=batch uses those of each batch, as the run's evaluations did.");
         }
         RunRows source = new RunRows(saved);
+        TrainingValues training = TrainingValues.of(saved);
         return (session, table, input, destination) -> {
             Optional<ReportFile> file = report == null
                     ? Optional.empty()
@@ -208,7 +216,8 @@ final class ScoreCommand implements Callable<Integer> {
                     model,
                     keep != null ? keep : destination.isPresent() ? rows.keptByDefault() : List.of(),
                     contributionColumn());
-            ScoreReview review = new ScoreReview(scored, Optional.ofNullable(maxUnseen), file);
+            ScoreReview review = new ScoreReview(
+                    () -> scored.report(training), Optional.ofNullable(maxUnseen), failsOnWarnings, file);
             if (destination.isPresent()) {
                 destination.get().write(scored.rows(), review);
                 console.println("Written to " + destination.get());
@@ -216,7 +225,7 @@ final class ScoreCommand implements Callable<Integer> {
                 scored.rows().write().format("noop").mode(SaveMode.Append).save();
                 review.approve();
             }
-            scored.report().lines().forEach(console::println);
+            scored.report(training).lines().forEach(console::println);
         };
     }
 
@@ -231,8 +240,9 @@ final class ScoreCommand implements Callable<Integer> {
             throw InvalidInputException.of(
                     "Invalid model for contributions: a Python model (expected model.preset = table)");
         }
-        if (report != null || maxUnseen != null) {
-            throw InvalidInputException.of("Invalid option: " + (report != null ? "--report" : "--max-unseen")
+        if (report != null || maxUnseen != null || failsOnWarnings) {
+            throw InvalidInputException.of("Invalid option: "
+                    + (report != null ? "--report" : maxUnseen != null ? "--max-unseen" : "--fail-on-warnings")
                     + " (expected none for a run with model.python, which keeps no statistics of its columns)");
         }
         PythonScoring scoring = new PythonScoring(saved, overrides);

@@ -11,7 +11,7 @@ import org.quorumsgd.config.Problems;
 import org.quorumsgd.driver.EventLogs;
 import org.quorumsgd.driver.ExitCode;
 import org.quorumsgd.driver.Interruption;
-import org.quorumsgd.files.OutputPlace;
+import org.quorumsgd.driver.OutputPlace;
 import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.run.RunStatus;
 import org.quorumsgd.session.RunLauncher;

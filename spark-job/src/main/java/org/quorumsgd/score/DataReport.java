@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.stream.DoubleStream;
 import java.util.stream.Stream;
 import org.quorumsgd.agent.EvaluationSums;
+import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Notice;
 import org.quorumsgd.config.PlainLine;
 import org.quorumsgd.config.Problems;
@@ -27,10 +28,12 @@ public final class DataReport {
     private static final int FORMAT = 1;
     private static final int SHOWN_COLUMNS = 10;
     private static final int SHOWN_LABELS = 5;
+    private static final int SHOWN_WARNINGS = 5;
     private static final double MOSTLY = 0.5;
 
     private final Tally tally;
     private final List<Shares> columns = new ArrayList<>();
+    private final List<String> valueWarnings = new ArrayList<>();
     private final Optional<RunRows.Label> label;
     private final Task task;
 
@@ -50,7 +53,7 @@ public final class DataReport {
         }
     }
 
-    DataReport(Tally tally, TrainedModel model, Optional<RunRows.Label> label) {
+    DataReport(Tally tally, TrainedModel model, Optional<RunRows.Label> label, TrainingValues training) {
         this.task = model.task();
         this.tally = tally;
         this.label = label;
@@ -59,6 +62,7 @@ public final class DataReport {
             for (Column column : table.preparation().columns()) {
                 columns.add(shares(columns.size(), column, layout.categories(columns.size())));
             }
+            valueWarnings.addAll(new ValueWarnings(tally, training).of(table.preparation()));
         }
     }
 
@@ -105,6 +109,18 @@ public final class DataReport {
         problems.throwIfAny();
     }
 
+    /** Rejects the rows, in one line, if there is any warning about them. */
+    public void requireNoWarnings() {
+        List<String> warnings = warnings();
+        if (!warnings.isEmpty()) {
+            int shown = Math.min(SHOWN_WARNINGS, warnings.size());
+            throw InvalidInputException.of(
+                    PlainLine.of("Invalid data: " + String.join(". Also, ", warnings.subList(0, shown))
+                            + (shown < warnings.size() ? ". --report lists " + (warnings.size() - shown) + " more" : "")
+                            + " (expected no warnings by --fail-on-warnings; no rows were written)"));
+        }
+    }
+
     /** Returns the report for the terminal. */
     public List<String> lines() {
         List<String> lines = new ArrayList<>();
@@ -146,6 +162,10 @@ public final class DataReport {
                 warnings.add(percent(column.unseenOfPresent) + " of the values in column " + column.name
                         + " were not seen in training; check their spelling and type");
             }
+        }
+        warnings.addAll(valueWarnings);
+        if (tally.rows == 0) {
+            warnings.add("there are no rows to score");
         }
         if (tally.rowsWithUnseenLabel > 0) {
             List<String> names =
@@ -208,7 +228,7 @@ public final class DataReport {
         }
     }
 
-    private static String percent(double share) {
+    static String percent(double share) {
         if (Double.isNaN(share)) {
             return "-";
         }

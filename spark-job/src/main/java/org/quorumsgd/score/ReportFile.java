@@ -10,7 +10,7 @@ import org.apache.hadoop.fs.Path;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.sql.SparkSession;
 import org.quorumsgd.config.InvalidInputException;
-import org.quorumsgd.files.OutputPlace;
+import org.quorumsgd.driver.OutputPlace;
 import org.quorumsgd.files.TextFile;
 
 /** The file of {@code score --report}. */

@@ -13,7 +13,7 @@ import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.functions;
 import org.quorumsgd.config.InvalidInputException;
-import org.quorumsgd.files.OutputPlace;
+import org.quorumsgd.driver.OutputPlace;
 import org.quorumsgd.files.UnwrittenException;
 
 /**

@@ -90,7 +90,12 @@ public final class ScoredTable {
 
     /** Returns the report of the rows, once all of them have been computed. */
     public DataReport report() {
-        return new DataReport(tallies.value(), model, label);
+        return report(TrainingValues.UNKNOWN);
+    }
+
+    /** Does the same, and also warns of columns that are empty more often than in training. */
+    public DataReport report(TrainingValues training) {
+        return new DataReport(tallies.value(), model, label, training);
     }
 
     private static void check(RunRows.Rows given, List<String> kept, List<StructField> written) {

@@ -2,10 +2,12 @@ package org.quorumsgd.score;
 
 import java.io.Serializable;
 import java.util.Arrays;
+import java.util.List;
 import java.util.TreeMap;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.EvaluationSums;
+import org.quorumsgd.features.Column;
 import org.quorumsgd.features.Column.Status;
 import org.quorumsgd.features.RecordLayout;
 import org.quorumsgd.model.ModelInput;
@@ -29,20 +31,33 @@ final class Tally implements Serializable {
 
     private long[] statuses = new long[0];
 
+    /** For each number of the table's own columns, how many values were {@link FarValues far} out of range. */
+    private long[] far = new long[0];
+
+    long far(int number) {
+        return far[number];
+    }
+
     long count(int column, Status status) {
         return statuses.length == 0 ? 0 : statuses[column * STATUSES + status.ordinal()];
     }
 
     void add(Tally other) {
-        statuses = Arrays.copyOf(statuses, Math.max(statuses.length, other.statuses.length));
-        for (int i = 0; i < other.statuses.length; i++) {
-            statuses[i] += other.statuses[i];
-        }
+        statuses = sum(statuses, other.statuses);
+        far = sum(far, other.far);
         rowsWithoutWeight += other.rowsWithoutWeight;
         other.unseenLabels.forEach(this::name);
         sums = sums.plus(other.sums);
         rows += other.rows;
         rowsWithUnseenLabel += other.rowsWithUnseenLabel;
+    }
+
+    private static long[] sum(long[] counts, long[] others) {
+        long[] sum = Arrays.copyOf(counts, Math.max(counts.length, others.length));
+        for (int i = 0; i < others.length; i++) {
+            sum[i] += others[i];
+        }
+        return sum;
     }
 
     void name(String label, long count) {
@@ -71,6 +86,7 @@ final class Tally implements Serializable {
 
         private final int partition;
         private final @Nullable RecordLayout layout;
+        private final List<Column> columns;
         private final @Nullable LabelledRows labelled;
 
         private OfTask(Counter counter, TrainedModel model, int partition) {
@@ -80,24 +96,36 @@ final class Tally implements Serializable {
             this.labelled = counter.firstLabelColumn() < 0 ? null : new LabelledRows(model, counter, tally);
             if (model.input() instanceof ModelInput.Columns table) {
                 layout = table.preparation().layout();
-                tally.statuses = new long[table.preparation().columns().size() * STATUSES];
+                columns = table.preparation().columns();
+                tally.statuses = new long[columns.size() * STATUSES];
+                tally.far = new long[table.preparation().numbers()];
             } else {
                 layout = null;
+                columns = List.of();
             }
         }
 
         /** Counts the next row of a batch. */
         void count(float[] record, double base, InternalRow inputs) {
             tally.rows++;
-            for (int column = 0; layout != null && column * STATUSES < tally.statuses.length; column++) {
-                tally.statuses[
-                        column * STATUSES + layout.status(column, record, 0).ordinal()]++;
+            for (int column = 0; layout != null && column < columns.size(); column++) {
+                Status status = layout.status(column, record, 0);
+                tally.statuses[column * STATUSES + status.ordinal()]++;
+                if (status == Status.OUT_OF_RANGE) {
+                    countFar(columns.get(column), record, layout.begin(column, record, 0));
+                }
             }
             if (labelled != null) {
                 labelled.add(
                         inputs,
                         base,
                         layout == null || !layout.hasOffset() || Float.isFinite(layout.offset(record, 0)));
+            }
+        }
+
+        private void countFar(Column column, float[] record, int begin) {
+            for (int j = 0; j < column.numbers(); j++) {
+                tally.far[begin + j] += FarValues.isFar(column, j, record[begin + j]) ? 1 : 0;
             }
         }
 

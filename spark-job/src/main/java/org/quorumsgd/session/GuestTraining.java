@@ -26,9 +26,9 @@ import org.quorumsgd.compat.SparkLine;
 import org.quorumsgd.config.Notice;
 import org.quorumsgd.driver.ExitCode;
 import org.quorumsgd.driver.Interruption;
+import org.quorumsgd.driver.OutputPlace;
 import org.quorumsgd.engine.SparkDefaults;
 import org.quorumsgd.engine.StandInJob;
-import org.quorumsgd.files.OutputPlace;
 import org.quorumsgd.files.Scratch;
 import scala.Tuple2;
 

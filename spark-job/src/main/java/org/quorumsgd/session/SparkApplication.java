@@ -10,7 +10,7 @@ import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.driver.EventLogs;
 import org.quorumsgd.driver.ExitCode;
 import org.quorumsgd.driver.Interruption;
-import org.quorumsgd.files.OutputPlace;
+import org.quorumsgd.driver.OutputPlace;
 import org.quorumsgd.files.Scratch;
 import org.quorumsgd.workload.TableSession;
 

@@ -1,8 +1,10 @@
 package org.quorumsgd.table;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
@@ -15,10 +17,12 @@ import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.ModelPreset;
 import org.quorumsgd.config.SplitBy;
 import org.quorumsgd.data.io.HadoopFiles;
+import org.quorumsgd.features.Column;
 import org.quorumsgd.features.Input;
 import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.features.Transform;
 import org.quorumsgd.reading.TableReading;
+import org.quorumsgd.run.MissingShares;
 import org.quorumsgd.run.Part;
 import org.quorumsgd.run.SeenRows;
 import org.quorumsgd.run.SplitRule;
@@ -178,6 +182,15 @@ public final class TableData {
 
     public SeenRows seenRows() {
         return source.scan().positions().seen(split());
+    }
+
+    public MissingShares missingShares() {
+        List<Column> columns = preprocessing.columns();
+        Map<String, Double> shares = new HashMap<>();
+        for (int i = 0; i < columns.size(); i++) {
+            shares.put(columns.get(i).name(), source.scan().missingShare(i, columns.get(i)));
+        }
+        return MissingShares.of(shares);
     }
 
     public Optional<TimeColumn> time() {

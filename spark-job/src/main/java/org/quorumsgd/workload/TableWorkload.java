@@ -35,6 +35,7 @@ import org.quorumsgd.predict.Members;
 import org.quorumsgd.predict.Population;
 import org.quorumsgd.reading.TableReading;
 import org.quorumsgd.run.Manifest;
+import org.quorumsgd.run.MissingShares;
 import org.quorumsgd.run.SeenRows;
 import org.quorumsgd.run.SplitRule;
 import org.quorumsgd.run.TimeColumn;
@@ -334,6 +335,8 @@ record TableWorkload(
         files.put(SplitRule.FILE, (out, parameters, statistics) -> out.write(split));
         byte[] seen = leaks.seen().toJson();
         files.put(SeenRows.FILE, (out, parameters, statistics) -> out.write(seen));
+        byte[] missing = table.missingShares().toJson();
+        files.put(MissingShares.FILE, (out, parameters, statistics) -> out.write(missing));
         files.put(TableReading.NAME, (out, parameters, statistics) -> out.write(reading));
         files.put(Preprocessing.FILE, (out, parameters, statistics) -> out.write(preparation));
         Optional<MonotoneWeights> constraints = constraints();

@@ -96,6 +96,28 @@ final class ScoreDestinationTest {
         assertRejected(to("default.nights", OVERWRITE, "night=today"), input(), "a value of type date");
     }
 
+    @ParameterizedTest
+    @CsvSource({"default.same, 2 id, ''", "default.other, 2 another, ''", "default.parted, 2 id, night=1"})
+    void rowsThatTheReviewRejectsLeaveATableAsItWas(String table, String columns, String partition) {
+        to(table, REFUSE, partition).write(row(1));
+        List<String> before = lines(spark.table(table));
+        Review rejecting = new Review() {
+            @Override
+            public boolean canReject() {
+                return true;
+            }
+
+            @Override
+            public Optional<String> approve() {
+                throw InvalidInputException.of("rejected");
+            }
+        };
+
+        assertThatThrownBy(() -> to(table, OVERWRITE, partition).write(spark.sql("select " + columns), rejecting))
+                .hasMessage("rejected");
+        assertThat(lines(spark.table(table))).isEqualTo(before);
+    }
+
     @Test
     void oneOfSeveralPartitionColumnsSelectsAllItsDirectories() {
         spark.sql("create table default.shops (id int, shop string, night int) using orc partitioned by (shop, night)");

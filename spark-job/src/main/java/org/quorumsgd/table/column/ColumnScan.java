@@ -3,12 +3,14 @@ package org.quorumsgd.table.column;
 import java.io.Serializable;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
 import org.apache.spark.unsafe.Platform;
 import org.apache.spark.unsafe.types.UTF8String;
+import org.quorumsgd.features.Column;
 import org.quorumsgd.features.HashedWords;
 
 /** The statistics of one feature column. Those of a table's partitions are combined by {@link #add(ColumnScan)} in any order. */
@@ -33,6 +35,7 @@ public final class ColumnScan implements Serializable {
     private long textBytes;
     private boolean complete = true;
     private long present;
+    private long withEntries;
     private long blanks;
     private long unspaced;
     private int length;
@@ -57,11 +60,18 @@ public final class ColumnScan implements Serializable {
         uneven |= length != 0 && length != size;
         length = Math.max(length, size);
         present += entries;
+        withEntries += entries > 0 ? 1 : 0;
     }
 
     /** Takes in the number of keys in a row. */
     void addSize(int size) {
         largestSize = Math.max(largestSize, size);
+    }
+
+    /** Takes in the different keys of a training row. */
+    void addKeys(Set<UTF8String> keys) {
+        keys.forEach(this::addKey);
+        withEntries += keys.isEmpty() ? 0 : 1;
     }
 
     int largestSize() {
@@ -71,11 +81,14 @@ public final class ColumnScan implements Serializable {
     void addText(UTF8String text) {
         Object base = text.getBaseObject();
         int bits = 0;
+        boolean hasWord = false;
         for (int i = 0; i < text.numBytes(); i++) {
             byte each = Platform.getByte(base, text.getBaseOffset() + i);
             blanks += each == ' ' ? 1 : 0;
             bits |= each;
+            hasWord = hasWord || each < 0 || Character.isLetterOrDigit(each);
         }
+        withEntries += hasWord ? 1 : 0;
         if (bits < 0) {
             unspaced +=
                     text.toString().codePoints().filter(HashedWords::isUnspaced).count();
@@ -84,7 +97,7 @@ public final class ColumnScan implements Serializable {
     }
 
     /** Counts a text whose words do not matter. One partition's scan counts all rows of a text or none. */
-    void addKey(UTF8String text) {
+    private void addKey(UTF8String text) {
         present++;
         if (!count(text, 1) && !isOneHot) {
             uncounted.accept(text);
@@ -139,6 +152,7 @@ public final class ColumnScan implements Serializable {
             texts.clear(); // a shuffle counts them from the partitions' own scans
         }
         present += other.present;
+        withEntries += other.withEntries;
         blanks += other.blanks;
         unspaced += other.unspaced;
         uneven |= other.uneven;
@@ -175,6 +189,13 @@ public final class ColumnScan implements Serializable {
     /** Returns the number of training rows that have a text, or a finite number at this place. */
     public long present(int element) {
         return finite.length == 0 ? present : finite[element];
+    }
+
+    /** Returns the number of training rows in which a model's column has a value. Of an array, the element with the most gaps counts. */
+    public long rowsWithValue(Column column) {
+        return column.kind().hasEntries()
+                ? withEntries
+                : Arrays.stream(finite).min().orElse(present);
     }
 
     /** Estimates the number of words in the training rows from their blanks, and optionally from the characters of scripts without blanks. */

@@ -66,7 +66,7 @@ public sealed interface KeyedKind extends ColumnKind permits ListKind, MapKind {
         if (training) {
             forEach(row, place, (key, number) -> distinct.add(key));
         }
-        distinct.forEach(scan::addKey);
+        scan.addKeys(distinct);
     }
 
     @Override

@@ -43,6 +43,11 @@ public record CodeDetection(SelectedColumns columns, SampleColumns sample, doubl
     private static final Pattern NAME_OF_A_CODE =
             Pattern.compile("(?i:(.*[_\\W])?(id|key|sku|zip)|.*code)|.*[a-z]I[dD]");
 
+    /** Returns whether a column is named as ids and codes are. */
+    public static boolean isNameOfACode(String name) {
+        return NAME_OF_A_CODE.matcher(name).matches();
+    }
+
     /** Returns whether an element of a column with so many is a code if its values look like one. */
     static boolean looksAt(Feature feature, int element, int length) {
         return feature.stated().of(element) == StatedKinds.Kind.DETECTED

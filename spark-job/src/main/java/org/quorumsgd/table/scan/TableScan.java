@@ -12,6 +12,7 @@ import java.util.stream.LongStream;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.unsafe.types.UTF8String;
 import org.quorumsgd.config.SplitBy;
+import org.quorumsgd.features.Column;
 import org.quorumsgd.random.RandomStreams;
 import org.quorumsgd.run.Part;
 import org.quorumsgd.split.PositionSketch;
@@ -168,6 +169,12 @@ public final class TableScan implements Serializable {
 
     public long count(Part part) {
         return counts[part.ordinal()];
+    }
+
+    /** Returns the share of the training rows in which a feature, as it was fitted, has no value. */
+    public double missingShare(int feature, Column fitted) {
+        long rows = count(Part.TRAINING);
+        return (double) (rows - columns[feature].rowsWithValue(fitted)) / rows;
     }
 
     /** Returns the number of rows whose label is missing or not finite. They are in no split. */

@@ -1,4 +1,4 @@
-package org.quorumsgd.files;
+package org.quorumsgd.driver;
 
 import java.nio.file.Path;
 import java.util.List;

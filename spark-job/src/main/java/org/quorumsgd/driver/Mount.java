@@ -1,4 +1,4 @@
-package org.quorumsgd.files;
+package org.quorumsgd.driver;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,4 +1,4 @@
-package org.quorumsgd.files;
+package org.quorumsgd.driver;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

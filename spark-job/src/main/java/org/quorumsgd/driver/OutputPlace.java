@@ -1,4 +1,4 @@
-package org.quorumsgd.files;
+package org.quorumsgd.driver;
 
 import java.io.File;
 import java.io.IOException;

@@ -1,0 +1,88 @@
+package org.quorumsgd.score;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.quorumsgd.config.Keys;
+import org.quorumsgd.features.BinnedNumber;
+import org.quorumsgd.features.Column;
+import org.quorumsgd.features.Preprocessing;
+import org.quorumsgd.features.RecordLayout;
+import org.quorumsgd.features.Transform;
+import org.quorumsgd.model.SavedRun;
+import org.quorumsgd.predict.Background;
+import org.quorumsgd.run.MissingShares;
+import org.quorumsgd.table.scan.CodeDetection;
+
+/**
+ * What a run knows of its training values beside its preprocessing.
+ *
+ * @param missing the share of the training rows without a value, by column; it lacks the columns of which that is not known
+ * @param time the run's time column
+ */
+public record TrainingValues(Map<String, Double> missing, Optional<String> time) {
+    static final TrainingValues UNKNOWN = new TrainingValues(Map.of(), Optional.empty());
+
+    /** @throws org.quorumsgd.config.InvalidInputException if one of the run's files is damaged */
+    public static TrainingValues of(SavedRun run) throws IOException {
+        Preprocessing preprocessing = run.preparation();
+        if (preprocessing == null) {
+            return UNKNOWN;
+        }
+        return new TrainingValues(
+                run.directory().has(MissingShares.FILE)
+                        ? MissingShares.fromJson(path(run, MissingShares.FILE), bytes(run, MissingShares.FILE))
+                                .shares()
+                        : estimated(run, preprocessing),
+                run.configuration().value(Keys.DATA_TIME_COLUMN));
+    }
+
+    /** Up to 0.4.0, only the table preset has saved which columns had gaps, and a few rows. The estimate errs upwards, by two standard errors. */
+    private static Map<String, Double> estimated(SavedRun run, Preprocessing preprocessing) throws IOException {
+        List<float[]> rows = run.directory().has(Background.FILE)
+                ? Background.fromJson(path(run, Background.FILE), bytes(run, Background.FILE), preprocessing)
+                        .records()
+                : List.of();
+        RecordLayout layout = preprocessing.layout();
+        Map<String, Double> shares = new HashMap<>();
+        for (int i = 0; i < preprocessing.columns().size(); i++) {
+            Column column = preprocessing.columns().get(i);
+            if (hadNoGaps(column.transform())) {
+                shares.put(column.name(), 0.0);
+            } else if (!rows.isEmpty()) {
+                double missing = 0;
+                for (float[] row : rows) {
+                    missing += layout.status(i, row, 0) == Column.Status.MISSING ? 1 : 0;
+                }
+                shares.put(column.name(), Math.min(1, missing / rows.size() + 1 / Math.sqrt(rows.size())));
+            }
+        }
+        return shares;
+    }
+
+    private static boolean hadNoGaps(Transform transform) {
+        return transform instanceof Transform.Offset
+                || (transform instanceof Transform.Lookup lookup && !lookup.gaps())
+                || (transform instanceof Transform.Bins bins
+                        && !bins.binned().isEmpty()
+                        && bins.binned().stream().noneMatch(BinnedNumber::gaps));
+    }
+
+    /** Returns whether later rows are expected to leave the training range, by any distance. */
+    boolean movesOn(Column column) {
+        return column.isDate() || time.equals(Optional.of(column.name())) || CodeDetection.isNameOfACode(column.name());
+    }
+
+    private static String path(SavedRun run, String file) {
+        return run.directory().path() + "/" + file;
+    }
+
+    private static byte[] bytes(SavedRun run, String file) throws IOException {
+        try (InputStream in = run.directory().open(file)) {
+            return in.readAllBytes();
+        }
+    }
+}

@@ -5,6 +5,7 @@ import java.math.BigDecimal;
 import java.text.Normalizer;
 import java.time.DateTimeException;
 import java.time.LocalDateTime;
+import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
@@ -80,6 +81,10 @@ final class JavaColumn implements ColumnCodec.Conversions {
     public @Nullable Number number(Object value) {
         if (value instanceof Boolean truth) {
             return truth ? 1.0 : 0.0;
+        }
+        if (parser.form() == WrittenForm.TIME_OF_DAY
+                && (value instanceof LocalTime || value instanceof java.sql.Time)) {
+            return number(value instanceof LocalTime time ? time.withNano(0).toString() : value.toString());
         }
         if (value instanceof String text) {
             Object parsed = parser.form() == WrittenForm.TIME_OF_DAY && WrittenNumbers.isPlain(text)

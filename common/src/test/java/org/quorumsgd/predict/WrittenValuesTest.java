@@ -3,8 +3,11 @@ package org.quorumsgd.predict;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.sql.Time;
+import java.time.LocalTime;
 import java.time.ZoneOffset;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvFileSource;
 import org.quorumsgd.config.InvalidInputException;
@@ -35,5 +38,18 @@ final class WrittenValuesTest {
             case "missing" -> assertThat(column.convert(text)).isNull();
             default -> assertThat(column.convert(text)).isEqualTo(Double.valueOf(expected));
         }
+    }
+
+    @Test
+    void aTimeOfDayMayBeOneOfJava() {
+        JavaColumn column = new JavaColumn(
+                Column.of("x", Column.Kind.NUMBER, 1, new Transform.Bins(List.of())),
+                false,
+                ColumnReading.of("x", ColumnType.NUMBER, WrittenForm.TIME_OF_DAY),
+                ZoneOffset.ofHours(6));
+
+        assertThat(column.convert(LocalTime.of(18, 0))).isEqualTo(0.75);
+        assertThat(column.convert(LocalTime.of(18, 0, 0, 500))).isEqualTo(0.75);
+        assertThat(column.convert(Time.valueOf("06:00:00"))).isEqualTo(0.25);
     }
 }

@@ -3,7 +3,6 @@ package org.quorumsgd.arrow;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
 import org.apache.spark.sql.Column;
 import org.apache.spark.sql.functions;
 import org.apache.spark.sql.types.DataType;
@@ -12,6 +11,7 @@ import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.data.ComposedText;
+import org.quorumsgd.reading.TableOpener;
 
 /** Chooses the columns of a table that reach a Python worker. */
 public final class ArrowColumns {
@@ -33,9 +33,8 @@ public final class ArrowColumns {
         for (String pattern : configuration.value(Keys.DATA_FEATURES)) {
             boolean without = pattern.startsWith("!");
             String glob = ComposedText.of(without ? pattern.substring(1) : pattern);
-            String regex = "(?s)" + Pattern.quote(glob).replace("*", "\\E.*\\Q");
             List<String> matched = names.stream()
-                    .filter(name -> name.matches(regex))
+                    .filter(name -> TableOpener.matchesColumn(pattern, schema, name, configuration.behaviour()))
                     .filter(name -> !notFeatures.contains(name) || name.equals(glob))
                     .toList();
             if (matched.isEmpty()) {

@@ -242,13 +242,16 @@ public final class TableOpener {
     private boolean isUsed(String name) {
         boolean isFeature = false;
         for (String pattern : configuration.value(Keys.DATA_FEATURES)) {
-            isFeature = matches(pattern, training == null ? new StructType() : training.schema(), name)
-                    ? !pattern.startsWith("!")
-                    : isFeature;
+            isFeature =
+                    matches(pattern, schema(), name, configuration.behaviour()) ? !pattern.startsWith("!") : isFeature;
         }
         return hasRole(name)
                 || isValueOf(Keys.DATA_TIME_COLUMN, name)
                 || (isFeature && !isValueOf(Keys.DATA_SPLIT_COLUMN, name) && !onlyIdentifies(name));
+    }
+
+    private StructType schema() {
+        return training == null ? new StructType() : training.schema();
     }
 
     private boolean identifies(String name) {
@@ -269,7 +272,8 @@ public final class TableOpener {
                 || isValueOf(Keys.DATA_TIME_COLUMN, name)
                 || identifies(name)
                 || configuration.value(Keys.DATA_FEATURES).stream()
-                        .anyMatch(pattern -> !pattern.equals("*") && matches(pattern, name));
+                        .anyMatch(pattern -> !pattern.equals("*")
+                                && matchesColumn(pattern, schema(), name, configuration.behaviour()));
     }
 
     /** Whether the column is a label, the weight or the offset. */
@@ -288,14 +292,19 @@ public final class TableOpener {
     }
 
     /** Returns whether an entry of {@code data.features} means a column or its struct, to select it or to leave it out. */
-    public static boolean matches(String pattern, StructType schema, String name) {
-        return StructFields.withOuter(schema, name).anyMatch(each -> matches(pattern, each));
+    public static boolean matches(String pattern, StructType schema, String name, Behaviour behaviour) {
+        return StructFields.withOuter(schema, name).anyMatch(each -> matchesColumn(pattern, schema, each, behaviour));
     }
 
-    private static boolean matches(String pattern, String name) {
-        String glob = ComposedText.of(pattern.startsWith("!") ? pattern.substring(1) : pattern);
+    /** Does the same without regard to structs. From behaviour 5 on, {@code !NAME} leaves out only the column of that name, even if it has a star. */
+    public static boolean matchesColumn(String pattern, StructType schema, String name, Behaviour behaviour) {
+        boolean without = pattern.startsWith("!");
+        String glob = ComposedText.of(without ? pattern.substring(1) : pattern);
         return glob.equals(name)
                 || (glob.contains("*")
+                        && !(without
+                                && behaviour.isAtLeast(Behaviour.V5)
+                                && List.of(schema.fieldNames()).contains(glob))
                         && name.matches("(?s)" + Pattern.quote(glob).replace("*", "\\E.*\\Q")));
     }
 

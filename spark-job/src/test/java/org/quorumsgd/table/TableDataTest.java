@@ -75,6 +75,19 @@ final class TableDataTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"5, code*, code of shop;x", "4, code*, x", "5, cod*, x"})
+    void theNameOfAColumnLeavesOutOnlyThatColumnEvenIfItHasAStar(int behaviour, String name, String features) {
+        Configuration starred = configuration("""
+                behaviour = %d, data.features = ["*", "!%s"]
+                data.table = "SELECT id x, id %% 3 `code*`, id %% 5 `code of shop`, id %% 2 churn FROM range(60)"
+                """.formatted(behaviour, name));
+
+        assertThat(TableData.open(session, starred).preprocessing().columns())
+                .extracting(column -> column.name())
+                .containsExactly(features.split(";"));
+    }
+
+    @ParameterizedTest
     @CsvSource(
             delimiter = '|',
             value = {

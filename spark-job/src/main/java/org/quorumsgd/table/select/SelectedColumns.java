@@ -77,7 +77,7 @@ public record SelectedColumns(
             boolean without = pattern.startsWith("!");
             String glob = ComposedText.of(without ? pattern.substring(1) : pattern);
             List<String> matched = names.stream()
-                    .filter(name -> TableOpener.matches(pattern, schema, name)
+                    .filter(name -> TableOpener.matches(pattern, schema, name, plan.behaviour())
                             && !StructFields.isExpanded(schema, schema.apply(name)))
                     .filter(name -> !(roles.has(name)
                                     || StructFields.withOuter(schema, name).anyMatch(notFeatures::contains))

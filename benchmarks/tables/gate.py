@@ -76,13 +76,17 @@ BOOKINGS = [
         lambda rows, new: rows.assign(is_canceled=rows.is_canceled.where(~new, 1 - rows.is_canceled)),
     ),
     Accident("countries are respelt", "country", lambda rows, _: rows.assign(country=rows.country.str.lower())),
-    Accident("the labels are shuffled", "is_canceled", lambda rows, _: rows.assign(is_canceled=_shuffled(rows.is_canceled))),
+    Accident(
+        "the labels are shuffled", "is_canceled", lambda rows, _: rows.assign(is_canceled=_shuffled(rows.is_canceled))
+    ),
 ]
 BIKE = [
     Accident("the export ends early", "are gone", lambda rows, _: rows[: len(rows) * 4 // 5]),
     Accident("temperatures are in Fahrenheit", "temp", lambda rows, _: rows.assign(temp=rows.temp * 1.8 + 32)),
     Accident("the hour is empty", "hr", lambda rows, _: rows.assign(hr=np.nan)),
-    Accident("revenue is a new column", "revenue", lambda rows, _: rows.assign(revenue=rows.cnt * (2 + rows.workingday))),
+    Accident(
+        "revenue is a new column", "revenue", lambda rows, _: rows.assign(revenue=rows.cnt * (2 + rows.workingday))
+    ),
 ]
 # The nights pass through Thanksgiving and Christmas, a change of the seasons, and a hurricane.
 SERIES = [

@@ -2,6 +2,7 @@
 
 SALES.csv has the columns Date and Weekly_Sales, and each night gets one more week. The nights run from one file,
 through pyspark's spark-submit on two executors, with an MLflow server. It fails at the first night that ends wrongly.
+The delivered nights are then withdrawn one by one.
 """
 
 import json
@@ -62,7 +63,7 @@ def mlflow_server(work: Path) -> Iterator[str]:
         server.wait()
 
 
-def submit(work: Path, jar: Path, uri: str, night: str) -> int:
+def submit(work: Path, jar: Path, uri: str, log_name: str, *arguments: str) -> int:
     home = work / "spark"
     spark = [f"{home}/bin/spark-submit", "--master=local-cluster[2,1,1024]", "--class=org.quorumsgd.cli.Quorum"]
     for process in ("driver", "executor"):
@@ -75,8 +76,8 @@ def submit(work: Path, jar: Path, uri: str, night: str) -> int:
         "MLFLOW_TRACKING_URI": uri,
         "MLFLOW_REGISTERED_MODEL": "sales",
     }
-    command = [*spark, str(jar), "batch", "sales.conf", f"--date={night}", f"--notify=cat >{night}.json"]
-    with (work / f"{night}.log").open("w") as log:
+    command = [*spark, str(jar), *arguments]
+    with (work / f"{log_name}.log").open("w") as log:
         return subprocess.run(command, cwd=work, env=environment, stdout=log, stderr=log, check=False).returncode
 
 
@@ -85,7 +86,6 @@ def check_names(work: Path, uri: str, delivered: Sequence[str], rows: pd.DataFra
     client = mlflow.MlflowClient(uri, uri)
     version = client.get_model_version_by_alias("sales", "last-good")
     assert client.get_run(str(version.run_id)).data.tags["quorum.night"] == delivered[-1]
-    assert len(client.search_model_versions()) == len(set(delivered))
     run = work / f"runs/sales-{delivered[-1]}/model"
     served = client.download_artifacts(str(version.run_id), "serving.onnx", str(work))
     assert Path(served).read_bytes() == (run / "final/serving.onnx").read_bytes()
@@ -106,7 +106,9 @@ def retrain(rows: pd.DataFrame, work: Path, jar: Path, nights: Sequence[str], sp
             export = spoilt.get(night, "good")
             EXPORTS[export](rows[rows.Date <= night]).to_csv(work / "sales.csv", index=False)
             start = time.monotonic()
-            code = submit(work, jar, uri, night)
+            code = submit(
+                work, jar, uri, night, "batch", "sales.conf", f"--date={night}", f"--notify=cat >{night}.json"
+            )
             seconds = time.monotonic() - start
             reason = " ".join(json.loads((work / f"{night}.json").read_text())["problems"])
             assert (code, "Not delivered" in reason) == ((1, True) if night in spoilt else (0, False)), (night, reason)
@@ -114,6 +116,15 @@ def retrain(rows: pd.DataFrame, work: Path, jar: Path, nights: Sequence[str], sp
                 delivered.append(night)
             error = check_names(work, uri, delivered, rows[rows.Date == rows.Date[rows.Date > night].min()])
             print(f"| {night} | {export} | {code} | {delivered[-1]} | {error:,.0f} | {seconds:.0f} | {reason} |")
+        remaining = sorted(set(delivered))
+        client = mlflow.MlflowClient(uri, uri)
+        assert len(client.search_model_versions()) == len(remaining)
+        while remaining:
+            night = remaining.pop()
+            assert submit(work, jar, uri, f"withdraw-{night}", "withdraw", f"runs/sales-{night}") == 0
+            if remaining:
+                check_names(work, uri, remaining, rows[rows.Date == night])
+        assert not client.get_registered_model("sales").aliases
 
 
 def main(table: str, directory: str, jar: str) -> None:

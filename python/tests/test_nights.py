@@ -13,7 +13,7 @@ from quorumsgd.errors import InvalidInputError
 
 
 @pytest.mark.long
-def test_a_spoilt_night_moves_neither_the_name_nor_the_alias(tmp_path: Path) -> None:
+def test_the_name_and_the_alias_skip_spoilt_and_withdrawn_nights(tmp_path: Path) -> None:
     benchmark = runpy.run_path(str(Path(__file__).parents[2] / "benchmarks/tables/unattended.py"))
     random = np.random.default_rng(0)
     weeks = pd.date_range("2025-01-03", periods=40, freq="7D").strftime("%Y-%m-%d")

@@ -131,6 +131,22 @@ def test_a_batch_sweeps_the_learning_rate_of_the_models_optimiser(home, undistur
     assert sorted(result == undisturbed for result in results) == [False, True]
 
 
+def test_the_gate_checks_the_label_of_a_night(home):
+    (home / "night.conf").write_text(
+        'include "run.conf"\nname = n, data.path = night.parquet, start.from = last-night, batch.runs = [{ label = m }]'
+    )
+    rows = pd.read_parquet(home / "digits.parquet")
+
+    def night(day, table, expected):
+        table.to_parquet(home / "night.parquet")
+        return quorum(home, "batch", "night.conf", f"--date=2026-03-0{day}", expected=expected)
+
+    night(1, rows[:1780], 0)
+    assert "the label label is the same in all rows" in night(2, rows.assign(label=0), 1)
+    assert "values of label have vanished: 9" in night(2, rows.assign(label=rows.label.clip(upper=8)), 1)
+    assert "Since the last good night" not in night(2, rows, 0)
+
+
 def test_every_algorithm_trains_a_module(home):
     examples = {}
     for file in sorted((ROOT / "conf" / "algorithms").glob("*.conf"), key=lambda file: -len(file.name)):

@@ -51,13 +51,25 @@ public record LastNight(org.apache.hadoop.conf.Configuration hadoop, String outp
                 : Optional.empty();
     }
 
-    /** Returns whether a date has not begun anywhere at an instant. */
+    /** Returns whether a date is later than the day after an instant, which time zones and schedules may explain. */
     static boolean isAhead(LocalDate night, Instant now) {
-        return night.isAfter(LocalDate.ofInstant(now, ZoneOffset.MAX));
+        return night.isAfter(LocalDate.ofInstant(now, ZoneOffset.UTC).plusDays(1));
+    }
+
+    /** Returns whether tonight's run was delivered ahead of its date, which has now come. */
+    boolean isPremature(String label) throws IOException {
+        Optional<RunDirectory> run = delivered(tonight, label);
+        return run.isPresent() && isAhead(tonight, run.get().manifest().start()) && !isAhead(tonight, Instant.now());
+    }
+
+    /** Returns whether tonight's run has begun from a model that was withdrawn since, and is not yet delivered. */
+    boolean continuesWithdrawn(String label) throws IOException {
+        Optional<String> start = hasBegun(label) && delivered(tonight, label).isEmpty() ? of(label) : Optional.empty();
+        return start.isPresent() && HeldRun.isWithdrawn(HadoopDirectory.of(hadoop, start.get()));
     }
 
     /** Returns whether a night was delivered ahead of its date, and one with an earlier date was delivered after it. */
-    boolean isMisdated(LocalDate night, String label) throws IOException {
+    private boolean isMisdated(LocalDate night, String label) throws IOException {
         Optional<RunDirectory> run = delivered(night, label);
         if (run.isEmpty() || !isAhead(night, run.get().manifest().start())) {
             return false;
@@ -85,7 +97,10 @@ public record LastNight(org.apache.hadoop.conf.Configuration hadoop, String outp
             console.println("Last good model: " + link.directory() + ", from "
                     + newest.get().path().getParent().getName());
         } else {
-            if (held(label).isWithdrawn()) {
+            Optional<Path> target = LastGoodLink.target(link.directory());
+            if (target.isPresent()
+                    && HeldRun.of(hadoop, target.get().getParent().toString(), label)
+                            .isHeld()) {
                 link.remove();
             }
             console.println("There is no last good model of " + label + ", because no night has delivered one");

@@ -63,20 +63,26 @@ public final class Retraining {
     /** Lets a repeated night train anew what it could not deliver, because the data may have been corrected. */
     public void setAsideUndelivered(PrintStream console) throws IOException {
         for (String label : labels) {
-            HeldRun run = nights.held(label);
-            if (nights.isMisdated(nights.tonight(), label) && !LastNight.isAhead(nights.tonight(), Instant.now())) {
-                run.hold(); // its date has come
-            }
-            if (run.hasEndedUndelivered()) {
+            if (startsAgain(label)) {
                 try (BatchLock lock =
                         BatchLock.take(nights.hadoop(), nights.output(), RunIds.safe(nights.batch()), Instant.now())) {
-                    if (run.hasEndedUndelivered()) { // whoever had the lock may just have delivered it
-                        console.println(
-                                label + " was not delivered and starts again; its files are now in " + run.setAside());
+                    if (startsAgain(label)) { // whoever had the lock may just have delivered it
+                        HeldRun run = nights.held(label);
+                        if (nights.isPremature(label)) {
+                            run.hold();
+                            nights.publish(label, console);
+                        }
+                        console.println(label + " starts again; its earlier files are now in " + run.setAside());
                     }
                 }
             }
         }
+    }
+
+    private boolean startsAgain(String label) throws IOException {
+        return nights.held(label).hasEndedUndelivered()
+                || nights.isPremature(label)
+                || nights.continuesWithdrawn(label);
     }
 
     /** Does a run of the batch, with the gate if it is one of these. A resumed final training reads the table anew, so it is checked again. */

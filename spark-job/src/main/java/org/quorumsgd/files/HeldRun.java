@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Set;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.Path;
+import org.quorumsgd.report.Directory;
 import org.quorumsgd.run.NightlyFiles;
 import org.quorumsgd.run.RunStatus;
 
@@ -40,6 +41,12 @@ public record HeldRun(RunDirectory run) {
 
     public boolean isWithdrawn() throws IOException {
         return isHeld() && run.fileSystem().getFileStatus(beside("held")).getLen() > 0;
+    }
+
+    /** Returns whether a run's model is refused only because it was withdrawn. */
+    public static boolean isWithdrawn(Directory run) throws IOException {
+        return run.has(NightlyFiles.REFUSED)
+                && new String(run.read(NightlyFiles.REFUSED), StandardCharsets.UTF_8).startsWith("Withdrawn");
     }
 
     public void refuseWithdrawn() throws IOException {

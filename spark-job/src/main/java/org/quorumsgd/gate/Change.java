@@ -16,9 +16,9 @@ record Change(String column, Kind kind, double size, boolean isBeyondChance, Str
         /** 1 if only one value is left. */
         CONSTANT(0.5, 0.5),
         /** The share of the rows whose values have vanished. */
-        LOST(0, 0.02),
-        /** The growth in the share of the rows with rare or unknown values. */
-        UNKNOWN(0.1, 0.5),
+        LOST(0, 0.01),
+        /** The largest change in the share of one category, or of all rare and unknown ones. */
+        MIX(0.1, 0.5),
         /** The distance of the means, in standard deviations. */
         SHIFT(0.25, Double.POSITIVE_INFINITY),
         /** The factor by which the absolute values, or the share of a class, have grown. */

@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.quorumsgd.gate.Change.Kind;
 import org.quorumsgd.report.Digits;
@@ -116,9 +117,8 @@ final class Changes {
     }
 
     private void categories() {
-        List<String> known = byRows(then)
+        List<String> known = then.categories().stream()
                 .filter(value -> then.rowsOf(value) >= Sample.FREQUENT)
-                .filter(then::isCategory)
                 .toList();
         double scale = (double) now.present() / then.present();
         List<String> lost = known.stream()
@@ -127,23 +127,37 @@ final class Changes {
         List<String> certain = lost.stream()
                 .filter(value -> scale * then.rowsOf(value) >= 0.8 * Sample.FREQUENT)
                 .toList();
-        List<String> added =
-                byRows(now).filter(value -> then.rowsOf(value) == 0).toList();
+        List<String> added = now.categories().stream()
+                .filter(value -> then.rowsOf(value) == 0)
+                .toList();
         String gained = added.isEmpty() || then.type() != ColumnType.TEXT ? "" : "; new: " + listed(added);
         add(
                 Kind.LOST,
                 share(then, rows(then, lost)).mean(),
                 !certain.isEmpty(),
                 "values of " + name + " have vanished: " + listed(lost) + gained);
-        Moments before = share(then, then.present() - rows(then, known));
-        Moments after = share(now, now.present() - rows(now, known));
-        if (then.type() == ColumnType.TEXT && 1 - before.mean() >= CATEGORICAL) {
-            add(
-                    Kind.UNKNOWN,
-                    after.mean() - before.mean(),
-                    after.differsFrom(before),
-                    "the share of rare or unknown values of " + name + " " + percents(before, after) + gained);
+        if (then.type() == ColumnType.TEXT && share(then, rows(then, known)).mean() >= CATEGORICAL) {
+            Stream.concat(
+                            Stream.of(mix(
+                                    "rare or unknown values of " + name,
+                                    column -> column.present() - rows(column, known),
+                                    gained)),
+                            known.stream()
+                                    .map(value -> mix(name + " = " + value, column -> column.rowsOf(value), gained)))
+                    .max(Comparator.comparingDouble(Change::size))
+                    .ifPresent(found::add);
         }
+    }
+
+    private Change mix(String what, ToLongFunction<ColumnProfile> rows, String gained) {
+        Moments before = share(then, rows.applyAsLong(then));
+        Moments after = share(now, rows.applyAsLong(now));
+        return new Change(
+                name,
+                Kind.MIX,
+                Math.abs(after.mean() - before.mean()),
+                after.differsFrom(before),
+                "the share of " + what + " " + percents(before, after) + gained);
     }
 
     private void ratio(String what, Moments before, Moments after) {
@@ -175,10 +189,6 @@ final class Changes {
 
     private void add(Kind kind, double size, boolean isBeyondChance, String text) {
         found.add(new Change(name, kind, size, isBeyondChance, text));
-    }
-
-    private static Stream<String> byRows(ColumnProfile column) {
-        return column.values().keySet().stream().sorted(Comparator.comparingLong(value -> -column.rowsOf(value)));
     }
 
     private static long rows(ColumnProfile column, List<String> values) {

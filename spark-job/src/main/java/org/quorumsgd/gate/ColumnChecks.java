@@ -13,6 +13,9 @@ import org.quorumsgd.values.ColumnType;
 
 /** Looks for columns, values and classes that have vanished, repeat, are respelt or have another unit. */
 record ColumnChecks(Night night, LastGood last, Overlap overlap) {
+    /** Of a column's rows. */
+    private static final double MOST = 0.5;
+
     /** The test that needs no earlier night, unless that has accepted the same. */
     static List<Finding> constantLabels(Night night, Optional<LastGood> last) {
         return night.labels().stream()
@@ -48,7 +51,27 @@ record ColumnChecks(Night night, LastGood last, Overlap overlap) {
 
     /** Returns the most serious change of each column in the rows that both nights have. */
     List<Change> changes() {
-        return Changes.oneEach(overlap.changes().stream().sorted(Comparator.comparing(change -> !refuses(change))));
+        return Changes.oneEach(overlap.changes().stream()
+                .filter(change -> !isHarmless(change))
+                .sorted(Comparator.comparing(change -> !refuses(change))));
+    }
+
+    private boolean isHarmless(Change change) {
+        // Rows also become equal when a column is lost, which has its own finding.
+        if (change.kind() == Kind.REPEATS) {
+            return overlap.growth() < 1 + change.size() / 2
+                    && night.sample().rows().get(0).id() == 0;
+        }
+        // A counter such as an age moves on in all rows, and leaves its lowest value behind.
+        return change.kind() == Kind.LOST
+                && !night.labels().contains(change.column())
+                && Changes.isNumeric(before(change))
+                && change.size() < MOST
+                && !overlap.hasLost(change.size());
+    }
+
+    private ColumnProfile before(Change change) {
+        return last.record().table().column(change.column()).orElseThrow();
     }
 
     /** A feature with another unit or level refuses nothing by itself; {@link ModelChecks} measure its harm. */
@@ -58,16 +81,18 @@ record ColumnChecks(Night night, LastGood last, Overlap overlap) {
             return change.isGross();
         }
         if (night.labels().contains(name)) {
-            return change.isGross() || (change.kind() != Kind.LOST && change.kind() != Kind.UNKNOWN);
+            return change.isGross() || (change.kind() != Kind.LOST && change.kind() != Kind.MIX);
         }
-        // In a table without a time, numbers such as an age or the current week move on in all rows.
-        ColumnProfile before = last.record().table().column(name).orElseThrow();
-        boolean mayMoveOn = !overlap.isTimed() && (Changes.isNumeric(before) || before.isConstant());
+        // Among other rows, a campaign may have ended. A constant such as the current week moves on.
+        boolean isAccident = !before(change).isConstant()
+                && (Changes.isNumeric(before(change))
+                        ? !overlap.isUncertain() && overlap.hasLost(change.size())
+                        : !overlap.isUncertain() || change.size() > MOST);
         return change.isGross()
                 && !last.unimportant().contains(name)
                 && (change.kind() == Kind.MISSING
                         || change.kind() == Kind.CONSTANT
-                        || (change.kind() == Kind.LOST && !mayMoveOn));
+                        || (change.kind() == Kind.LOST && isAccident));
     }
 
     /** A further class changes the model's outputs, however few rows have it. */

@@ -1,5 +1,7 @@
 package org.quorumsgd.gate;
 
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -25,11 +27,14 @@ record ColumnProfile(ColumnType type, long present, Moments numbers, Moments siz
         return values.getOrDefault(value, 0L);
     }
 
-    /** Returns whether a value may name something, as texts and whole numbers do. */
-    boolean isCategory(String value) {
-        return type == ColumnType.TEXT
-                || type == ColumnType.BOOLEAN
-                || (type == ColumnType.NUMBER && !value.contains("."));
+    /** Returns the counted values, the most frequent first, if they may name something, as texts and whole numbers do. */
+    List<String> categories() {
+        boolean areCodes =
+                type == ColumnType.NUMBER && values.keySet().stream().noneMatch(value -> value.contains("."));
+        return values.keySet().stream()
+                .filter(value -> areCodes || type == ColumnType.TEXT || type == ColumnType.BOOLEAN)
+                .sorted(Comparator.comparingLong(value -> -rowsOf(value)))
+                .toList();
     }
 
     Optional<String> mostFrequent() {

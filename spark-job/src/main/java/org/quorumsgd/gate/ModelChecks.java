@@ -9,7 +9,10 @@ import org.quorumsgd.report.Digits;
 
 /** Applies the last good model to tonight's rows, and compares it with its own record. If it fits worse, the rows have changed. */
 record ModelChecks(Night night, LastGood last, Overlap overlap) {
+    private static final double NOTABLE_ERROR_FACTOR = 1.1;
     private static final double ERROR_FACTOR = 1.25;
+    /** For rows that may be other ones. */
+    private static final double UNCERTAIN_ERROR_FACTOR = 2;
     /** Of the label's spread. Between two nearly perfect fits, less does not matter. */
     static final double NEGLIGIBLE = 0.02;
     /** The share of a {@link Fit.Separation} that must be left in the same rows. */
@@ -58,8 +61,9 @@ record ModelChecks(Night night, LastGood last, Overlap overlap) {
     private Optional<Finding> compare(Predictions label, Fit then, Fit now, Sample rows, boolean areSameRows) {
         Optional<String> lost = now.separationLostSince(then, areSameRows ? SAME_ROWS : OTHER_ROWS);
         double excess = now.error().mean() - then.error().mean();
+        double factor = now.error().mean() / then.error().mean();
         boolean isWorse = Math.min(now.error().count(), then.error().count()) >= Moments.FEWEST
-                && now.error().mean() > ERROR_FACTOR * then.error().mean()
+                && factor > (areSameRows ? NOTABLE_ERROR_FACTOR : ERROR_FACTOR)
                 && excess
                         > Moments.CERTAIN
                                 * Math.sqrt(
@@ -72,7 +76,9 @@ record ModelChecks(Night night, LastGood last, Overlap overlap) {
                 .map(text -> Finding.warning(
                                 "on tonight's rows, the last good model of %s %s%s",
                                 label.name(), text, cause(label, rows))
-                        .refusingIf(areSameRows || lost.isPresent()));
+                        .refusingIf(lost.isPresent()
+                                || (areSameRows
+                                        && factor > (overlap.isUncertain() ? UNCERTAIN_ERROR_FACTOR : ERROR_FACTOR))));
     }
 
     /** Codes that have changed places also look like other labels, so both possible causes are named. */

@@ -79,7 +79,7 @@ final class NewRowChecks {
                 Changes.between(last.record().table(), night.sample().profile(), night);
         Predicate<Change> refuses = change -> change.isGross()
                 && (isOfLabel(change)
-                        ? change.kind() != Kind.LOST && change.kind() != Kind.UNKNOWN
+                        ? change.kind() != Kind.LOST && change.kind() != Kind.MIX
                         : change.kind() == Kind.REPEATS
                                 || (change.kind() == Kind.MISSING
                                         && !last.unimportant().contains(change.column())));
@@ -198,8 +198,8 @@ final class NewRowChecks {
         all.columns().forEach((name, column) -> {
             ToDoubleBiFunction<Profile, String> share =
                     (rows, value) -> (double) rows.column(name).orElseThrow().rowsOf(value) / rows.rows();
-            List<String> absent = column.values().keySet().stream()
-                    .filter(value -> column.isCategory(value) && share.applyAsDouble(added, value) == 0)
+            List<String> absent = column.categories().stream()
+                    .filter(value -> share.applyAsDouble(added, value) == 0)
                     .filter(value -> periods.size() >= MANY_PERIODS
                             || (periods.size() > 1
                                     && share.applyAsDouble(all, value) * added.rows() >= Sample.FREQUENT))

@@ -15,7 +15,7 @@ import org.quorumsgd.task.Task;
  * @param hasClasses whether the label holds classes
  * @param own the columns that tonight's run uses; the sample also has those of the last good night
  * @param rows the number of rows that have a label
- * @param classes those of all rows; empty without a task
+ * @param classes those of all rows; empty for numbers
  * @param sample of all rows
  * @param newRows a sample of those that are newer than the last good night's, which in a large table is denser
  */

@@ -26,6 +26,7 @@ record Sample(Layout layout, List<Example> rows) {
     /**
      * A row.
      *
+     * @param id the hash of its id; 0 if the table has none
      * @param time NaN if it has none
      * @param heldOut whether tonight's model was not trained on it
      * @param repeats whether another row has the same id or, without one, the same values
@@ -36,6 +37,7 @@ record Sample(Layout layout, List<Example> rows) {
      */
     @SuppressWarnings("ArrayRecordComponent") // nobody compares them
     record Example(
+            long id,
             double time,
             boolean heldOut,
             boolean repeats,

@@ -12,7 +12,6 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.apache.commons.math3.stat.StatUtils;
 import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
@@ -43,8 +42,6 @@ import org.quorumsgd.workload.AssignedRows;
 final class SamplePass {
     private static final int MOST_ROWS = 100_000;
     private static final int MOST_CELLS = 2_000_000;
-    /** Of the period of nearly all rows. A time that lies further outside it, as a placeholder in 1970 or 2099 does, counts as missing. */
-    private static final double STRAY = 0.1;
 
     private static final String VALUE = "_quorum_value_";
     private static final String COPY = "_quorum_copy";
@@ -52,7 +49,7 @@ final class SamplePass {
     private static final String IDENTITY = "_quorum_identity";
     private static final String WHOLE = "_quorum_whole";
     /** The position of the first value in a collected row. */
-    private static final int FIRST_VALUE = 7;
+    private static final int FIRST_VALUE = 8;
 
     private final AssignedRows table;
     private final SavedRun tonight;
@@ -114,7 +111,7 @@ final class SamplePass {
                         .reduce(weight.gt(0), Column::and));
         Column time = functions.nanvl(TableSplit.time(rows), functions.lit(null).cast("double"));
         Column isNew = Double.isNaN(newFrom) ? functions.lit(false) : time.geq(newFrom);
-        Column classes = hasClasses && task.isPresent()
+        Column classes = hasClasses && !table.labels().isEmpty()
                 ? SampleValues.of(field(table.labels().get(0)).orElseThrow())
                 : functions.lit(null).cast("string");
         Row counts = rows.agg(functions.count("*"), functions.count_if(isNew), functions.collect_set(classes))
@@ -135,7 +132,8 @@ final class SamplePass {
                 functions.col(COPY).gt(1),
                 weight,
                 functions.col(SampleModels.TONIGHT),
-                functions.col(SampleModels.LAST)));
+                functions.col(SampleModels.LAST),
+                named(Keys.DATA_ID_COLUMN).isPresent() ? functions.col(IDENTITY) : functions.lit(0L)));
         IntStream.range(0, types.size()).forEach(index -> columns.add(functions.col(VALUE + index)));
         table.labels().stream()
                 .filter(label -> task.isPresent())
@@ -216,8 +214,7 @@ final class SamplePass {
                 .filter(row -> !row.isNullAt(1))
                 .mapToDouble(row -> row.getDouble(1))
                 .toArray();
-        double first = StatUtils.percentile(times, 1);
-        double last = StatUtils.percentile(times, 99);
+        TimeRange plausible = TimeRange.plausible(times);
         List<ColumnType> kinds = List.copyOf(types.values());
         List<Labels> labels = IntStream.range(
                         0, task.isPresent() ? table.labels().size() : 0)
@@ -229,7 +226,8 @@ final class SamplePass {
             kinds.forEach(type -> values.add(SampleValues.read(row, FIRST_VALUE + values.size(), type)));
             double time = row.isNullAt(1) ? Double.NaN : row.getDouble(1);
             examples.add(new Example(
-                    Math.max(first - time, time - last) <= STRAY * (last - first) ? time : Double.NaN,
+                    row.getLong(7),
+                    plausible.has(time) ? time : Double.NaN,
                     row.getBoolean(2),
                     row.getBoolean(3),
                     row.getDouble(4),

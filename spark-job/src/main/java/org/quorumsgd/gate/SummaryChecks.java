@@ -13,7 +13,7 @@ final class SummaryChecks {
     static Optional<Finding> notFinite(Summary tonight) {
         return Stream.<@Nullable Double>of(tonight.testLoss(), tonight.validationLoss())
                         .anyMatch(loss -> loss != null && !Double.isFinite(loss))
-                ? Optional.of(Finding.refusal("finite", "the held-out loss is not finite"))
+                ? Optional.of(Finding.refusal("the held-out loss is not finite"))
                 : Optional.empty();
     }
 
@@ -24,10 +24,10 @@ final class SummaryChecks {
         double loss = either(tonight.testLoss(), tonight.validationLoss());
         double lastLoss = either(last.testLoss(), last.validationLoss());
         if (error > 1.5 * lastError && error > lastError + 0.1) {
-            return Optional.of(Finding.refusal("loss", "the held-out error rose from %.3g to %.3g", lastError, error));
+            return Optional.of(Finding.refusal("the held-out error rose from %.3g to %.3g", lastError, error));
         }
         return Double.isNaN(error) && lastLoss > 0 && loss > 3 * lastLoss
-                ? Optional.of(Finding.refusal("loss", "the held-out loss rose from %.3g to %.3g", lastLoss, loss))
+                ? Optional.of(Finding.refusal("the held-out loss rose from %.3g to %.3g", lastLoss, loss))
                 : Optional.empty();
     }
 

@@ -23,6 +23,7 @@ import org.quorumsgd.data.image.Normalisation;
 import org.quorumsgd.features.Input;
 import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.files.HadoopDirectory;
+import org.quorumsgd.files.HeldRun;
 import org.quorumsgd.files.LastGoodLink;
 import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.network.Architecture;
@@ -108,6 +109,15 @@ public record SavedRun(
         if (directory.has(NightlyFiles.REFUSED)) {
             throw invalid(directory.path(), NightlyFiles.NOT_REFUSED);
         }
+        return lastRun(overrides);
+    }
+
+    /** Returns the same for a warm start. A withdrawn run will do, because the nights that have started from it can still be repeated. */
+    public SavedRun continuedRun() throws IOException {
+        return HeldRun.isWithdrawn(directory) ? lastRun(List.of()) : finalRun(List.of());
+    }
+
+    private SavedRun lastRun(List<String> overrides) throws IOException {
         if (!configuration.value(Keys.SELECTION_REFIT) || directory.isInRunAs(DeliveredModel.FIRST)) {
             return this;
         }

@@ -53,7 +53,7 @@ record EarlierRun(SavedRun run, Optional<SplitRule> split, SeenRows seen) {
         if (!configuration.behaviour().isAtLeast(Behaviour.V3)) {
             return of(named.configuration().value(Keys.SELECTION_REFIT) ? first : named);
         }
-        SavedRun last = named.finalRun(List.of());
+        SavedRun last = named.continuedRun();
         if (configuration.value(Keys.SELECTION_REFIT)
                 || last.directory().path().equals(first.directory().path())) {
             return of(first);

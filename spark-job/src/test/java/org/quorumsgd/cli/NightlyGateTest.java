@@ -156,6 +156,23 @@ final class NightlyGateTest {
 
     @Test
     @Tag("long")
+    void nightsThatStartedFromAWithdrawnOneCanBeRepeated() throws IOException {
+        export(400, CHURNS);
+        night(1, 0, BRIEF);
+        night(2, 0, BRIEF);
+        night(3, 0, BRIEF);
+        assertThat(withdraw(run(2), 0).toString()).contains("Later nights may have continued");
+        assertThat(night(3, 0, BRIEF)).contains("nothing to resume");
+
+        // As if it had been killed while it was training.
+        Files.createFile(run(3).resolveSibling(".model.held"));
+        Path manifest = run(3).resolve("manifest.json");
+        Files.writeString(manifest, Files.readString(manifest).replaceFirst("\"done\"", "\"running\""));
+        assertThat(night(3, 0, BRIEF)).contains("starts again", "Agents start from file:" + run(1));
+    }
+
+    @Test
+    @Tag("long")
     void aGateThatBreaksDoesNotBlameTheData() throws IOException {
         export(400, CHURNS);
         night(1, 0, BRIEF);

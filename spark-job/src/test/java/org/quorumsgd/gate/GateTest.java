@@ -17,6 +17,7 @@ import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -213,6 +214,49 @@ final class GateTest {
                 after(rows -> Stream.concat(rows.stream(), only(rows, sale -> sale.x() > 0.6).stream())
                         .toList()),
                 "repeat another row");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aCounterMayMoveOnInAllRowsButACodeMayNotVanish(boolean isTimed) {
+        shops.isTimed = isTimed;
+        List<Sale> then = changed(shops.days(0, 30, 100), sale -> true, sale -> sale.withMore(random.nextInt(20)));
+        assertThat(shops.gate(then, changed(then, sale -> true, sale -> sale.withMore(sale.more() + 1))))
+                .isEmpty();
+        assertRefused(shops.gate(then, only(then, sale -> sale.more() != 0)), "values of more have vanished: 0");
+    }
+
+    @Test
+    void anIdShowsThatRowsWithOtherFeaturesAreTheSame() {
+        shops.isTimed = false;
+        List<Sale> then = changed(shops.days(0, 30, 100), sale -> true, sale -> sale.withMore(1));
+        List<Sale> aged = changed(then, sale -> true, sale -> sale.withMore(2));
+        List<Sale> doubled = changed(aged, sale -> true, sale -> sale.labelled(2 * sale.label()));
+        List<Sale> withoutShop = only(aged, sale -> !sale.shop().equals("s3"));
+        assertOnlyWarned(shops.gate(then, doubled), "the mean size of label");
+        assertOnlyWarned(shops.gate(then, withoutShop), "values of shop have vanished: s3");
+
+        shops.id = sale -> new SplittableRandom(Double.doubleToLongBits(sale.x())).nextLong();
+        assertThat(refusals(shops.gate(then, aged))).isEmpty();
+        assertRefused(shops.gate(then, doubled), "the mean size of label");
+        assertRefused(shops.gate(then, withoutShop), "values of shop have vanished: s3");
+    }
+
+    @Test
+    void categoriesWithOtherSharesAreWarnedOfEvenIfTheModelStillFits() {
+        shops.task = CHURN;
+        assertOnlyWarned(
+                afterEach(sale -> sale.x() < 0.2 ? sale.at("s1") : sale), "the share of shop = s1 went from 10 % to 2");
+    }
+
+    @Test
+    void placeholdersAndAFewMistypedTimesAreNotPlausible() {
+        double[] days = IntStream.range(0, 14_000).mapToDouble(i -> i / 20).toArray();
+        TimeRange range =
+                TimeRange.plausible(DoubleStream.concat(DoubleStream.of(days), DoubleStream.of(-20_000, 740, 30_000))
+                        .toArray());
+        assertThat(DoubleStream.of(-20_000, 0, 699, 740, 30_000).filter(range::has))
+                .containsExactly(0.0, 699.0);
     }
 
     @Test

@@ -14,6 +14,7 @@ import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -64,6 +65,7 @@ final class Shops {
     Task task = SALES;
     boolean isTimed = true;
     Set<String> unimportant = Set.of();
+    ToLongFunction<Sale> id = sale -> 0;
     Function<Sale, double[]> lastModel = this::rule;
     Function<Sale, double[]> tonightsModel = this::rule;
 
@@ -138,6 +140,7 @@ final class Shops {
         Set<Sale> seen = new HashSet<>();
         List<Example> examples = rows.stream()
                 .map(sale -> new Example(
+                        id.applyAsLong(sale),
                         isTimed ? sale.day : Double.NaN,
                         !isTimed || sale.day >= 0,
                         !seen.add(sale),

@@ -31,7 +31,7 @@ public enum Behaviour {
      * structs are features, places and times get grids, and a predictable label is trained longer.
      */
     V4,
-    /** The version that is in development. It gives the results of the one before. */
+    /** A warm start detects the type of a column that was empty before. */
     V5;
 
     /** The version of new runs. */

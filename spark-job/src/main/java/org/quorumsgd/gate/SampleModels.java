@@ -48,13 +48,14 @@ final class SampleModels {
         return scored.withColumn(LAST, functions.lit(null));
     }
 
-    /** A column that has left the table is missing in every row. */
+    /** A column that has left the table is missing in every row, and so is one that was empty and may now have any type. */
     private static Dataset<Row> withAbsentColumns(Dataset<Row> rows, SavedRun run) {
+        List<String> empty = run.emptyColumns();
         Map<String, Column> absent = new LinkedHashMap<>();
         run.reading().stream()
                 .flatMap(reading -> reading.columns().stream())
                 .filter(column ->
-                        TableReading.find(rows.schema(), column.name()).isEmpty())
+                        TableReading.find(rows.schema(), column.name()).isEmpty() || empty.contains(column.name()))
                 .forEach(column ->
                         absent.put(column.name(), functions.lit(null).cast(SparkColumn.typeFor(column.type()))));
         return absent.isEmpty() ? rows : rows.withColumns(absent);

@@ -161,6 +161,15 @@ public record SavedRun(
         }
     }
 
+    /** Returns the features that had no value in training. They were read as text, for want of a better guess. */
+    public List<String> emptyColumns() {
+        return Stream.ofNullable(preparation)
+                .flatMap(own -> own.columns().stream())
+                .filter(column -> column.isCategory() && column.categories().isEmpty() && column.pooledShare() == 0)
+                .map(column -> column.name())
+                .toList();
+    }
+
     /** Returns the run's split, or nothing for images that no column has split. */
     public Optional<SplitRule> split() {
         return savedSplit().map(rule -> FormerSplit.asDrawn(rule, configuration));

@@ -114,6 +114,13 @@ public record TableReading(
         return new TableReading(format, separator, header, decimalComma, zone, others);
     }
 
+    /** Returns the reading of all other columns. */
+    public TableReading without(List<String> names) {
+        return withColumns(columns.stream()
+                .filter(column -> !names.contains(column.name()))
+                .toList());
+    }
+
     TableReading inZone(String other) {
         return new TableReading(format, separator, header, decimalComma, other, columns);
     }

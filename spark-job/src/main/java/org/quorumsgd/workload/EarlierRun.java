@@ -13,6 +13,7 @@ import org.quorumsgd.config.PlainLine;
 import org.quorumsgd.config.SplitBy;
 import org.quorumsgd.files.HadoopDirectory;
 import org.quorumsgd.model.SavedRun;
+import org.quorumsgd.reading.TableReading;
 import org.quorumsgd.run.SeenRows;
 import org.quorumsgd.run.SplitRule;
 import org.quorumsgd.split.TableSplit;
@@ -72,6 +73,11 @@ record EarlierRun(SavedRun run, Optional<SplitRule> split, SeenRows seen) {
     private static boolean drawsAllParts(Configuration configuration) {
         return configuration.value(Keys.DATA_TEST_PATH).isEmpty()
                 && configuration.value(Keys.DATA_SPLIT_COLUMN).isEmpty();
+    }
+
+    /** Returns how a warm start reads the columns. The type of one that was empty is detected anew. */
+    Optional<TableReading> reading(Behaviour behaviour) {
+        return run.reading().map(all -> behaviour.isAtLeast(Behaviour.V5) ? all.without(run.emptyColumns()) : all);
     }
 
     /** Returns whether the earlier model has the layers, the constraints, the loss and the labels of a configuration. */

@@ -66,7 +66,7 @@ record TableWorkload(
     /** Looks at the table, once for all runs of a command, in the Spark application that is there, or in one for the look alone. */
     static TableWorkload prepare(Configuration configuration, org.apache.hadoop.conf.Configuration hadoop) {
         Optional<EarlierRun> earlier = EarlierRun.of(configuration, hadoop);
-        Optional<TableReading> reading = earlier.map(EarlierRun::run).flatMap(SavedRun::reading);
+        Optional<TableReading> reading = earlier.flatMap(run -> run.reading(configuration.behaviour()));
         Optional<SplitRule> split = earlier.flatMap(EarlierRun::split);
         TableData look = LOOKS.get(
                 hadoop,

@@ -19,6 +19,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorumsgd.predict.TableModel;
+import org.quorumsgd.reading.TableReading;
+import org.quorumsgd.values.ColumnType;
 
 /** A spoilt night fails, and one name stays on the last good model. */
 final class NightlyGateTest {
@@ -169,6 +171,18 @@ final class NightlyGateTest {
         Path manifest = run(3).resolve("manifest.json");
         Files.writeString(manifest, Files.readString(manifest).replaceFirst("\"done\"", "\"running\""));
         assertThat(night(3, 0, BRIEF)).contains("starts again", "Agents start from file:" + run(1));
+    }
+
+    @Test
+    @Tag("long")
+    void aColumnThatWasEmptyIsReadByItsFirstValues() throws IOException {
+        export(400, i -> "", CHURNS);
+        night(1, 0, BRIEF);
+        export(420, CHURNS);
+        assertThat(night(2, 0, BRIEF)).contains("x (another type or length)");
+        assertThat(TableReading.fromJson(Files.readString(run(2).resolve(TableReading.NAME)), "")
+                        .of("x"))
+                .hasValueSatisfying(column -> assertThat(column.type()).isEqualTo(ColumnType.NUMBER));
     }
 
     @Test

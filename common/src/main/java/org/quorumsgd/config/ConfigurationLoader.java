@@ -282,7 +282,8 @@ public final class ConfigurationLoader {
             return Optional.of("text in UTF-8; save " + value.origin().description() + " in that encoding");
         }
         Matcher quoted = SUBSTITUTION.matcher(text);
-        return key.isText() && quoted.find()
+        // Surveys export columns with such names, and a column that the table lacks is reported anyway.
+        return key.isText() && !key.name().endsWith("-column") && quoted.find()
                 ? Optional.of(quoted.group() + " outside the quotes, where it is replaced")
                 : Optional.empty();
     }

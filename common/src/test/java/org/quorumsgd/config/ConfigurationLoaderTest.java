@@ -322,4 +322,12 @@ class ConfigurationLoaderTest {
         assertThat(exception).as("the load must fail").isNotNull();
         return exception.problems();
     }
+
+    @Test
+    void theNameOfAColumnMayLookLikeASubstitution() {
+        Configuration configuration = ConfigurationLoader.fromText(
+                "data { format = table, path = a.csv, label-column = \"Rate ${item}\" }", "test", List.of());
+
+        assertThat(configuration.value(Keys.DATA_LABEL_COLUMN)).isEqualTo("Rate ${item}");
+    }
 }

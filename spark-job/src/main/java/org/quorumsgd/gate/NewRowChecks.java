@@ -221,7 +221,7 @@ final class NewRowChecks {
         double weight = (double) night.rows() / night.sample().size();
         return periods.size() > FEWEST_PERIODS && fewest >= Moments.FEWEST && added < fewest / 2
                 ? Optional.of(Finding.warning(
-                        "there are only %,.0f new rows, and earlier periods of that length had at least %,.0f",
+                        "the number of new rows is only %,.0f, and earlier periods of that length had at least %,.0f",
                         weight * added, weight * fewest))
                 : Optional.empty();
     }

@@ -192,7 +192,7 @@ final class GateTest {
         assertOnlyWarned(
                 after(rows -> changed(rows, sale -> sale.day() < 0 && sale.x() < 0.6, sale -> sale.on(30))),
                 "are gone");
-        assertOnlyWarned(after(rows -> only(rows, sale -> sale.day() < 30 || sale.x() < 0.3)), "there are only");
+        assertOnlyWarned(after(rows -> only(rows, sale -> sale.day() < 30 || sale.x() < 0.3)), "new rows is only");
         assertOnlyWarned(
                 after(rows -> changed(rows, sale -> sale.day() == 30, sale -> sale.on(Double.NaN))), "have no day");
     }

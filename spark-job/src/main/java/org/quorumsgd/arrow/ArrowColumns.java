@@ -35,7 +35,8 @@ public final class ArrowColumns {
             String glob = ComposedText.of(without ? pattern.substring(1) : pattern);
             List<String> matched = names.stream()
                     .filter(name -> TableOpener.matchesColumn(pattern, schema, name, configuration.behaviour()))
-                    .filter(name -> !notFeatures.contains(name) || name.equals(glob))
+                    .filter(name ->
+                            !notFeatures.contains(name) || TableOpener.names(pattern, name, configuration.behaviour()))
                     .toList();
             if (matched.isEmpty()) {
                 problems.invalid(Keys.DATA_FEATURES.name(), glob, known);

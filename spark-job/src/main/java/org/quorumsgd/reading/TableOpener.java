@@ -296,7 +296,13 @@ public final class TableOpener {
         return StructFields.withOuter(schema, name).anyMatch(each -> matchesColumn(pattern, schema, each, behaviour));
     }
 
-    /** Does the same without regard to structs. From behaviour 5 on, {@code !NAME} leaves out only the column of that name, even if it has a star. */
+    /** Returns whether an entry of {@code data.features} is a column's own name. From behaviour 5 on, a lone star is only a pattern. */
+    public static boolean names(String pattern, String name, Behaviour behaviour) {
+        return name.equals(ComposedText.of(pattern.startsWith("!") ? pattern.substring(1) : pattern))
+                && !(pattern.equals("*") && behaviour.isAtLeast(Behaviour.V5));
+    }
+
+    /** Does what {@link #matches} does, without regard to structs. From behaviour 5 on, {@code !NAME} leaves out only the column of that name, even if it has a star. */
     public static boolean matchesColumn(String pattern, StructType schema, String name, Behaviour behaviour) {
         boolean without = pattern.startsWith("!");
         String glob = ComposedText.of(without ? pattern.substring(1) : pattern);

@@ -30,6 +30,7 @@ import org.apache.spark.sql.types.StructType;
 import org.apache.spark.sql.types.TimestampNTZType;
 import org.apache.spark.sql.types.TimestampType;
 import org.jspecify.annotations.Nullable;
+import org.quorumsgd.compat.SparkLine;
 import org.quorumsgd.config.SplitBy;
 import org.quorumsgd.run.SplitRule;
 
@@ -145,7 +146,7 @@ final class Positions {
     private static Column name(StructField field) {
         Column column = quoted(field.name());
         if (field.dataType() instanceof NumericType) {
-            Column whole = functions.expr("try_cast(`" + field.name().replace("`", "``") + "` as bigint)");
+            Column whole = SparkLine.tryCast(column, DataTypes.LongType);
             return when(functions.isnan(column.cast("double")), lit(null))
                     .when(whole.equalTo(column), whole.cast("string"))
                     .otherwise(column.cast("string"));

@@ -74,6 +74,28 @@ final class TableDataTest {
                 List.of());
     }
 
+    @Test
+    void theNameOfAnIdIsNotTakenForAVariableOfSql() {
+        session.range(60)
+                .selectExpr("id", "id % 7 x", "id % 2 churn")
+                .toDF("${item}", "x", "churn")
+                .createOrReplaceTempView("survey");
+        Configuration named = configuration("data { features = [x], id-column = \"${item}\", table = survey }");
+
+        assertThat(TableData.open(session, named).split().columns()).containsExactly("${item}");
+    }
+
+    @Test
+    void aLabelThatIsCalledStarIsNoFeature() {
+        Configuration starred = configuration("""
+                data { features = ["*"], label-column = "*", table = "SELECT id x, id % 2 `*` FROM range(60)" }
+                """);
+
+        assertThat(TableData.open(session, starred).preprocessing().columns())
+                .extracting(column -> column.name())
+                .containsExactly("x");
+    }
+
     @ParameterizedTest
     @CsvSource({"5, code*, code of shop;x", "4, code*, x", "5, cod*, x"})
     void theNameOfAColumnLeavesOutOnlyThatColumnEvenIfItHasAStar(int behaviour, String name, String features) {

@@ -4,6 +4,7 @@ import java.net.URI;
 import org.apache.spark.SparkConf;
 import org.apache.spark.SparkUserAppException;
 import org.apache.spark.rdd.RDD;
+import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
@@ -12,7 +13,10 @@ import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.catalog.CatalogStorageFormat;
 import org.apache.spark.sql.catalyst.catalog.CatalogTable;
 import org.apache.spark.sql.catalyst.catalog.CatalogTablePartition;
+import org.apache.spark.sql.catalyst.expressions.Cast;
+import org.apache.spark.sql.catalyst.expressions.EvalMode;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
+import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.StructType;
 import org.apache.spark.storage.BlockId;
 import org.apache.spark.storage.BlockManager;
@@ -96,5 +100,10 @@ public final class SparkLine {
     /** In memory, and the driver is told. */
     public static void putKnown(BlockManager blocks, BlockId block, ChunkedByteBuffer bytes) {
         blocks.putBytes(block, bytes, StorageLevel.MEMORY_AND_DISK_SER(), true, ClassTag$.MODULE$.Any());
+    }
+
+    /** Casts a value, to null if it does not fit. The same in SQL would have a column's name in its text, where Spark replaces variables. */
+    public static Column tryCast(Column column, DataType type) {
+        return new Column(new Cast(column.expr(), type, Option.empty(), EvalMode.TRY()));
     }
 }

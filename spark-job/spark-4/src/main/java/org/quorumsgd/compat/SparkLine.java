@@ -1,5 +1,7 @@
 package org.quorumsgd.compat;
 
+import org.apache.spark.sql.types.DataType;
+import org.apache.spark.sql.Column;
 import java.net.URI;
 import org.apache.spark.SparkConf;
 import org.apache.spark.SparkUserAppException;
@@ -76,5 +78,10 @@ public final class SparkLine {
     /** In memory, and the driver is told. */
     public static void putKnown(BlockManager blocks, BlockId block, ChunkedByteBuffer bytes) {
         ByName.call(blocks, "putBytes", block, bytes, StorageLevel.MEMORY_AND_DISK_SER(), true);
+    }
+
+    /** Casts a value, to null if it does not fit. The same in SQL would have a column's name in its text, where Spark replaces variables. */
+    public static Column tryCast(Column column, DataType type) {
+        return column.try_cast(type);
     }
 }

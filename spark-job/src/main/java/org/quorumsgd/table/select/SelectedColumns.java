@@ -81,7 +81,7 @@ public record SelectedColumns(
                             && !StructFields.isExpanded(schema, schema.apply(name)))
                     .filter(name -> !(roles.has(name)
                                     || StructFields.withOuter(schema, name).anyMatch(notFeatures::contains))
-                            || name.equals(glob))
+                            || TableOpener.names(pattern, name, plan.behaviour()))
                     .sorted() // JSON has columns in this order, others may have any
                     .toList();
             if (matched.isEmpty()) {

@@ -128,7 +128,7 @@ final class NightlyGateTest {
         assertThat(withdraw(name(), 2).err()).singleElement().asString().contains("n-2026-03-03/model");
         withdraw(directory, 2);
         withdraw(directory.resolve("n-2962-03-02"), 0);
-        withdraw(run(3).getParent(), 0);
+        withdraw(directory.resolve("n-2026-03-03"), 0);
         withdraw(run(3), 0);
         assertLastGood(1);
         assertThat(score(run(3)).err()).singleElement().asString().contains("was refused");

@@ -30,6 +30,7 @@ import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
+import org.apache.spark.sql.functions;
 import org.apache.spark.sql.types.ArrayType;
 import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.DataTypes;
@@ -129,13 +130,13 @@ final class ParquetTable {
         for (String name : rows.columns()) {
             Boolean isInstant = nanoseconds.get(name);
             if (isInstant != null) {
-                String micros = "(`" + name.replace("`", "``") + "` div 1000)";
+                Column micros = functions.call_function("div", quoted(name), functions.lit(1000));
                 rows = rows.withColumn(
                         name,
-                        expr(
-                                isInstant
-                                        ? "timestamp_micros(" + micros + ")"
-                                        : "timestamp_ntz'1970-01-01 00:00:00' + interval 1 microsecond * " + micros));
+                        isInstant
+                                ? functions.timestamp_micros(micros)
+                                : expr("timestamp_ntz'1970-01-01 00:00:00'")
+                                        .plus(expr("interval 1 microsecond").multiply(micros)));
             }
         }
         return rows;

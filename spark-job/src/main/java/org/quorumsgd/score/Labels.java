@@ -57,14 +57,12 @@ public final class Labels {
     public static List<Column> columns(StructField label, Column unreadable) {
         DataType type = label.dataType();
         Column column = Names.column(label.name());
-        String quoted = Names.quoted(label.name());
+
         Column number;
         if (type instanceof DateType) {
-            number = functions.expr("unix_date(" + quoted + ")");
+            number = functions.unix_date(column);
         } else if (type instanceof TimestampType || type instanceof TimestampNTZType) {
-            number = functions
-                    .expr("unix_micros(cast(" + quoted + " as timestamp))")
-                    .divide(86_400e6);
+            number = functions.unix_micros(column.cast("timestamp")).divide(86_400e6);
         } else if (type instanceof NumericType || type instanceof BooleanType) {
             number = column;
         } else {

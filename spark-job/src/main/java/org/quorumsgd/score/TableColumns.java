@@ -1,5 +1,7 @@
 package org.quorumsgd.score;
 
+import static org.quorumsgd.compat.SparkLine.tryCast;
+
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -126,11 +128,11 @@ record TableColumns(ScoreDestination to, SparkSession session, StructType schema
         boolean isNarrowed = kinds.equals(List.of(ColumnType.NUMBER, ColumnType.NUMBER))
                 || kinds.equals(List.of(ColumnType.TIMESTAMP, ColumnType.DATE));
         if (isNarrowed && !given.equals(own)) {
-            String cast = tryCast(Names.quoted(field.name()), own);
+            Column cast = tryCast(Names.column(field.name()), own);
             Column value = Names.column(field.name());
             // The double 0.1 survives as the float 0.1, which only their texts show.
-            Column survives = value.eqNullSafe(functions.expr(tryCast(cast, given)))
-                    .or(value.eqNullSafe(functions.expr(tryCast(tryCast(cast, DataTypes.StringType), given))));
+            Column survives = value.eqNullSafe(tryCast(cast, given))
+                    .or(value.eqNullSafe(tryCast(tryCast(cast, DataTypes.StringType), given)));
             return checked(field, own, survives);
         }
         if (!isLossless(given, own)) {
@@ -151,12 +153,12 @@ record TableColumns(ScoreDestination to, SparkSession session, StructType schema
         if (Cast.canUpCast(field.dataType(), type.asNullable())) {
             return value.cast(type.asNullable());
         }
-        String cast = tryCast(Names.quoted(field.name()), type);
+        Column cast = tryCast(Names.column(field.name()), type);
         if (field.dataType() instanceof FractionalType
                 && type instanceof IntegralType) { // The cast would cut 2.5 to 2.
-            return checked(field, type, value.eqNullSafe(functions.expr(tryCast(cast, field.dataType()))));
+            return checked(field, type, value.eqNullSafe(tryCast(cast, field.dataType())));
         }
-        return checked(field, type, value.isNull().or(functions.expr(cast).isNotNull()));
+        return checked(field, type, value.isNull().or(cast.isNotNull()));
     }
 
     /** Casts the values that fit, and ends the job with an {@link InvalidInputException} at any other. */
@@ -168,14 +170,10 @@ record TableColumns(ScoreDestination to, SparkSession session, StructType schema
                     + " (expected a value of the table's type " + expected + "; this one does not fit)");
         };
         return functions
-                .when(fits, functions.expr(tryCast(Names.quoted(name), type)))
+                .when(fits, tryCast(Names.column(name), type))
                 .otherwise(functions
                         .udf(reject, type.asNullable())
                         .apply(Names.column(name).cast("string")));
-    }
-
-    private static String tryCast(String expression, DataType type) {
-        return "try_cast(" + expression + " as " + type.sql() + ")";
     }
 
     private static Optional<StructField> find(StructType schema, String name) {

@@ -83,6 +83,13 @@ class Network:
                 parameter.data = view
             self._bound = parameters
 
+    def take_steps(self, position: Flat) -> None:
+        """Drops the gradients after an optimiser's step, and makes sure that the step is in the vector."""
+        for parameter, view in zip(self.parameters, self.views(position), strict=True):
+            parameter.grad = None
+            if parameter.data_ptr() != view.data_ptr():  # as after `p.data = p.data - ...`
+                parameter.data = view.copy_(parameter.data)
+
     def load(self, parameters: Flat, buffers: Flat, training: bool) -> None:
         self.bind(parameters)
         self._loaded = buffers

@@ -82,6 +82,10 @@ class Stepper:
                     "one whose step() takes no metric; learning-rate.schedule = plateau reacts to the validation loss",
                 )
 
+    @property
+    def optimizer(self) -> torch.optim.Optimizer:
+        return self._optimizer
+
     def _advance(self, steps: int) -> None:
         """Brings the scheduler to a step. It depends on the step alone, so no other state is saved."""
         for step in range(self._steps + 1, steps + 1):
@@ -116,10 +120,7 @@ class Stepper:
         for index, (parameter, view) in enumerate(zip(network.parameters, network.views(gradient), strict=True)):
             parameter.grad = None if index in gradient.unused else view
         self._optimizer.step()
-        for parameter, view in zip(network.parameters, network.views(position), strict=True):
-            parameter.grad = None
-            if parameter.data_ptr() != view.data_ptr():  # as after `p.data = p.data - ...`
-                parameter.data = view.copy_(parameter.data)
+        network.take_steps(position)
         for group, each in rated:
             if group["lr"] == each * scale:
                 group["lr"] = each

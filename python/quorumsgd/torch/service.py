@@ -9,7 +9,7 @@ import pyarrow as pa
 import torch
 from torch import Tensor
 
-from quorumsgd.torch import evaluation, predictions, trial
+from quorumsgd.torch import evaluation, predictions, traits, trial
 from quorumsgd.torch.definition import Definition, require_layout
 from quorumsgd.torch.network import Network
 from quorumsgd.torch.optimizer import Stepper
@@ -127,6 +127,9 @@ class Service(Vectors):
 
     def step(self, position: int, gradient: Operand, rate: float) -> None:
         self._stepper.step(self.flat(position), self.flat(gradient), rate)
+
+    def follow(self, position: int, copies: list[str], projects: bool) -> None:
+        traits.follow(self._network, self._stepper.optimizer, self.flat(position), copies, projects)
 
     def save_optimizer(self) -> Tensor:
         return self._stepper.save()

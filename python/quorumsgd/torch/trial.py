@@ -15,7 +15,7 @@ from torch import Tensor
 from torch.overrides import TorchFunctionMode
 from torch.utils._pytree import tree_leaves
 
-from quorumsgd.torch import evaluation, optimizer, state
+from quorumsgd.torch import evaluation, optimizer, state, traits
 from quorumsgd.torch.definition import Definition, frozen_sha256, require_layout, seed_all, tensors
 from quorumsgd.torch.network import Network, changed_parameter
 from quorumsgd.torch.rejection import RejectedError
@@ -86,6 +86,8 @@ def run(
     layout |= _predicted(network, batches[0], label)
     evaluation.sums(network, sample, batch_size, 0)
     _try_metrics(network, sample, batch_size)
+    worker_bytes = _peak_bytes()  # Training holds fewer optimisers than the next line.
+    found = traits.of(network, start.values)
     network.load(start, buffers, training=False)
     return network, {
         "layout": layout,
@@ -96,14 +98,23 @@ def run(
         "optimiser": stepper.name if stepper else None,
         "learningRate": stepper.first_rate if stepper else 0,
         "optimiserFloats": len(stepper.save()) if stepper else 0,
-        "workerBytes": _peak_bytes(),
+        "workerBytes": worker_bytes,
         "rowSeconds": row_seconds,
         "predicts": definition.predict is not None,
         "reproducible": reproducible,
         "unsaved": state.differing(unsaved, state.unsaved(module)) if behaviour > 1 else [],
         "schedulerInterval": definition.scheduler and (definition.scheduler_interval or "step"),
         "hasMetrics": definition.metrics is not None,
+        "traits": found,
+        "embeddings": _embeddings(module),
     }
+
+
+def _embeddings(module: torch.nn.Module) -> list[str]:
+    tables = {
+        id(part.weight) for part in module.modules() if isinstance(part, torch.nn.Embedding | torch.nn.EmbeddingBag)
+    }
+    return [name for name, parameter in module.named_parameters() if id(parameter) in tables]
 
 
 def _try_metrics(network: Network, sample: Table, batch_size: int) -> None:

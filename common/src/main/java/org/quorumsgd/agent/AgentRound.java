@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.coupling.ElasticPull;
+import org.quorumsgd.optimise.GradientClip;
 import org.quorumsgd.optimise.Memory;
 import org.quorumsgd.vector.HeapVector;
 import org.quorumsgd.vector.Ranges;
@@ -105,7 +106,12 @@ public final class AgentRound {
         }
         Moments moments = Moments.of(at, plan, rules.optimiser(), objective);
         Vector velocity = moments.velocity();
-        Vector statistics = at.statistics().copy();
+        RoundPlan.Steered steered = fromQuorum ? plan.steered() : null;
+        Vector statistics = steered == null ? at.statistics().copy() : copyLike(at.statistics(), steered.statistics());
+        if (steered != null) {
+            here.follow(position);
+        }
+        GradientClip clip = plan.clip(rules.clip());
         Vector gradient = SpareGradient.take(position, objective.blocks());
         double lossSum = from.lossSum();
         double gradientNormSum = from.gradientNormSum();
@@ -125,9 +131,9 @@ public final class AgentRound {
                 return new PartialRound(state, loss, gradientNorm, where);
             }
             if (sums == null) {
-                rules.clip().apply(gradient, gradientNorm, support);
+                clip.apply(gradient, gradientNorm, support);
             } else {
-                sums.addAndClip(gradient, rules.clip());
+                sums.addAndClip(gradient, clip);
             }
             double learningRate = rules.learningRate().at(step) * plan.learningRateFactor(state.agent());
             if (rules.decay().rate() != 0) {

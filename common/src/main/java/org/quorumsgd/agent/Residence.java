@@ -50,6 +50,9 @@ public interface Residence {
         update(gradient, updated, update);
     }
 
+    /** Tells an optimiser in this memory that an exchange has set the position. It may move it back within its bounds. */
+    default void follow(Vector position) {}
+
     /** Begins the sums of a round, if reading a number would wait for a device. */
     default Optional<StepSums> beginSums() {
         return Optional.empty();

@@ -2,6 +2,9 @@ package org.quorumsgd.agent;
 
 import java.io.Serializable;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.quorumsgd.optimise.GradientClip;
+import org.quorumsgd.vector.Vector;
 
 /**
  * What the driver asks of every agent in one round.
@@ -12,6 +15,7 @@ import java.util.List;
  * @param velocityStrength alpha_2 = eta k_2, the same for the velocities; 0 couples positions only
  * @param learningRateFactors what each agent's learning rate is multiplied by, in agent order; empty: 1 for all
  * @param fromQuorum whether an agent goes to the quorum before its first gradient, a whole pull that no learning rate scales
+ * @param steered what a steered run adds; null in others
  */
 public record RoundPlan(
         int round,
@@ -19,13 +23,33 @@ public record RoundPlan(
         double strength,
         double velocityStrength,
         List<Double> learningRateFactors,
-        boolean fromQuorum)
+        boolean fromQuorum,
+        @Nullable Steered steered)
         implements Serializable {
+    /**
+     * In a steered round, an agent also takes the others' running statistics, and its optimiser {@link Residence#follow follows} the exchange.
+     *
+     * @param statistics those that every agent begins with, shape (m,), in host memory
+     * @param clip applies unless the agent's own is tighter
+     */
+    public record Steered(Vector statistics, GradientClip clip) implements Serializable {}
+
     public RoundPlan {
         if (localSteps < 1) {
             throw new IllegalArgumentException("Invalid local steps: " + localSteps + " (expected at least 1)");
         }
         learningRateFactors = List.copyOf(learningRateFactors);
+    }
+
+    /** A round that is not steered. */
+    public RoundPlan(
+            int round,
+            int localSteps,
+            double strength,
+            double velocityStrength,
+            List<Double> learningRateFactors,
+            boolean fromQuorum) {
+        this(round, localSteps, strength, velocityStrength, learningRateFactors, fromQuorum, null);
     }
 
     /** A round in which agents step from where they stand. */
@@ -37,6 +61,10 @@ public record RoundPlan(
     /** A round that couples positions only, at one learning rate for all. */
     public static RoundPlan of(int round, int localSteps, double strength) {
         return new RoundPlan(round, localSteps, strength, 0, List.of());
+    }
+
+    GradientClip clip(GradientClip own) {
+        return steered != null && steered.clip.norm() < own.norm() ? steered.clip : own;
     }
 
     double learningRateFactor(int agent) {

@@ -31,7 +31,7 @@ public enum Behaviour {
      * structs are features, places and times get grids, and a predictable label is trained longer.
      */
     V4,
-    /** A warm start detects the type of a column that was empty before. */
+    /** A warm start detects the type of a column that was empty before. The coupling of a PyTorch model is steered by the run. */
     V5;
 
     /** The version of new runs. */

@@ -307,8 +307,8 @@ public final class Configuration implements Serializable {
     /** Returns whether another value of the key would give this run another result, so that a resumed run must not change it. */
     public boolean decidesResult(Key<?> key) {
         // The table preset may be resumed with another length, under the schedules that it began with.
-        boolean isPaced =
-                value(Keys.COUPLING_PERIOD_RULE) != PeriodRule.FIXED && value(Keys.MODEL_PRESET) != ModelPreset.TABLE;
+        boolean isPaced = List.of(PeriodRule.QUADRATIC, PeriodRule.SPREAD).contains(value(Keys.COUPLING_PERIOD_RULE))
+                && value(Keys.MODEL_PRESET) != ModelPreset.TABLE;
         return !key.isFree()
                 || (isPaced && (key.equals(Keys.EPOCHS) || key.equals(Keys.ROUNDS)))
                 || (key.equals(Keys.EVALUATION_EVERY_EPOCHS) && selectsByValidation());

@@ -252,6 +252,13 @@ final class CrossChecks {
                 !look.value(Keys.ALGORITHM).beginsAtQuorum(),
                 Keys.ALGORITHM,
                 "local-sgd, lookahead, slowmo, bmuf or diloco" + rule);
+        if (look.is(Keys.COUPLING_PERIOD_RULE, PeriodRule.STEERED)) {
+            look.refuse(
+                    look.value(Keys.ROUNDS).isPresent(),
+                    Keys.ROUNDS,
+                    "epochs" + rule + ", whose number of rounds is not known in advance");
+            look.refuse(!look.is(Keys.GROUPS, 1), Keys.GROUPS, "1" + rule);
+        }
         look.refuse(!look.is(Keys.COUPLING_EVERY_ROUNDS, 1), Keys.COUPLING_EVERY_ROUNDS, "1" + rule);
         look.refuse(look.value(Keys.COUPLING_PERIOD_FROM_EPOCH) != 0, Keys.COUPLING_PERIOD_FROM_EPOCH, "0" + rule);
         look.refuse(

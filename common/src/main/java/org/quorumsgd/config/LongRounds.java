@@ -5,18 +5,29 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The coupling of a deep network whose configuration states none: rare exchanges, with an outer momentum that makes up for them. It depends on
- * the number of steps and agents alone. docs/algorithms.md explains the rules.
+ * The coupling of a deep network whose configuration states none: rare exchanges, with an outer momentum that makes up for them. That of a
+ * PyTorch model is steered by the run. docs/algorithms.md explains the rules.
  *
  * @param examples those of one epoch
  * @param hasBatchNorm whether the model has running statistics, which would not suit a moving average of its parameters
+ * @param hasAdaptiveOptimiser whether the model's own optimiser, if it has one, takes steps whose length does not follow the gradient's
  */
-public record LongRounds(long examples, boolean hasBatchNorm) {
+public record LongRounds(long examples, boolean hasBatchNorm, boolean hasAdaptiveOptimiser) {
     private static final int SHORTEST = 20;
     private static final int LONGEST = 500;
 
     /** A shorter run would have too few rounds for the outer momentum to settle. */
     private static final int FEWEST_STEPS = 300;
+
+    /** A steered run has at least so many rounds, or one for each step. */
+    private static final int FEWEST_STEERED_ROUNDS = 35;
+
+    private static final double LARGEST_MOMENTUM = 0.75;
+
+    /** Makes the coupling of a model whose optimiser is adaptive or not its own. */
+    public LongRounds(long examples, boolean hasBatchNorm) {
+        this(examples, hasBatchNorm, true);
+    }
 
     /** Returns whether a key says how agents are coupled, or counts in rounds that must then keep their length. */
     public static boolean yieldsTo(Key<?> key) {
@@ -38,19 +49,24 @@ public record LongRounds(long examples, boolean hasBatchNorm) {
         double ofEpoch = (double) examples / agents / value(stated, Keys.BATCH_SIZE);
         double steps = ofEpoch * value(stated, Keys.EPOCHS);
         boolean isPython = PythonSettings.applies(stated);
-        if (!applies(stated) || (isPython && steps < FEWEST_STEPS)) {
+        boolean isSteered =
+                isPython && Behaviour.of(value(stated, Keys.BEHAVIOUR)).isAtLeast(Behaviour.V5);
+        if (!applies(stated) || (isPython && !isSteered && steps < FEWEST_STEPS)) {
             return given;
         }
-        double period = Math.min(Math.min(LONGEST, Math.sqrt(2 * steps / agents)), ofEpoch);
-        given.put(Keys.COUPLING_PERIOD, (int)
-                Math.ceil(Math.min(Math.max(SHORTEST, period), Math.max(1, steps * SHORTEST / FEWEST_STEPS))));
+        double period = Math.max(SHORTEST, Math.min(Math.min(LONGEST, Math.sqrt(2 * steps / agents)), ofEpoch));
+        double longest = isSteered && agents > 1 ? steps / FEWEST_STEERED_ROUNDS : steps * SHORTEST / FEWEST_STEPS;
+        given.put(Keys.COUPLING_PERIOD, (int) Math.ceil(Math.min(period, Math.max(1, longest))));
+        if (isSteered) {
+            given.put(Keys.COUPLING_PERIOD_RULE, PeriodRule.STEERED);
+        }
         given.put(Keys.ALGORITHM, agents > 1 ? Algorithm.DILOCO : Algorithm.LOCAL_SGD);
         given.putIfAbsent(Keys.PROBE_EVERY_EPOCHS, 0.0);
         if (agents == 1) {
             return given;
         }
         given.put(Keys.OUTER_LEARNING_RATE, 1.0);
-        given.put(Keys.OUTER_MOMENTUM, agents > 2 ? 0.6 : 0.5);
+        given.put(Keys.OUTER_MOMENTUM, isSteered ? steeredMomentum(stated, agents) : agents > 2 ? 0.6 : 0.5);
         // The quorum variable runs ahead of the agents, whose mean has the lower loss.
         given.put(Keys.QUORUM_REPORTED, Reported.CENTRE);
         if (!isPython && value(stated, Keys.LEARNING_RATE_SCHEDULE) == ScheduleName.COSINE) {
@@ -61,6 +77,18 @@ public record LongRounds(long examples, boolean hasBatchNorm) {
             given.put(Keys.QUORUM_AVERAGE_WEIGHT, 0.5);
         }
         return given;
+    }
+
+    /**
+     * The mean of p agents' SGD steps is the step of their whole batch. An adaptive optimiser divides by the noise of its own minibatch, so the
+     * mean is up to sqrt(p) times too short, which a momentum of 1 - 1 / sqrt(p) makes up for.
+     */
+    private double steeredMomentum(Map<Key<?>, Object> stated, int agents) {
+        boolean isAdaptive =
+                stated.get(Keys.OPTIMISER_NAME) instanceof OptimiserName name && name != OptimiserName.PYTHON
+                        ? name.isAdam()
+                        : hasAdaptiveOptimiser;
+        return isAdaptive ? Math.min(LARGEST_MOMENTUM, Math.round(100 * (1 - 1 / Math.sqrt(agents))) / 100.0) : 0;
     }
 
     private static <T> T value(Map<Key<?>, Object> stated, Key<T> key) {

@@ -4,5 +4,6 @@ package org.quorumsgd.config;
 public enum PeriodRule implements Choice {
     FIXED,
     QUADRATIC,
-    SPREAD
+    SPREAD,
+    STEERED
 }

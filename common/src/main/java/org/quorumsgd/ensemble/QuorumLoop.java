@@ -22,12 +22,14 @@ import org.quorumsgd.coupling.Judgement;
 import org.quorumsgd.measure.CentreAndSpread;
 import org.quorumsgd.measure.Synchronization;
 import org.quorumsgd.measure.UpdateAlignment;
+import org.quorumsgd.optimise.GradientClip;
 import org.quorumsgd.quorum.QuorumDynamics;
 import org.quorumsgd.quorum.QuorumState;
 import org.quorumsgd.schedule.Pace;
 import org.quorumsgd.schedule.Pacing;
 import org.quorumsgd.schedule.Period;
 import org.quorumsgd.schedule.Plateau;
+import org.quorumsgd.schedule.Steering;
 import org.quorumsgd.vector.HeapVector;
 import org.quorumsgd.vector.SliceFunction;
 import org.quorumsgd.vector.Vector;
@@ -164,7 +166,8 @@ public final class QuorumLoop implements TrainingLoop {
                 strength,
                 exchange ? commonRate * rules.velocityGain() : 0,
                 factors,
-                exchange && rules.dynamics().agentsBeginAtQuorum());
+                exchange && rules.dynamics().agentsBeginAtQuorum(),
+                steered());
         CommonSignal signal = new CommonSignal(quorum(), common.velocity());
         reports = List.of();
         List<AgentReport> next = ensemble.round(plan, signal);
@@ -189,6 +192,7 @@ public final class QuorumLoop implements TrainingLoop {
                 rules.judging().isDue(step(), nextStep) ? evaluation.time(this::judgeAgents) : List.of();
         Judgement judgement = verdicts.isEmpty() ? state.judgement() : judgement(verdicts, nextStep);
         double[] nextGains = gainsAt(nextStep, judgement);
+        pace = pace.with(steeringAfter(next, localSteps));
         List<List<AgentReport>> members = groups.split(next);
         List<QuorumStep.Taken> taken = forEachGroup(group -> new QuorumStep(
                         ofGroup(nextGains, group),
@@ -197,7 +201,8 @@ public final class QuorumLoop implements TrainingLoop {
                         lastRate,
                         rules.reporting(),
                         state.averaged(),
-                        nextStep)
+                        nextStep,
+                        rules.merging())
                 .take(ensemble.store(), vectors(members.get(group)), ofGroups.get(group)));
         if (!taken.stream().allMatch(group -> Double.isFinite(group.quorumNorm()))) {
             reports = List.of();
@@ -236,17 +241,55 @@ public final class QuorumLoop implements TrainingLoop {
                 averaged,
                 plateaus(verdicts),
                 judgement,
-                rules.pacing() == null ? null : pace);
+                rules.pacing() == null && rules.steering() == null ? null : pace);
         return record;
     }
 
+    private Steering.State steeringState() {
+        return Objects.requireNonNullElse(pace.steering(), Steering.State.START);
+    }
+
+    private RoundPlan.@Nullable Steered steered() {
+        Steering steering = rules.steering();
+        return steering == null
+                ? null
+                : new RoundPlan.Steered(
+                        rules.merging().statistics(statistics(), reports.get(0).statistics()),
+                        new GradientClip(steering.clipNorm(steeringState())));
+    }
+
+    private Steering.@Nullable State steeringAfter(List<AgentReport> next, int localSteps) {
+        Steering steering = rules.steering();
+        return steering == null
+                ? null
+                : steering.after(
+                        steeringState(),
+                        state.rounds(),
+                        localSteps,
+                        next.stream().mapToDouble(AgentReport::trainLoss).toArray(),
+                        meanOf(next, AgentReport::gradientNorm));
+    }
+
+    @Override
+    public long plannedRounds(long atStart) {
+        Steering steering = rules.steering();
+        return steering == null ? atStart : steering.rounds(state.rounds(), step(), steeringState());
+    }
+
     private int localSteps() {
+        Steering steering = rules.steering();
+        if (steering != null) {
+            return steering.next(state.rounds(), step(), steeringState());
+        }
         Pacing pacing = rules.pacing();
         return pacing == null ? period.at(state.rounds()) : pacing.steps(state.rounds(), pace);
     }
 
     @Override
     public OptionalDouble nextPull() {
+        if (rules.steering() != null) {
+            return OptionalDouble.of(1);
+        }
         Pacing pacing = rules.pacing();
         return pacing == null ? OptionalDouble.empty() : OptionalDouble.of(pacing.pull(state.rounds(), pace));
     }
@@ -296,7 +339,9 @@ public final class QuorumLoop implements TrainingLoop {
         Vector centre = group.weightedCentre();
         Vector quorum = group.quorum().quorum();
         // Not slice by slice: the order of this sum decides the bits of the run.
-        return rules.dynamics()
+        return (rules.steering() == null
+                        ? rules.dynamics()
+                        : rules.dynamics().withMomentumShare(steeringState().momentumShare()))
                 .byCoordinate(() ->
                         ensemble.store().whole("lag of the quorum", () -> Math.sqrt(centre.squaredDistance(quorum))))
                 .pulledBy(nextPull().orElse(1));

@@ -4,8 +4,10 @@ import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.Groups;
 import org.quorumsgd.coupling.Coupled;
 import org.quorumsgd.coupling.Gains;
+import org.quorumsgd.quorum.Merging;
 import org.quorumsgd.quorum.QuorumDynamics;
 import org.quorumsgd.schedule.Pacing;
+import org.quorumsgd.schedule.Steering;
 
 /**
  * The driver's side of an algorithm: how strongly the agents are coupled, and to what.
@@ -16,6 +18,9 @@ import org.quorumsgd.schedule.Pacing;
  * @param dynamics of the quorum variable
  * @param groups within which agents are coupled; each has a quorum variable of its own, and p above is its size
  * @param pacing sets each round's length and pull; null for a fixed period
+ * @param steering sets each round's length, momentum and clipping in place of the pacing; null unless the run is steered
+ * @param merging says where a steered run takes no plain mean of the agents
+ *
  */
 public record QuorumRules(
         Gains gains,
@@ -26,7 +31,40 @@ public record QuorumRules(
         Judging judging,
         Reporting reporting,
         Groups groups,
-        @Nullable Pacing pacing) {
+        @Nullable Pacing pacing,
+        @Nullable Steering steering,
+        Merging merging) {
+    /** Makes the rules of a run that is not steered. */
+    public QuorumRules(
+            Gains gains,
+            double velocityGain,
+            double betaLimit,
+            QuorumDynamics dynamics,
+            AgentLearningRates learningRates,
+            Judging judging,
+            Reporting reporting,
+            Groups groups,
+            @Nullable Pacing pacing) {
+        this(
+                gains,
+                velocityGain,
+                betaLimit,
+                dynamics,
+                learningRates,
+                judging,
+                reporting,
+                groups,
+                pacing,
+                null,
+                Merging.MEAN);
+    }
+
+    /** Returns the rules of a steered run, whose agents must begin each round at the quorum variable and be one group. */
+    public QuorumRules steeredBy(Steering rule, Merging how) {
+        return new QuorumRules(
+                gains, velocityGain, betaLimit, dynamics, learningRates, judging, reporting, groups, null, rule, how);
+    }
+
     /** Makes the rules for a fixed period. */
     public QuorumRules(
             Gains gains,

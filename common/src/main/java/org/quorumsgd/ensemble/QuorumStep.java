@@ -5,6 +5,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.measure.CentreAndSpread;
 import org.quorumsgd.measure.Synchronization;
+import org.quorumsgd.quorum.Merging;
 import org.quorumsgd.quorum.QuorumDynamics;
 import org.quorumsgd.quorum.QuorumState;
 import org.quorumsgd.vector.ExactSum;
@@ -30,7 +31,8 @@ record QuorumStep(
         double agentsLearningRate,
         Reporting reporting,
         long averaged,
-        long step)
+        long step,
+        Merging merging)
         implements SliceFunction {
 
     /** @param centreMove |xbar' - xbar| */
@@ -54,11 +56,16 @@ record QuorumStep(
         CommonVectors before = CommonVectors.of(inputs.subList(2 * agents, inputs.size()));
         CentreAndSpread spread = CentreAndSpread.of(inputs.subList(0, agents));
         CommonVectors means = CommonVectors.means(spread.centre(), inputs.subList(0, 2 * agents), gains);
+        Vector centre = merging.undiluted(begin, means.centre(), before.quorum().quorum(), inputs.subList(0, agents));
         QuorumState quorum = dynamics == null
                 ? before.quorum()
                 : dynamics.next(
-                        before.quorum(), before.weightedCentre(), means.weightedCentre(), beta, agentsLearningRate);
-        Vector source = reporting.sourceOf(quorum.quorum(), means.centre());
+                        before.quorum(),
+                        before.weightedCentre(),
+                        centre == means.centre() ? means.weightedCentre() : centre,
+                        beta,
+                        agentsLearningRate);
+        Vector source = reporting.sourceOf(quorum.quorum(), centre);
         Reporting.Average average = reporting.next(new Reporting.Average(before.average(), averaged), source, step);
 
         List<ExactSum> squares = Synchronization.squares(spread, quorum.quorum());

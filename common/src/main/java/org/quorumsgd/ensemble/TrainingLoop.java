@@ -43,4 +43,9 @@ public interface TrainingLoop {
     default OptionalDouble nextPull() {
         return OptionalDouble.empty();
     }
+
+    /** Returns the rounds that the run has in all, as far as that is known now. Only a steered run comes to have more than at its start. */
+    default long plannedRounds(long atStart) {
+        return atStart;
+    }
 }

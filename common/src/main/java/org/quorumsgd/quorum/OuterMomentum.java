@@ -39,6 +39,14 @@ public record OuterMomentum(double learningRate, double momentum, Form form) imp
         return exchangesNext;
     }
 
+    /** A momentum of exactly 0 would keep no velocity for the later rounds. */
+    @Override
+    public QuorumDynamics withMomentumShare(double share) {
+        return momentum == 0
+                ? this
+                : new OuterMomentum(learningRate, Math.max(Double.MIN_NORMAL, share * momentum), form);
+    }
+
     @Override
     public QuorumState start(Vector centre) {
         return momentum == 0 ? QuorumState.of(centre) : new QuorumState(centre, centre.zeros());

@@ -50,6 +50,11 @@ public interface QuorumDynamics extends Serializable {
         return this;
     }
 
+    /** Returns the dynamics with a share in [0, 1] of their momentum. At 0 they forget their earlier moves. */
+    default QuorumDynamics withMomentumShare(double share) {
+        return this;
+    }
+
     /** Returns the step of an outer optimiser for which the agents' move from the quorum variable counts so many times. */
     default QuorumDynamics pulledBy(double factor) {
         if (factor == 1) {

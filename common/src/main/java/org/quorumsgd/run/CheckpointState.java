@@ -52,14 +52,34 @@ public record CheckpointState(
 
         @JsonInclude(JsonInclude.Include.NON_NULL) @JsonProperty @Nullable
         PaceNumbers pace) {
-    /** The format that this version writes. */
-    public static final int VERSION = 3;
+    /** The newest format. Only a steered run needs it, and others are written in the one before. */
+    public static final int VERSION = 4;
 
     /** What the plateau rule remembers of one agent. */
     public record AgentPlateau(double reference, int stalled, int divisions) {}
 
     /** What {@code coupling.period-rule} remembers. */
-    public record PaceNumbers(int lastSteps, double lastSpread, double spreadSum) {}
+    public record PaceNumbers(
+            int lastSteps,
+            double lastSpread,
+            double spreadSum,
+
+            @JsonInclude(JsonInclude.Include.NON_NULL) @JsonProperty @Nullable
+            SteeringNumbers steering) {
+        /** Makes those of a run that is not steered. */
+        public PaceNumbers(int lastSteps, double lastSpread, double spreadSum) {
+            this(lastSteps, lastSpread, spreadSum, null);
+        }
+    }
+
+    /** What the rule {@code steered} remembers, from version 4 on. */
+    public record SteeringNumbers(
+            double length, double bestLoss, double bestVariance, double momentumShare, double gradientNorm) {}
+
+    /** Returns the oldest format that holds a state with this pace. */
+    public static int versionFor(@Nullable PaceNumbers pace) {
+        return pace != null && pace.steering != null ? VERSION : 3;
+    }
 
     public CheckpointState {
         plateaus = List.copyOf(plateaus);
@@ -129,7 +149,7 @@ public record CheckpointState(
                 rows,
                 asynchronous,
                 decentralized,
-                VERSION,
+                versionFor(null),
                 null);
     }
 
@@ -148,7 +168,7 @@ public record CheckpointState(
                 rows,
                 asynchronous,
                 decentralized,
-                VERSION,
+                versionFor(pace),
                 numbers,
                 pace);
     }

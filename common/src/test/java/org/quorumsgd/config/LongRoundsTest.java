@@ -39,9 +39,29 @@ final class LongRoundsTest {
         assertThat(chosen(PYTHON + key, 50_000)).isEqualTo(load(PYTHON + key));
     }
 
+    @ParameterizedTest
+    @CsvSource({"2, 50, 1, 0.29", "2, 1000, 6, 0.29", "2, 50000, 100, 0.29", "8, 50000, 25, 0.65", "64, 50000, 9, 0.75"
+    })
+    void aPythonRunOfAnyLengthIsSteered(int agents, long examples, int period, double momentum) {
+        Configuration configuration = chosen(PYTHON + "agents = " + agents, examples);
+        assertThat(configuration.value(Keys.COUPLING_PERIOD_RULE)).isEqualTo(PeriodRule.STEERED);
+        assertThat(configuration.value(Keys.COUPLING_PERIOD)).isEqualTo(period);
+        assertThat(configuration.value(Keys.OUTER_MOMENTUM)).isEqualTo(momentum);
+    }
+
     @Test
-    void aShortPythonRunOnlyAveragesAndRunningStatisticsRuleOutAMovingAverage() {
-        assertThat(chosen(PYTHON, 1000).value(Keys.ALGORITHM)).isEqualTo(Algorithm.LOCAL_SGD);
+    void onlyAnAdaptiveOptimiserGetsAnOuterMomentum() {
+        assertThat(chosen(PYTHON + "optimiser.name = sgd", 50_000).value(Keys.OUTER_MOMENTUM))
+                .isZero();
+        assertThat(load(PYTHON)
+                        .with(new LongRounds(50_000, false, false), OptionalDouble.of(0.1))
+                        .value(Keys.OUTER_MOMENTUM))
+                .isZero();
+    }
+
+    @Test
+    void aShortPythonRunOfBehaviour4OnlyAveragesAndRunningStatisticsRuleOutAMovingAverage() {
+        assertThat(chosen(PYTHON + "behaviour = 4", 1000).value(Keys.ALGORITHM)).isEqualTo(Algorithm.LOCAL_SGD);
         assertThat(chosen(PYTHON, 50_000).value(Keys.QUORUM_AVERAGE)).isEqualTo(AverageName.EXPONENTIAL);
         assertThat(load(PYTHON)
                         .with(new LongRounds(50_000, true), OptionalDouble.empty())

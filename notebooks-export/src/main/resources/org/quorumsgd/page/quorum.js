@@ -131,7 +131,9 @@ const Quorum = (() => {
   const roundsPerSecond = run => roundOf(run) / run.latest.wall_seconds;
   const link = (address, ...text) => (address == null ? el('span', null, ...text) : el('a', {href: address}, ...text));
   const stateMark = run => el('span', {class: 'state ' + run.status, title: run.failure || null}, state(run));
-  const progressBar = run => el('progress', {max: run.rounds || 1, value: roundOf(run), 'aria-label': 'rounds done'});
+  // A steered run may come to have more rounds than it planned.
+  const allRounds = run => Math.max(run.rounds, roundOf(run));
+  const progressBar = run => el('progress', {max: allRounds(run) || 1, value: roundOf(run), 'aria-label': 'rounds done'});
 
   const PULLS = {
     'qsgd': 'each pulled to the centre of mass of all',
@@ -486,7 +488,7 @@ const Quorum = (() => {
       {key: 'state', label: 'state', text: true, cell: run => stateMark(run)},
       {key: 'alarming', label: 'alarms', text: true, cell: run => el('span', {class: run.lasting ? 'failure' : null}, run.alarming)},
       {key: 'words', label: 'algorithm', text: true, cell: run => run.words},
-      {key: 'progress', label: 'rounds', cell: run => el('span', null, `${roundOf(run).toLocaleString('en')} / ${run.rounds.toLocaleString('en')}`, progressBar(run))},
+      {key: 'progress', label: 'rounds', cell: run => el('span', null, `${roundOf(run).toLocaleString('en')} / ${allRounds(run).toLocaleString('en')}`, progressBar(run))},
       {key: 'rate', label: 'rounds/s'}, {key: 'images_per_second', label: 'examples/s', cell: run => format(run.images_per_second, 4)},
       {key: 'train_loss', label: 'train loss'}, {key: 'test_loss', label: 'test loss'},
       {key: 'validation_error', label: 'validation error'}, {key: 'test_error', label: 'test error'}, {key: 'spread', label: 'spread'},
@@ -497,7 +499,7 @@ const Quorum = (() => {
       links.replaceChildren(...(runs.length > 1 ? [link(source.links.comparison(runs.slice(0, COMPARED)),
         runs.length > COMPARED ? `The first ${COMPARED} side by side` : 'Side by side')] : []));
       table.show(runs.map(run => ({
-        ...run, ...run.latest, state: state(run), lasting: lasting(run).length, alarming: inShort(run), words: inWords(run), progress: roundOf(run) / run.rounds, rate: roundsPerSecond(run),
+        ...run, ...run.latest, state: state(run), lasting: lasting(run).length, alarming: inShort(run), words: inWords(run), progress: roundOf(run) / allRounds(run), rate: roundsPerSecond(run),
       })));
       return source.live;
     });
@@ -557,10 +559,10 @@ const Quorum = (() => {
       const slowest = shares.indexOf(Math.max(...shares));
       const rate = roundsPerSecond(run);
       parts.tiles.replaceChildren(...tiles([
-        ['rounds', `${roundOf(run).toLocaleString('en')} / ${run.rounds.toLocaleString('en')}`],
+        ['rounds', `${roundOf(run).toLocaleString('en')} / ${allRounds(run).toLocaleString('en')}`],
         ['epoch', format(latest.epoch, 4)],
         [run.endMillis ? 'took' : 'running for', duration(latest.wall_seconds)],
-        ['time left', run.status === 'running' && source.live ? duration((run.rounds - roundOf(run)) / rate) : null],
+        ['time left', run.status === 'running' && source.live ? duration((allRounds(run) - roundOf(run)) / rate) : null],
         ['rounds/s', format(rate, 3)],
         ['examples/s', format(throughput >= 1000 ? Math.round(throughput) : throughput, 4)],
         ['overhead per round', overheadShare == null ? null : format(100 * overheadShare, 3) + ' %'],

@@ -14,7 +14,6 @@ import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.Notice;
-import org.quorumsgd.config.PeriodRule;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.config.ProblemsByRun;
 import org.quorumsgd.config.Secrets;
@@ -138,9 +137,11 @@ final class CheckCommand implements Callable<Integer> {
                         "%,d of %d local steps%s",
                         experiment.plannedRounds(),
                         experiment.length().localSteps(),
-                        experiment.configuration().value(Keys.COUPLING_PERIOD_RULE) == PeriodRule.FIXED
-                                ? ""
-                                : " on average"));
+                        switch (experiment.configuration().value(Keys.COUPLING_PERIOD_RULE)) {
+                            case FIXED -> "";
+                            case QUADRATIC, SPREAD -> " on average";
+                            case STEERED -> " at most, and more rounds after setbacks";
+                        }));
         ChosenPlacement placement = ChosenPlacement.of(experiment, SparkSettings.current());
         String told = ByteSizes.text(experiment.bytesOfAnAgent() * agents);
         row(

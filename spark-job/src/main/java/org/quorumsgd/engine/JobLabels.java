@@ -28,6 +28,6 @@ public record JobLabels(String runId, String runName, long rounds) {
     }
 
     public String round(int index) {
-        return "round " + (index + 1) + "/" + rounds;
+        return "round " + (index + 1) + "/" + Math.max(index + 1, rounds);
     }
 }

@@ -11,7 +11,6 @@ import org.quorumsgd.config.ClockName;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
-import org.quorumsgd.config.PeriodRule;
 import org.quorumsgd.config.PlainLine;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.decentralized.DecentralizedRules;
@@ -86,7 +85,11 @@ public record Experiment(
     }
 
     public QuorumRules quorumRules() {
-        return Rules.quorumRules(configuration, length(), agentRules().learningRate());
+        QuorumRules rules =
+                Rules.quorumRules(configuration, length(), agentRules().learningRate());
+        return length().steering(configuration)
+                .map(rule -> rules.steeredBy(rule, workload.merging()))
+                .orElse(rules);
     }
 
     /** Multiplications with an addition each in the forward passes of a round, of all agents; NaN where nobody knows. */
@@ -149,15 +152,20 @@ public record Experiment(
     public String sentence() {
         return String.format(
                 Locale.ROOT,
-                "%s: %d %s%s, %s, %s %d, %s, %,d rounds",
+                "%s: %d %s%s, %s, %s %d, %s, %s%,d rounds",
                 PlainLine.of(configuration.value(Keys.NAME)),
                 agents(),
                 agents() == 1 ? "agent" : "agents",
                 configuration.value(Keys.GROUPS) == 1 ? "" : " in " + configuration.value(Keys.GROUPS) + " groups",
                 coupling(),
-                configuration.value(Keys.COUPLING_PERIOD_RULE) == PeriodRule.FIXED ? "period" : "mean period",
+                switch (configuration.value(Keys.COUPLING_PERIOD_RULE)) {
+                    case FIXED -> "period";
+                    case QUADRATIC, SPREAD -> "mean period";
+                    case STEERED -> "steered period up to";
+                },
                 length().period().stepsPerExchange(),
                 workload.description(),
+                length().steering(configuration).isPresent() ? "at least " : "",
                 plannedRounds());
     }
 

@@ -12,6 +12,7 @@ import org.quorumsgd.quorum.QuorumState;
 import org.quorumsgd.run.CheckpointState;
 import org.quorumsgd.schedule.Pace;
 import org.quorumsgd.schedule.Plateau;
+import org.quorumsgd.schedule.Steering;
 import org.quorumsgd.vector.HeapVector;
 import org.quorumsgd.vector.Vector;
 
@@ -48,7 +49,7 @@ final class LoopStateFormat {
         List<CheckpointState.AgentPlateau> plateaus = state.plateaus().stream()
                 .map(each -> new CheckpointState.AgentPlateau(each.reference(), each.stalled(), each.divisions()))
                 .toList();
-        Pace pace = state.pace();
+        CheckpointState.PaceNumbers pace = numbers(state.pace());
         return new CheckpointState(
                 state.rounds(),
                 steps,
@@ -62,11 +63,28 @@ final class LoopStateFormat {
                 rows,
                 null,
                 null,
-                CheckpointState.VERSION,
+                CheckpointState.versionFor(pace),
                 null,
-                pace == null
+                pace);
+    }
+
+    private static CheckpointState.@Nullable PaceNumbers numbers(@Nullable Pace pace) {
+        if (pace == null) {
+            return null;
+        }
+        Steering.State own = pace.steering();
+        return new CheckpointState.PaceNumbers(
+                pace.lastSteps(),
+                pace.lastSpread(),
+                pace.spreadSum(),
+                own == null
                         ? null
-                        : new CheckpointState.PaceNumbers(pace.lastSteps(), pace.lastSpread(), pace.spreadSum()));
+                        : new CheckpointState.SteeringNumbers(
+                                own.length(),
+                                own.bestLoss(),
+                                own.bestVariance(),
+                                own.momentumShare(),
+                                own.gradientNorm()));
     }
 
     /** @param vectors by the names of their files */
@@ -101,6 +119,22 @@ final class LoopStateFormat {
                 "last_steps",
                 pace.lastSteps(),
                 "1 to " + state.steps());
-        return new Pace(state.steps(), pace.lastSteps(), pace.lastSpread(), pace.spreadSum());
+        CheckpointState.SteeringNumbers own = pace.steering();
+        if (own != null) {
+            StateChecks.require(own.length() >= 1, "length", own.length(), "at least 1");
+        }
+        return new Pace(
+                state.steps(),
+                pace.lastSteps(),
+                pace.lastSpread(),
+                pace.spreadSum(),
+                own == null
+                        ? null
+                        : new Steering.State(
+                                own.length(),
+                                own.bestLoss(),
+                                own.bestVariance(),
+                                own.momentumShare(),
+                                own.gradientNorm()));
     }
 }

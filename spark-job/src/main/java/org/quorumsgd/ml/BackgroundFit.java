@@ -96,8 +96,8 @@ public final class BackgroundFit {
         RoundCompleted round = lastRound;
         return round == null
                 ? "0 " + plannedRounds + " NaN NaN"
-                : round.round() + " " + plannedRounds + " " + round.value(RoundsTable.TRAIN_LOSS) + " "
-                        + validationLoss;
+                : round.round() + " " + Math.max(round.round(), plannedRounds) + " "
+                        + round.value(RoundsTable.TRAIN_LOSS) + " " + validationLoss;
     }
 
     /** Asks the fit to stop. */

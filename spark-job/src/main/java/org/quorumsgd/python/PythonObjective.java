@@ -36,7 +36,8 @@ final class PythonObjective implements Objective {
         this.problem = problem;
         this.agent = agent;
         this.worker = worker;
-        this.residence = new WorkerResidence(worker, problem.usesOwnOptimiser(), configuration.behaviour());
+        this.residence = new WorkerResidence(
+                worker, problem.usesOwnOptimiser(), problem.trial().findings().traits(), configuration.behaviour());
         this.streams = new RandomStreams(configuration.value(Keys.SEED));
         problem.trial().model().open(worker);
         worker.send("plan", problem.scheduler().steps(), problem.scheduler().epochSteps());

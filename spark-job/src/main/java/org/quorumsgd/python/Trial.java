@@ -47,6 +47,7 @@ public record Trial(PythonModel model, Findings findings, List<Model> starts, by
      * @param reproducible whether the same minibatch gave the same results twice
      * @param unsaved the plain attributes and other things that the trial has changed, but that no run saves
      * @param schedulerInterval {@code step} or {@code epoch} if the model has a scheduler
+     * @param embeddings the trained parameters whose rows are looked up
      */
     public record Findings(
             Layout layout,
@@ -63,7 +64,9 @@ public record Trial(PythonModel model, Findings findings, List<Model> starts, by
             boolean reproducible,
             List<String> unsaved,
             @Nullable String schedulerInterval,
-            boolean hasMetrics)
+            boolean hasMetrics,
+            OptimiserTraits traits,
+            List<String> embeddings)
             implements Serializable {
         /** Returns the end of a sentence about hidden state that names where it may be. */
         public String suspects() {

@@ -18,6 +18,7 @@ import org.quorumsgd.vector.Vector;
 final class WorkerResidence implements Residence {
     private final Worker worker;
     private final boolean ownOptimiser;
+    private final OptimiserTraits traits;
     private final boolean spares;
     private final AtomicLong numbers = new AtomicLong();
     private final AtomicLong crossedBytes = new AtomicLong();
@@ -28,7 +29,8 @@ final class WorkerResidence implements Residence {
     private record Kept(AgentState host, AgentState here) {}
 
     /** @param ownOptimiser whether the model's own optimiser takes the steps */
-    WorkerResidence(Worker worker, boolean ownOptimiser, Behaviour behaviour) {
+    WorkerResidence(Worker worker, boolean ownOptimiser, OptimiserTraits traits, Behaviour behaviour) {
+        this.traits = traits;
         this.spares = !ownOptimiser && behaviour.isAtLeast(Behaviour.V2);
         this.worker = worker;
         this.ownOptimiser = ownOptimiser;
@@ -87,6 +89,14 @@ final class WorkerResidence implements Residence {
                         .toList());
         update.run();
         worker.send("restore_spared");
+    }
+
+    @Override
+    public void follow(Vector position) {
+        if (ownOptimiser && (traits.projects() || !traits.copies().isEmpty())) {
+            stepped = true;
+            worker.send("follow", operand(position), traits.copies(), traits.projects());
+        }
     }
 
     @Override

@@ -174,8 +174,8 @@ final class FinalTraining {
                 Keys.SELECTION_THRESHOLD_METRIC.name() + "=null",
                 Keys.EVALUATION_EACH_AGENT.name() + "=false"));
 
-        if (configuration.value(Keys.COUPLING_PERIOD_RULE)
-                != PeriodRule.FIXED) { // early rounds are shorter than the mean
+        if (List.of(PeriodRule.QUADRATIC, PeriodRule.SPREAD)
+                .contains(configuration.value(Keys.COUPLING_PERIOD_RULE))) { // early rounds are shorter than the mean
             long period = first.experiment().length().steps(delivered.epoch()) / delivered.round();
             keys.add(Keys.COUPLING_PERIOD.name() + "=" + Math.max(1, period));
         }

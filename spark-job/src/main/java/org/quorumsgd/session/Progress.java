@@ -14,7 +14,7 @@ public final class Progress implements AutoCloseable {
     private static final double SECONDS_BETWEEN_LINES = 10;
 
     private final Consumer<String> out;
-    private final long rounds;
+
     private final @Nullable ProgressBar bar;
     private double lastLine = Double.NEGATIVE_INFINITY;
 
@@ -23,15 +23,15 @@ public final class Progress implements AutoCloseable {
 
     private double seconds;
 
-    private Progress(Consumer<String> out, long rounds, @Nullable ProgressBar bar) {
+    private Progress(Consumer<String> out, @Nullable ProgressBar bar) {
         this.out = out;
-        this.rounds = rounds;
+
         this.bar = bar;
     }
 
     static Progress of(String name, long rounds) {
         if (System.console() == null) {
-            return lines(System.out::println, rounds);
+            return lines(System.out::println);
         }
         ProgressBar bar = new ProgressBarBuilder()
                 .setTaskName(PlainLine.of(name))
@@ -40,14 +40,15 @@ public final class Progress implements AutoCloseable {
                 .setStyle(ProgressBarStyle.UNICODE_BLOCK)
                 .setUpdateIntervalMillis(250)
                 .build();
-        return new Progress(System.out::println, rounds, bar);
+        return new Progress(System.out::println, bar);
     }
 
-    static Progress lines(Consumer<String> out, long rounds) {
-        return new Progress(out, rounds, null);
+    static Progress lines(Consumer<String> out) {
+        return new Progress(out, null);
     }
 
-    void show(MeasuredRound round) {
+    /** @param rounds those that the run has in all, as far as that is known */
+    void show(MeasuredRound round, long rounds) {
         long done = round.record().round() + 1L;
         examples += round.examples();
         seconds += round.roundSeconds();
@@ -56,7 +57,7 @@ public final class Progress implements AutoCloseable {
                 || round.wallSeconds() - lastLine >= SECONDS_BETWEEN_LINES;
         if (bar != null) {
             bar.setExtraMessage(measures(round));
-            bar.stepTo(done);
+            bar.maxHint(rounds).stepTo(done);
         } else if (lineIsDue) {
             double left = round.wallSeconds() / done * (rounds - done);
             out.accept(String.format(

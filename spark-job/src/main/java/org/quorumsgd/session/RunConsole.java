@@ -76,9 +76,9 @@ public final class RunConsole {
 
     Progress progress(String name, long rounds) {
         if (out == null) {
-            return Progress.lines(line -> {}, rounds);
+            return Progress.lines(line -> {});
         }
-        return here ? Progress.of(name, rounds) : Progress.lines(out, rounds);
+        return here ? Progress.of(name, rounds) : Progress.lines(out);
     }
 
     /** How Spark's UI calls the run: one of many is told from the others by its id. */

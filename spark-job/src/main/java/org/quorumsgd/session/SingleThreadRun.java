@@ -40,7 +40,7 @@ public record SingleThreadRun(Experiment experiment, LearningProblem problem) {
         Ensembles oneThread = new InOneThread(experiment.configuration().value(Keys.AGENTS));
         try (Exchange exchange = Exchange.begin(experiment, problem, oneThread, Optional.empty(), Optional.empty())) {
             TrainingLoop loop = exchange.loop();
-            while (loop.rounds() < experiment.plannedRounds()) {
+            while (loop.rounds() < loop.plannedRounds(experiment.plannedRounds())) {
                 loop.advance();
             }
             return loop.reported().parameters().hostValues();

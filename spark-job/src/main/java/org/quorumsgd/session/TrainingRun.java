@@ -77,7 +77,7 @@ final class TrainingRun {
     private final int dimension;
     private final SelectionRules rules;
     private final RunLength length;
-    private final long plannedRounds;
+    private final long plannedAtStart;
     private final int logEveryRounds;
     private final long evaluateEverySteps;
     private final long probeEverySteps;
@@ -122,7 +122,7 @@ final class TrainingRun {
         this.selection = resumed.in(exchange.store());
         exchange.retain(selection.parameters());
         this.length = experiment.length();
-        this.plannedRounds = length.planned(configuration);
+        this.plannedAtStart = length.planned(configuration);
         this.logEveryRounds = configuration.value(Keys.LOG_EVERY_ROUNDS);
         this.evaluateEverySteps = length.steps(configuration.value(Keys.EVALUATION_EVERY_EPOCHS));
         double probeEveryEpochs = configuration.value(Keys.PROBE_EVERY_EPOCHS);
@@ -137,7 +137,7 @@ final class TrainingRun {
 
     Outcome run(Observer observer) throws IOException {
         MeasuredRound last = null;
-        LateProgress progress = new LateProgress(plannedRounds, selection);
+        LateProgress progress = new LateProgress(plannedRounds(), selection);
         isAtLimit = loop.rounds() > 0 && reachesLimit();
         try {
             while (!hasEnded()) {
@@ -164,7 +164,11 @@ final class TrainingRun {
 
     /** Returns whether the run has done its planned rounds, has reached a limit or has used up its patience. */
     boolean hasEnded() {
-        return loop.rounds() >= plannedRounds || isAtLimit || rules.stops(selection);
+        return loop.rounds() >= plannedRounds() || isAtLimit || rules.stops(selection);
+    }
+
+    long plannedRounds() {
+        return loop.plannedRounds(plannedAtStart);
     }
 
     Selection selection() {
@@ -179,7 +183,7 @@ final class TrainingRun {
         RoundRecord record = loop.advance(this::asEvaluation);
         double seconds = secondsSince(roundBegin) - (evaluationSeconds - evaluatedBefore);
         isAtLimit = reachesLimit();
-        boolean last = record.round() + 1 == plannedRounds || isAtLimit;
+        boolean last = record.round() + 1 == plannedRounds() || isAtLimit;
         boolean judged = last || completesPeriod(record, evaluateEverySteps);
         if (judged) {
             judge();
@@ -210,7 +214,7 @@ final class TrainingRun {
 
     private boolean reachesLimit() {
         double seconds = wallSecondsBefore + secondsSince(begin);
-        return loop.rounds() < plannedRounds
+        return loop.rounds() < plannedRounds()
                 && length.period().exchangesBefore(loop.rounds())
                 && (loop.rounds() >= configuration.value(Keys.STOP_AFTER_ROUND).orElse(Integer.MAX_VALUE)
                         || seconds
@@ -272,7 +276,7 @@ final class TrainingRun {
                 length.epochs(best.map(Candidate::step).orElse(loop.step())),
                 best.isPresent(),
                 model.parameters().length() / dimension,
-                status == RunStatus.DONE && loop.rounds() < plannedRounds && !isAtLimit,
+                status == RunStatus.DONE && loop.rounds() < plannedRounds() && !isAtLimit,
                 null,
                 metric == SelectionMetric.LOSS ? null : metric.label(),
                 groups,

@@ -285,7 +285,7 @@ final class TrainingSession {
                 if (detail != null) {
                     Row row = tables.append(round, detail);
                     record.events().completed(row, round.record(), detail);
-                    progress.show(round);
+                    progress.show(round, training.plannedRounds());
                     watchExchanges(round);
                 }
                 // None after the last round: a run that went on from there would have measured none.

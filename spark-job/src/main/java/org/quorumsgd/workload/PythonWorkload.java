@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalDouble;
+import java.util.function.Predicate;
 import org.apache.spark.SparkContext;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.sql.SparkSession;
@@ -32,12 +33,16 @@ import org.quorumsgd.model.ModelWriter;
 import org.quorumsgd.model.SavedRun;
 import org.quorumsgd.python.Delivery;
 import org.quorumsgd.python.Interpreter;
+import org.quorumsgd.python.Layout;
+import org.quorumsgd.python.OptimiserTraits;
 import org.quorumsgd.python.PythonCode;
 import org.quorumsgd.python.PythonProblem;
 import org.quorumsgd.python.Scheduler;
 import org.quorumsgd.python.Trial;
+import org.quorumsgd.quorum.Merging;
 import org.quorumsgd.reading.TableReading;
 import org.quorumsgd.run.Manifest;
+import org.quorumsgd.run.Safetensors;
 import org.quorumsgd.run.SeenRows;
 import org.quorumsgd.run.SplitRule;
 import org.quorumsgd.schedule.Schedule;
@@ -89,13 +94,14 @@ record PythonWorkload(
                     new LongRounds(
                             table.trainingRows(),
                             trial.findings().layout().buffers().stream()
-                                    .anyMatch(buffer -> buffer.name().endsWith("running_var"))),
+                                    .anyMatch(buffer -> buffer.name().endsWith("running_var")),
+                            trial.findings().traits().adaptive()),
                     trial.findings().optimiser() == null
                             ? OptionalDouble.empty()
                             : OptionalDouble.of(trial.findings().learningRate()));
             check(configuration, table, trial.findings());
             RunLength length = RunLength.of(configuration, table.trainingRows());
-            long steps = length.period().steps(length.planned(configuration));
+            long steps = length.plannedSteps(configuration);
             return new PythonWorkload(
                     configuration,
                     table,
@@ -183,6 +189,38 @@ record PythonWorkload(
                 table.fittedSplit().time()));
     }
 
+    /** SGD's mean is not diluted, and a stretched move could leave the optimiser's bounds. */
+    @Override
+    public Merging merging() {
+        OptimiserTraits traits = trial.findings().traits();
+        boolean dilutes = usesOwnOptimiser()
+                ? traits.adaptive() && !traits.projects()
+                : configuration.value(Keys.OPTIMISER_NAME).isAdam();
+        Layout layout = trial.findings().layout();
+        return configuration.value(Keys.AGENTS) == 1
+                ? Merging.MEAN
+                : new Merging(
+                        spans(
+                                layout.parameters(),
+                                name -> dilutes && trial.findings().embeddings().contains(name)),
+                        spans(
+                                layout.buffers(),
+                                name -> !name.endsWith("running_mean") && !name.endsWith("running_var")));
+    }
+
+    private static List<Merging.Span> spans(List<Safetensors.Tensor> tensors, Predicate<String> isWanted) {
+        List<Merging.Span> spans = new ArrayList<>();
+        int begin = 0;
+        for (Safetensors.Tensor tensor : tensors) {
+            int end = begin + Math.toIntExact(tensor.length());
+            if (isWanted.test(tensor.name())) {
+                spans.add(new Merging.Span(begin, end));
+            }
+            begin = end;
+        }
+        return spans;
+    }
+
     @Override
     public boolean hasValidationData() {
         return table.validationRows() > 0;
@@ -220,7 +258,20 @@ record PythonWorkload(
             warnings.add("The model's " + trial.findings().optimiser() + " is not used with optimiser.name = "
                     + configuration.value(Keys.OPTIMISER_NAME).label());
         }
+        if (usesOwnOptimiser()
+                && configuration.value(Keys.AGENTS) > 1
+                && trial.findings()
+                        .traits()
+                        .ignoresExchanges(length().steering(configuration).isPresent())) {
+            warnings.add("The optimiser " + trial.findings().optimiser()
+                    + " steps its own copy of the weights, which undoes every exchange, so the agents are not coupled. Keep that copy in"
+                    + " optimizer.state, and leave the coupling at its default");
+        }
         return warnings;
+    }
+
+    private RunLength length() {
+        return RunLength.of(configuration, table.trainingRows());
     }
 
     private boolean usesOwnOptimiser() {

@@ -1,9 +1,12 @@
 package org.quorumsgd.workload;
 
 import java.util.List;
+import java.util.Optional;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.Keys;
+import org.quorumsgd.config.PeriodRule;
 import org.quorumsgd.schedule.Period;
+import org.quorumsgd.schedule.Steering;
 
 /**
  * Arithmetic between rounds, steps and epochs. In one epoch the agents together draw as many images as the training split
@@ -39,7 +42,26 @@ public record RunLength(long trainingImages, long imagesPerStep, Period period) 
 
     /** Rounds that cover so many epochs, at least 1. */
     long rounds(double epochs) {
-        return Math.max(1, period.rounds((long) Math.ceil(epochs * trainingImages / imagesPerStep - 1e-9)));
+        return Math.max(1, period.rounds(covering(epochs)));
+    }
+
+    private long covering(double epochs) {
+        return (long) Math.ceil(epochs * trainingImages / imagesPerStep - 1e-9);
+    }
+
+    /** Returns the rule of a steered run. */
+    public Optional<Steering> steering(Configuration configuration) {
+        return configuration.value(Keys.COUPLING_PERIOD_RULE) == PeriodRule.STEERED
+                ? Optional.of(new Steering(
+                        Math.max(1, covering(configuration.value(Keys.EPOCHS))),
+                        localSteps(),
+                        configuration.value(Keys.AGENTS)))
+                : Optional.empty();
+    }
+
+    /** Returns the local steps of the whole run. */
+    public long plannedSteps(Configuration configuration) {
+        return steering(configuration).map(Steering::steps).orElseGet(() -> period.steps(planned(configuration)));
     }
 
     /** Steps nearest to so many epochs, at least 1. */
@@ -67,8 +89,12 @@ public record RunLength(long trainingImages, long imagesPerStep, Period period) 
         return imagesPerStep * localSteps();
     }
 
-    /** The rounds that the configuration asks for, and those to the next exchange. */
+    /** The rounds that the configuration asks for, and those to the next exchange. A steered run may come to have more. */
     public long planned(Configuration configuration) {
+        Optional<Steering> steering = steering(configuration);
+        if (steering.isPresent()) {
+            return steering.get().rounds(0, 0, Steering.State.START);
+        }
         return period.untilExchange(configuration
                 .value(Keys.ROUNDS)
                 .map(Integer::longValue)

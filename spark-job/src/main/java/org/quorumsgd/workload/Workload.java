@@ -15,6 +15,7 @@ import org.quorumsgd.config.Notice;
 import org.quorumsgd.config.ProblemName;
 import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.model.ModelFamily;
+import org.quorumsgd.quorum.Merging;
 import org.quorumsgd.run.Manifest;
 import org.quorumsgd.run.SplitRule;
 import org.quorumsgd.run.TimeColumn;
@@ -68,6 +69,11 @@ public interface Workload {
     /** Returns the rows of a table with the part that each is in. Images have none. */
     default Optional<AssignedRows> assignedRows(SparkSession session) {
         return Optional.empty();
+    }
+
+    /** Returns where a steered run takes no plain mean of the agents. */
+    default Merging merging() {
+        return Merging.MEAN;
     }
 
     /** Returns the column that gives the examples a time, if they keep one. */

@@ -45,8 +45,35 @@ final class PeriodRuleTest {
         assertThat(rows).anyMatch(row -> row.whole(RoundsTable.LOCAL_STEPS) != 10 && row.number(RoundsTable.PULL) != 1);
     }
 
+    @Test
+    void aSteeredRunTakesItsStepsAndHasOneHashInEveryPlacementAndAfterAResume()
+            throws IOException, InterruptedException {
+        Training training = Training.of(directory, """
+                model { preset = mlp, hidden = [8] }, agents = 3, batch-size = 8, epochs = 4, algorithm = diloco, outer { momentum = 0.6, learning-rate = 1 }
+                coupling { period = 8, period-rule = steered }, theory.lanczos-steps = 0, probe.every-epochs = 0, checkpoint.every-rounds = 2
+                """);
+        RunFiles run = training.files("run");
+        assertThat(InProcess.interruptedAfter(8, run, () -> training.run("run", "--set=placement=spread"))
+                        .exitCode())
+                .isEqualTo(ExitCode.INTERRUPTED.code);
+        assertThat(training.run("run", "--resume", "--set=placement=sharded").out())
+                .anyMatch(line -> line.startsWith("Resuming after round"));
+        assertThat(training.run("whole", "--set=placement=packed").exitCode()).isZero();
+
+        assertThat(run.summary().quorumSha256())
+                .isEqualTo(training.files("whole").summary().quorumSha256());
+        List<Long> lengths = run.rows(RoundsTable.SCHEMA).stream()
+                .map(row -> row.whole(RoundsTable.LOCAL_STEPS))
+                .toList();
+        assertThat(lengths).startsWith(2L, 3L).contains(8L);
+        assertThat(lengths.stream().mapToLong(length -> length).sum())
+                .isEqualTo(run.summary().steps())
+                .isEqualTo(240);
+    }
+
     @ParameterizedTest
     @CsvSource({
+        "steered, rounds, 80",
         "spread, algorithm, qsgd",
         "spread, coupling.every-rounds, 2",
         "spread, coupling.period-from-epoch, 1.0",

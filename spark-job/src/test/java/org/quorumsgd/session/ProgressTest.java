@@ -18,7 +18,7 @@ final class ProgressTest {
     private static final EvaluationSums JUDGED = new EvaluationSums(12, 3, 40);
 
     private final List<String> lines = new ArrayList<>();
-    private final Progress progress = Progress.lines(lines::add, 400);
+    private final Progress progress = Progress.lines(lines::add);
 
     @ParameterizedTest
     @CsvSource({
@@ -36,7 +36,7 @@ final class ProgressTest {
 
     @Test
     void lineTellsRoundMeasuresAndTimeLeft() {
-        progress.show(round(99, 30, EvaluationSums.ZERO));
+        progress.show(round(99, 30, EvaluationSums.ZERO), 400);
         assertThat(lines)
                 .containsExactly(
                         "round 100/400 · epoch 2.50 · loss 1.2500 · spread 3.00e-03 · 1,280 examples/s · 1m 30s left");
@@ -44,12 +44,12 @@ final class ProgressTest {
 
     @Test
     void linesComeEveryTenSecondsAndWhenTheModelWasJudgedAndAtTheEnd() {
-        progress.show(round(0, 0.1, EvaluationSums.ZERO));
-        progress.show(round(1, 5, EvaluationSums.ZERO));
-        progress.show(round(2, 10.2, EvaluationSums.ZERO));
-        progress.show(round(3, 11, JUDGED));
-        progress.show(round(4, 20, EvaluationSums.ZERO));
-        progress.show(round(399, 20.5, EvaluationSums.ZERO));
+        progress.show(round(0, 0.1, EvaluationSums.ZERO), 400);
+        progress.show(round(1, 5, EvaluationSums.ZERO), 400);
+        progress.show(round(2, 10.2, EvaluationSums.ZERO), 400);
+        progress.show(round(3, 11, JUDGED), 400);
+        progress.show(round(4, 20, EvaluationSums.ZERO), 400);
+        progress.show(round(399, 20.5, EvaluationSums.ZERO), 400);
         assertThat(lines)
                 .map(line -> line.substring(0, line.indexOf(" ·")))
                 .containsExactly("round 1/400", "round 3/400", "round 4/400", "round 400/400");
@@ -58,9 +58,9 @@ final class ProgressTest {
 
     @Test
     void throughputIsThatOfAllRoundsSinceTheLastLine() {
-        progress.show(round(0, 0.1, EvaluationSums.ZERO, 5));
-        progress.show(round(1, 0.2, EvaluationSums.ZERO, 0.1));
-        progress.show(round(2, 0.6, JUDGED, 0.4));
+        progress.show(round(0, 0.1, EvaluationSums.ZERO, 5), 400);
+        progress.show(round(1, 0.2, EvaluationSums.ZERO, 0.1), 400);
+        progress.show(round(2, 0.6, JUDGED, 0.4), 400);
 
         assertThat(lines.get(1)).contains(" · 512 examples/s · ");
     }

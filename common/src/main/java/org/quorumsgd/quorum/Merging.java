@@ -1,0 +1,72 @@
+package org.quorumsgd.quorum;
+
+import java.io.Serializable;
+import java.util.List;
+import org.quorumsgd.vector.HeapVector;
+import org.quorumsgd.vector.Vector;
+
+/**
+ * The parts of a model in which a plain mean of the agents would do harm.
+ *
+ * @param embeddings the parameters most of whose rows few agents touch in a round
+ * @param indivisible the running statistics whose mean may mean nothing, such as a codebook in which agents replace unused codes
+ */
+public record Merging(List<Span> embeddings, List<Span> indivisible) implements Serializable {
+    public static final Merging MEAN = new Merging(List.of(), List.of());
+
+    /** The coordinates from {@code begin} until before {@code end}. */
+    public record Span(int begin, int end) implements Serializable {}
+
+    public Merging {
+        embeddings = List.copyOf(embeddings);
+        indivisible = List.copyOf(indivisible);
+    }
+
+    /** Returns the agents' mean statistics with the first agent's in the indivisible ones, as DistributedDataParallel shares all buffers. */
+    public Vector statistics(Vector mean, float[] ofFirstAgent) {
+        float[] merged = mean.hostValues().clone();
+        indivisible.forEach(
+                span -> System.arraycopy(ofFirstAgent, span.begin, merged, span.begin, span.end - span.begin));
+        return HeapVector.owning(merged);
+    }
+
+    /**
+     * Returns the centre of some coordinates, and changes no argument. An optimiser such as Adam moves a touched row equally far whatever the
+     * size of the batch, so the mean would dilute that move by p. With the moves d_i = x_i - q, a coordinate of an embedding becomes
+     *
+     * <pre>
+     *   c = q + (sum d_i) max |d_i| / sum |d_i|
+     * </pre>
+     *
+     * That is the agent's own position if only one has moved, and the mean if all have moved equally far.
+     *
+     * @param begin the first of these coordinates
+     * @param quorum q, at which the agents began the round
+     */
+    public Vector undiluted(int begin, Vector centre, Vector quorum, List<Vector> positions) {
+        if (embeddings.isEmpty()) {
+            return centre;
+        }
+        float[] merged = centre.hostValues().clone();
+        float[] start = quorum.hostValues();
+        float[][] agents = positions.stream().map(Vector::hostValues).toArray(float[][]::new);
+        for (Span span : embeddings) {
+            int end = Math.min(merged.length, span.end - begin);
+            for (int i = Math.max(0, span.begin - begin); i < end; i++) {
+                double sum = 0;
+                double distance = 0;
+                double longest = 0;
+                for (float[] agent : agents) {
+                    double move = (double) agent[i] - start[i];
+                    sum += move;
+                    distance += Math.abs(move);
+                    longest = Math.max(longest, Math.abs(move));
+                }
+                if (distance > 0) {
+                    merged[i] = (float) (start[i] + sum * longest / distance);
+                }
+            }
+        }
+        return HeapVector.owning(merged);
+    }
+}

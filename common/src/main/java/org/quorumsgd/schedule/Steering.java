@@ -1,0 +1,104 @@
+package org.quorumsgd.schedule;
+
+import java.util.stream.DoubleStream;
+
+/**
+ * Steers the length of the rounds, the outer momentum and the clipping of gradients by the agents' training losses: {@code coupling.period-rule =
+ * steered}. It reads computed values only, so the same run always takes the same rounds. See docs/algorithms.md.
+ *
+ * @param steps the local steps of the whole run, which the last round completes exactly
+ * @param longest H, the most steps of a round
+ * @param agents p; a single agent has nobody to drift from, so its rounds have H steps and its gradients stay as they are
+ */
+public record Steering(long steps, int longest, int agents) {
+    private static final double SHORTEST = 2;
+    private static final double GROWTH = 1.25;
+    /** A loss that exceeds the best one by so many standard errors is a setback. */
+    private static final double SETBACK = 2;
+    /** After a setback the best loss moves this far towards the current one, so that one lucky round is forgotten. */
+    private static final double DRIFT = 0.2;
+
+    private static final double MOMENTUM_RISE = 0.15;
+    /** Times the usual gradient norm. An agent's minibatch is noisier than the whole batch for which the learning rate was chosen. */
+    private static final double CLIP = 2;
+    /** The weight of one step in the usual gradient norm. */
+    private static final double NORM_WEIGHT = 0.01;
+    /** A run may always have so many rounds. */
+    private static final long FREE_ROUNDS = 100;
+    /** A longer one has at most one in so many steps, unless H is smaller. */
+    private static final long STEPS_PER_ROUND = 10;
+
+    /**
+     * What the rule remembers. It is part of a checkpoint.
+     *
+     * @param length h, which the next round has if the limits allow
+     * @param bestLoss the lowest mean training loss of a round; not used before the first
+     * @param bestVariance its squared standard error
+     * @param momentumShare of the configured outer momentum, in [0, 1]
+     * @param gradientNorm the moving average of the agents' gradient norms; 0 while there is none
+     */
+    public record State(
+            double length, double bestLoss, double bestVariance, double momentumShare, double gradientNorm) {
+        public static final State START = new State(SHORTEST, 0, 0, 0, 0);
+    }
+
+    /** Returns the local steps of the round that follows so many rounds and steps. */
+    public int next(long rounds, long step, State state) {
+        long rest = Math.max(1, steps - step);
+        long laterRounds = Math.max(FREE_ROUNDS, steps / STEPS_PER_ROUND) - rounds - 1;
+        long length = agents == 1 ? longest : Math.max((long) state.length, rest - laterRounds * longest);
+        return (int) Math.min(Math.min(length, longest), rest);
+    }
+
+    /** Returns the rounds that the run will have in all if every further one improves, which is the fewest that it can have. */
+    public long rounds(long rounds, long step, State state) {
+        long all = rounds;
+        long done = step;
+        for (double length = state.length; done < steps && length < longest; length = grown(length)) {
+            done += next(all++, done, new State(length, 0, 0, 0, 0));
+        }
+        return all + (Math.max(0, steps - done) + longest - 1) / longest;
+    }
+
+    /** Returns the norm at which the agents clip their gradients in the next round; infinite for none. */
+    public double clipNorm(State state) {
+        return agents > 1 && state.gradientNorm > 0 ? CLIP * state.gradientNorm : Double.POSITIVE_INFINITY;
+    }
+
+    /**
+     * Adds a round. One that improves lengthens the next, and a setback halves it and clears the momentum.
+     *
+     * @param rounds those before it
+     * @param losses each agent's mean training loss in it, finite and in agent order
+     * @param gradientNorm the mean norm of all its gradients before clipping
+     */
+    public State after(State state, long rounds, int localSteps, double[] losses, double gradientNorm) {
+        double loss = sum(DoubleStream.of(losses)) / agents;
+        double variance = sum(DoubleStream.of(losses).map(each -> (each - loss) * (each - loss)))
+                / Math.max(1, agents - 1)
+                / agents;
+        double weight = Math.max(1.0 / (rounds + 1), 1 - StrictMath.pow(1 - NORM_WEIGHT, localSteps));
+        double norm = state.gradientNorm + weight * (Math.min(gradientNorm, clipNorm(state)) - state.gradientNorm);
+        if (rounds > 0 && loss > state.bestLoss + SETBACK * Math.sqrt(variance + state.bestVariance)) {
+            return new State(
+                    Math.max(SHORTEST, state.length / 2),
+                    state.bestLoss + DRIFT * (loss - state.bestLoss),
+                    state.bestVariance,
+                    0,
+                    norm);
+        }
+        double share =
+                2 * state.length >= longest ? Math.min(1, state.momentumShare + MOMENTUM_RISE) : state.momentumShare;
+        return rounds == 0 || loss < state.bestLoss
+                ? new State(grown(state.length), loss, variance, share, norm)
+                : new State(state.length, state.bestLoss, state.bestVariance, share, norm);
+    }
+
+    private double grown(double length) {
+        return Math.min(longest, GROWTH * length + 0.5);
+    }
+
+    private static double sum(DoubleStream values) {
+        return values.reduce(0, Double::sum);
+    }
+}

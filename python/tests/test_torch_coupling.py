@@ -1,0 +1,161 @@
+"""The default coupling beside a plain loop with the whole batch, on models that a fixed one ruins."""
+
+import math
+
+import pandas as pd
+import pytest
+import torch
+from sklearn.datasets import load_digits
+from torch import nn
+from torch.nn import functional
+from torch.optim.lr_scheduler import OneCycleLR
+
+from quorumsgd import QuorumTorch
+
+PIXELS, CLASSES = load_digits(return_X_y=True)
+DIGITS = {"x": torch.tensor(PIXELS / 16).float(), "y": torch.tensor(CLASSES)}
+
+
+def fit(spark, rows, **settings):
+    """Trains on all rows but every tenth, and returns the model and those rows."""
+    held = torch.arange(len(rows["x"])) % 10 == 0
+    columns = {name: values.tolist() for name, values in (rows | {"held": held}).items()}
+    types = {
+        "x": "array<float>" if rows["x"].ndim > 1 else "long",
+        "y": "float" if rows["y"].is_floating_point() else "long",
+    }
+    table = spark.createDataFrame(pd.DataFrame(columns), f"x {types['x']}, y {types['y']}, held boolean")
+    model = QuorumTorch(**{"batch_size": 32, **settings}, validation_indicator_col="held", progress=False).fit(table)
+    return model, {name: values[held] for name, values in rows.items()}
+
+
+def perceptron(inputs=64, outputs=10):
+    return nn.Sequential(nn.Linear(inputs, 64), nn.ReLU(), nn.Linear(64, 64), nn.ReLU(), nn.Linear(64, outputs))
+
+
+def cross_entropy(model, rows):
+    return functional.cross_entropy(model(rows["x"]), rows["y"])
+
+
+def adam(model):
+    return torch.optim.Adam(model.parameters(), 0.01)
+
+
+def error(model, rows):
+    return float((model.module().eval()(rows["x"]).argmax(1) != rows["y"]).float().mean())
+
+
+class MasterWeights(torch.optim.Adam):
+    @torch.no_grad()
+    def step(self):
+        parameters = self.param_groups[0]["params"]
+        for parameter in parameters:
+            parameter.copy_(self.state[parameter].get("master", parameter))
+        super().step()
+        for parameter in parameters:
+            self.state[parameter]["master"] = parameter.clone()
+
+
+class HiddenWeights(torch.optim.SGD):
+    @torch.no_grad()
+    def step(self):
+        parameters = self.param_groups[0]["params"]
+        for parameter, own in zip(parameters, getattr(self, "own", parameters), strict=True):
+            parameter.copy_(own)
+        super().step()
+        self.own = [parameter.clone() for parameter in parameters]
+
+
+def test_master_weights_follow_the_exchanges_and_a_scheduler_of_the_asked_steps_fits(spark):
+    steps = math.ceil(3 * 1617 / 64)
+    settings = {"model": perceptron, "loss": cross_entropy, "agents": 2, "epochs": 3}
+    settings["scheduler"] = lambda optimizer: OneCycleLR(optimizer, 0.01, total_steps=steps)
+    plain, _ = fit(spark, DIGITS, optimizer=adam, **settings)
+    master, _ = fit(spark, DIGITS, optimizer=lambda model: MasterWeights(model.parameters(), 0.01), **settings)
+
+    assert plain.history.local_steps.sum() == steps
+    assert all(map(torch.equal, plain.module().parameters(), master.module().parameters()))
+    assert not master.warnings
+
+
+@pytest.mark.long
+def test_an_optimiser_that_undoes_the_exchanges_is_named(spark):
+    settings = {"model": perceptron, "loss": cross_entropy, "agents": 2, "epochs": 0.2}
+    hidden, _ = fit(spark, DIGITS, optimizer=lambda model: HiddenWeights(model.parameters(), 0.1), **settings)
+    stated, _ = fit(
+        spark, DIGITS, optimizer=lambda model: MasterWeights(model.parameters()), algorithm="local-sgd", **settings
+    )
+
+    assert any("HiddenWeights steps its own copy" in warning for warning in hidden.warnings)
+    assert any("MasterWeights steps its own copy" in warning for warning in stated.warnings)
+
+
+@pytest.mark.long
+def test_bounds_and_buffers_hold_at_every_step(spark):
+    def model():
+        made = nn.Linear(64, 1)
+        made.bounded = nn.Parameter(torch.full((), 2.0))
+        made.register_buffer("seen", torch.zeros(2))
+        return made
+
+    def loss(module, rows):
+        if module.training:
+            # The trial's three steps perturb the parameters.
+            assert rows.step < 3 or module.bounded >= 0.5, "the momentum has left the bounds"
+            module.seen += torch.stack([torch.ones(()), rows["x"].mean()])
+        return module(rows["x"]).square().mean() + module.bounded
+
+    def optimizer(module):
+        def clamp(*_):
+            module.bounded.data.clamp_(min=0.5)
+
+        made = adam(module)
+        made.register_step_post_hook(clamp)
+        return made
+
+    trained, _ = fit(spark, DIGITS, model=model, loss=loss, optimizer=optimizer, agents=2, epochs=10)
+
+    assert float(trained.module().bounded) == pytest.approx(0.5)
+    assert trained.module().seen[0] == math.ceil(10 * 1617 / 64)
+
+
+@pytest.mark.long
+def test_an_autoencoder_does_not_collapse(spark):
+    def loss(module, rows):
+        return functional.mse_loss(module(rows["x"]), rows["x"])
+
+    def model():
+        return nn.Sequential(perceptron(64, 8), perceptron(8, 64))
+
+    trained, held = fit(spark, DIGITS, model=model, loss=loss, optimizer=adam, agents=4, epochs=40)
+
+    assert loss(trained.module(), held) < 0.028  # A plain loop reaches 0.02, and a constant 0.073.
+
+
+@pytest.mark.long
+def test_a_one_cycle_recipe_learns(spark):
+    trained, held = fit(
+        spark,
+        DIGITS,
+        model=perceptron,
+        loss=cross_entropy,
+        optimizer=lambda model: torch.optim.SGD(model.parameters(), 0.1, momentum=0.9, weight_decay=5e-4),
+        scheduler=lambda optimizer, steps: OneCycleLR(optimizer, 0.5, total_steps=steps),
+        agents=4,
+        epochs=30,
+    )
+
+    assert error(trained, held) < 0.06
+
+
+@pytest.mark.long
+def test_eight_agents_learn_ids_of_seven_rows(spark):
+    ids = torch.arange(5001).repeat(7)
+    rows = {"x": ids, "y": torch.randint(10, (5001,), generator=torch.Generator().manual_seed(0))[ids]}
+
+    def model():
+        return nn.Sequential(nn.Embedding(5001, 16), nn.Linear(16, 10))
+
+    trained, held = fit(spark, rows, model=model, loss=cross_entropy, optimizer=adam, agents=8, epochs=5, batch_size=64)
+
+    assert error(trained, held) < 0.08

@@ -91,6 +91,22 @@ def test_an_optimiser_that_undoes_the_exchanges_is_named(spark):
 
 
 @pytest.mark.long
+def test_sgd_gets_no_outer_momentum_even_if_it_clips_or_averages(spark):
+    def optimizer(module):
+        def clip(*_):
+            nn.utils.clip_grad_norm_(module.parameters(), 1)
+
+        made = torch.optim.ASGD(module.parameters())
+        made.register_step_pre_hook(clip)
+        return made
+
+    settings = {"model": perceptron, "loss": cross_entropy, "optimizer": optimizer, "agents": 2, "epochs": 0.2}
+
+    assert fit(spark, DIGITS, **settings)[0].configuration["outer"]["momentum"] == 0
+    assert not any("own copy" in each for each in fit(spark, DIGITS, algorithm="local-sgd", **settings)[0].warnings)
+
+
+@pytest.mark.long
 def test_bounds_and_buffers_hold_at_every_step(spark):
     def model():
         made = nn.Linear(64, 1)

@@ -62,7 +62,7 @@ def test_the_resnet_tells_zeros_from_ones(run, tmp_path):
         folder.mkdir(parents=True, exist_ok=True)
         Image.fromarray((DIGITS.images[i] * 15).astype(np.uint8)).save(folder / f"{i}.png")
 
-    (accuracy,) = run("resnet.py", tmp_path, 22)  # one round of 16 steps
+    (accuracy,) = run("resnet.py", tmp_path, 22)  # 16 steps
 
     assert accuracy > 0.8
 

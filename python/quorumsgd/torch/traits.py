@@ -24,18 +24,25 @@ def of(network: Network, start: Tensor) -> dict[str, Any]:
     if network.definition.optimizer is None or network.behaviour < 5:
         return traits
     noise = torch.randn(len(start), generator=torch.Generator().manual_seed(0)).to(start.device)
+    direction = noise / noise.norm()  # Short gradients pass through clipping.
     with suppress(Exception):  # An optimiser need not cope with made-up values.
         still, _ = _stepped(network, start, 0 * noise)
-        small, _ = _stepped(network, start, noise / 100)
-        large, optimizer = _stepped(network, start, noise)
+        small, _ = _stepped(network, start, 0.01 * direction)
+        large, optimizer = _stepped(network, start, 0.5 * direction)
         traits["adaptive"] = bool((large - still).norm() < 10 * (small - still).norm())
-        traits["copies"] = copies = _copies(optimizer, network.parameters)
+
+        def followed(position: Tensor) -> Tensor:
+            result = Flat(position.clone())
+            follow(network, optimizer, result, traits["copies"], True)
+            return result.values
+
         if all(group.get("lr") for group in optimizer.param_groups):
-            near, far = Flat(large + noise / 1000), Flat(large + 10 * noise)
-            follow(network, optimizer, near, copies, True)
-            traits["detached"] = torch.equal(near.values, large)
-            follow(network, optimizer, far, copies, True)
-            traits["projects"] = not traits["detached"] and not torch.equal(far.values, large + 10 * noise)
+            near, far, copies = large + noise / 1000, large + 10 * noise, _copies(optimizer, network.parameters)
+            # An average of the parameters, as in ASGD, may equal them too, but never replaces them.
+            if torch.equal(followed(near), large):
+                traits["copies"] = copies
+                traits["detached"] = torch.equal(followed(near), large)
+            traits["projects"] = not traits["detached"] and not torch.equal(followed(far), far)
     return traits
 
 

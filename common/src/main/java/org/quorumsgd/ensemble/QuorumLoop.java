@@ -118,7 +118,12 @@ public final class QuorumLoop implements TrainingLoop {
         this.common = atRest.with(state.quorum(), state.average());
         this.ofGroups = common.split(groups.count());
         this.reported = new ReportedModel(
-                ensemble, rules.reporting(), new Reporting.Average(state.average(), state.averaged()), reports, groups);
+                ensemble,
+                rules.reporting(),
+                new Reporting.Average(state.average(), state.averaged()),
+                reports,
+                groups,
+                rules.merging());
     }
 
     private static SliceFunction atRest(double[] gains, QuorumDynamics dynamics, Reporting reporting) {
@@ -253,9 +258,7 @@ public final class QuorumLoop implements TrainingLoop {
         Steering steering = rules.steering();
         return steering == null
                 ? null
-                : new RoundPlan.Steered(
-                        rules.merging().statistics(statistics(), reports.get(0).statistics()),
-                        new GradientClip(steering.clipNorm(steeringState())));
+                : new RoundPlan.Steered(statistics(), new GradientClip(steering.clipNorm(steeringState())));
     }
 
     private Steering.@Nullable State steeringAfter(List<AgentReport> next, int localSteps) {

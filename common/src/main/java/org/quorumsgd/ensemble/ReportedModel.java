@@ -8,6 +8,7 @@ import org.quorumsgd.agent.Groups;
 import org.quorumsgd.agent.Model;
 import org.quorumsgd.agent.Split;
 import org.quorumsgd.measure.CentreOfMass;
+import org.quorumsgd.quorum.Merging;
 import org.quorumsgd.vector.JoinedVector;
 import org.quorumsgd.vector.Vector;
 
@@ -16,19 +17,26 @@ public final class ReportedModel {
     private final Agents agents;
     private final Reporting reporting;
     private final Groups groups;
+    private final Merging merging;
     private Reporting.Average average;
     private List<float[]> statistics;
     private @Nullable Model model;
 
     /** @param reports of the agents, for their running statistics */
     public ReportedModel(Agents agents, Reporting reporting, Reporting.Average average, List<AgentReport> reports) {
-        this(agents, reporting, average, reports, Groups.ONE);
+        this(agents, reporting, average, reports, Groups.ONE, Merging.MEAN);
     }
 
     /** Makes a model that is an ensemble with one member for each group. */
     ReportedModel(
-            Agents agents, Reporting reporting, Reporting.Average average, List<AgentReport> reports, Groups groups) {
+            Agents agents,
+            Reporting reporting,
+            Reporting.Average average,
+            List<AgentReport> reports,
+            Groups groups,
+            Merging merging) {
         this.groups = groups;
+        this.merging = merging;
         this.agents = agents;
         this.reporting = reporting;
         this.average = average;
@@ -64,10 +72,11 @@ public final class ReportedModel {
         return ModelEvaluation.of(agents, split, model());
     }
 
-    /** The mean of the agents' running statistics after the last round, shape (m,) for each group. */
+    /** The agents' merged running statistics after the last round, shape (m,) for each group. */
     Vector statistics() {
-        return JoinedVector.of(
-                groups.split(statistics).stream().map(CentreOfMass::of).toList());
+        return JoinedVector.of(groups.split(statistics).stream()
+                .map(members -> merging.statistics(CentreOfMass.of(members), members.get(0)))
+                .toList());
     }
 
     public Reporting.Average average() {

@@ -65,7 +65,7 @@ public final class ContestExecution {
     /** Adds a problem where the runs are not judged before their end. */
     public static void check(Batch.Contest contest, Experiment experiment, Problems problems) {
         double first = contest.rule().rungs().get(0);
-        if (experiment.judgedRound(first) >= experiment.plannedRounds()) {
+        if (experiment.judgedRound(first) >= experiment.scheduledRounds()) {
             problems.invalid(
                     "batch.early-stop.rungs",
                     contest.rule().rungs(),
@@ -179,8 +179,14 @@ public final class ContestExecution {
         long last = 0;
         try {
             for (Row row : plan.existingDirectory().rows(RoundsTable.SCHEMA)) {
-                if (row.whole(RoundsTable.ROUND) <= end && row.isMeasured(measure)) {
-                    last = row.whole(RoundsTable.ROUND);
+                long round = plan.experiment()
+                        .length()
+                        .scheduledRounds(
+                                plan.experiment().configuration(),
+                                row.whole(RoundsTable.ROUND),
+                                row.whole(RoundsTable.STEP));
+                if (round <= end && row.isMeasured(measure)) {
+                    last = round;
                     values.add(row.number(measure));
                 }
             }

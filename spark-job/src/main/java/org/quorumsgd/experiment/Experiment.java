@@ -124,12 +124,17 @@ public record Experiment(
         return length().planned(configuration);
     }
 
-    /** The first round from this fraction of the run's length on after which the reported model is judged. */
+    /** Returns the {@link RunLength#scheduledRounds} of the whole run. */
+    public long scheduledRounds() {
+        return length().scheduledRounds(configuration, plannedRounds(), length().plannedSteps(configuration));
+    }
+
+    /** The first scheduled round from this fraction of the run's length on after which the reported model is judged. */
     public long judgedRound(double fraction) {
         RunLength length = length();
-        long from = Math.max(1, (long) Math.ceil(fraction * plannedRounds() - 1e-9));
+        long from = Math.max(1, (long) Math.ceil(fraction * scheduledRounds() - 1e-9));
         long everySteps = length.steps(configuration.value(Keys.EVALUATION_EVERY_EPOCHS));
-        return Math.min(plannedRounds(), length.firstPeriodEnd(from, everySteps));
+        return Math.min(scheduledRounds(), length.firstPeriodEnd(from, everySteps));
     }
 
     /** A round that begins at the quorum variable has no gradient that could be begun before that is known. */

@@ -49,7 +49,8 @@ record ValueWarnings(Tally tally, TrainingValues training) {
         double before = training.missing().getOrDefault(column.name(), 1.0);
         double share = (double) missing / tally.rows;
         double margin = Math.sqrt(-Math.log(CHANCE) / (2.0 * tally.rows));
-        return before <= MOSTLY && share > before + RISE + margin
+        boolean isEmptied = missing == tally.rows && Math.pow(before, (double) tally.rows) < CHANCE;
+        return before <= MOSTLY && (isEmptied || share > before + RISE + margin)
                 ? Optional.of("column " + column.name() + " is missing in " + DataReport.percent(share)
                         + " of the rows, but in training "
                         + (before == 0 ? "it had no gaps" : "in at most " + DataReport.percent(before)))

@@ -141,7 +141,7 @@ final class TrainingRun {
         isAtLimit = loop.rounds() > 0 && reachesLimit();
         try {
             while (!hasEnded()) {
-                if (interruption.requested() || loop.rounds() >= pauseAfter) {
+                if (interruption.requested() || scheduledRounds() >= pauseAfter) {
                     return outcome(RunStatus.INTERRUPTED, last, null);
                 }
                 MeasuredRound round = round();
@@ -179,17 +179,18 @@ final class TrainingRun {
         long roundBegin = System.nanoTime();
         double evaluatedBefore = evaluationSeconds;
         long step = loop.step();
+        long scheduled = scheduledRounds();
         OptionalDouble pull = loop.nextPull();
         RoundRecord record = loop.advance(this::asEvaluation);
         double seconds = secondsSince(roundBegin) - (evaluationSeconds - evaluatedBefore);
         isAtLimit = reachesLimit();
         boolean last = record.round() + 1 == plannedRounds() || isAtLimit;
-        boolean judged = last || completesPeriod(record, evaluateEverySteps);
+        boolean judged = last || completesPeriod(scheduled, evaluateEverySteps);
         if (judged) {
             judge();
         }
         GradientMeasures gradients =
-                completesPeriod(record, probeEverySteps) ? asEvaluation(exchange::gradientMeasures) : null;
+                completesPeriod(scheduled, probeEverySteps) ? asEvaluation(exchange::gradientMeasures) : null;
         boolean logged = judged
                 || gradients != null
                 || !record.agentValidation().isEmpty()
@@ -284,9 +285,13 @@ final class TrainingRun {
     }
 
     /** Rounds count with their mean length, so that it is known beforehand which of them are evaluated. */
-    private boolean completesPeriod(RoundRecord record, long everySteps) {
-        return length.period().steps(record.round() + 1L) / everySteps
-                > length.period().steps(record.round()) / everySteps;
+    private boolean completesPeriod(long roundsBefore, long everySteps) {
+        return length.period().steps(scheduledRounds()) / everySteps
+                > length.period().steps(roundsBefore) / everySteps;
+    }
+
+    private long scheduledRounds() {
+        return length.scheduledRounds(configuration, loop.rounds(), loop.step());
     }
 
     private Outcome outcome(RunStatus status, @Nullable MeasuredRound last, @Nullable String failure) {

@@ -59,6 +59,14 @@ public record RunLength(long trainingImages, long imagesPerStep, Period period) 
                 : Optional.empty();
     }
 
+    /**
+     * Returns the rounds by which evaluations and the rungs of a batch are scheduled. Those of a steered run may be much shorter than its period,
+     * so it counts the whole periods in its steps.
+     */
+    public long scheduledRounds(Configuration configuration, long rounds, long steps) {
+        return steering(configuration).isPresent() ? steps / localSteps() : rounds;
+    }
+
     /** Returns the local steps of the whole run. */
     public long plannedSteps(Configuration configuration) {
         return steering(configuration).map(Steering::steps).orElseGet(() -> period.steps(planned(configuration)));

@@ -34,7 +34,7 @@ record CategoryFitter(
     record Fitted(Column column, boolean isId) {}
 
     /** Returns the number of training rows whose text is too rare to be a category. */
-    long merging(int feature) {
+    long rareRows(int feature) {
         return statistics.scan().column(feature).present()
                 - statistics
                         .vocabularies()

@@ -205,7 +205,7 @@ public final class ColumnFitter {
                 earlier.named(name),
                 () -> categories.frequent(slot),
                 // At exactly half, stored runs depend on how the share is rounded.
-                () -> categories.merging(index) / rows * rows > scan.present() / 2.0,
+                () -> categories.rareRows(index) / rows * rows > scan.present() / 2.0,
                 selected.derives(),
                 () -> numbers.column(index, derived),
                 () -> category(name, slot, index));

@@ -179,12 +179,8 @@ public final class ContestExecution {
         long last = 0;
         try {
             for (Row row : plan.existingDirectory().rows(RoundsTable.SCHEMA)) {
-                long round = plan.experiment()
-                        .length()
-                        .scheduledRounds(
-                                plan.experiment().configuration(),
-                                row.whole(RoundsTable.ROUND),
-                                row.whole(RoundsTable.STEP));
+                long round =
+                        plan.experiment().scheduledRounds(row.whole(RoundsTable.ROUND), row.whole(RoundsTable.STEP));
                 if (round <= end && row.isMeasured(measure)) {
                     last = round;
                     values.add(row.number(measure));

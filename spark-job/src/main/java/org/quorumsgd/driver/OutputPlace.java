@@ -39,7 +39,7 @@ public final class OutputPlace {
             if (files.getUri().getScheme().equals("file")) {
                 return of(setting, Path.of(files.makeQualified(given).toUri().getPath()));
             }
-        } catch (IOException | IllegalArgumentException e) {
+        } catch (IOException | RuntimeException e) { // Hadoop wraps a missing client in the latter
             // Its writer says what is wrong with the path.
         }
         return new OutputPlace(setting, Optional.empty());

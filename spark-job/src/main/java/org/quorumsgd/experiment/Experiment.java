@@ -126,7 +126,12 @@ public record Experiment(
 
     /** Returns the {@link RunLength#scheduledRounds} of the whole run. */
     public long scheduledRounds() {
-        return length().scheduledRounds(configuration, plannedRounds(), length().plannedSteps(configuration));
+        return scheduledRounds(plannedRounds(), length().plannedSteps(configuration));
+    }
+
+    /** Returns those after so many rounds and steps. */
+    public long scheduledRounds(long rounds, long steps) {
+        return length().scheduledRounds(configuration, rounds, steps);
     }
 
     /** The first scheduled round from this fraction of the run's length on after which the reported model is judged. */

@@ -124,6 +124,12 @@ final class NewRowChecks {
                             : finding);
         }
         fewRows(periods).ifPresent(findings::add);
+        // The model cannot know the rows of a shop that has just opened.
+        boolean hasOtherMix = added.changes.stream()
+                .anyMatch(change -> change.kind() == Kind.MIX
+                        && !isOfLabel(change)
+                        && change.isNotable()
+                        && isUnusual(change, added));
         for (Predictions label : night.predictions(Example::tonight)) {
             // A holiday lowers amounts, and may leave nothing to predict.
             boolean isHoliday = !night.hasClasses()
@@ -131,7 +137,8 @@ final class NewRowChecks {
                             .anyMatch(change -> change.column().equals(label.name())
                                     && change.kind() == Kind.FALL
                                     && change.isNotable());
-            separation(label, periods).ifPresent(finding -> findings.add(finding.refusingIf(!isHoliday)));
+            separation(label, periods)
+                    .ifPresent(finding -> findings.add(finding.refusingIf(!isHoliday && !hasOtherMix)));
         }
         return findings;
     }

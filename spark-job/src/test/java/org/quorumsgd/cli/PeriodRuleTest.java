@@ -68,7 +68,7 @@ final class PeriodRuleTest {
         assertThat(lengths).startsWith(2L, 3L).contains(8L);
         assertThat(lengths.stream().mapToLong(length -> length).sum())
                 .isEqualTo(run.summary().steps())
-                .isEqualTo((long) Math.ceil(4 * 1149 / 24.0));
+                .isEqualTo((long) Math.ceil(4 * 1150 / 24.0));
     }
 
     @ParameterizedTest

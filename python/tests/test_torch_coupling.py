@@ -131,7 +131,7 @@ def test_bounds_and_buffers_hold_at_every_step(spark):
 
     trained, _ = fit(spark, DIGITS, model=model, loss=loss, optimizer=optimizer, agents=2, epochs=10)
 
-    assert float(trained.module().bounded) == pytest.approx(0.5)
+    assert 0.5 <= float(trained.module().bounded) < 0.501  # The moving average keeps a trace of the start.
     assert trained.module().seen[0] == math.ceil(10 * 1617 / 64)
 
 

@@ -103,7 +103,7 @@ public record LastNight(org.apache.hadoop.conf.Configuration hadoop, String outp
                             .isHeld()) {
                 link.remove();
             }
-            console.println("There is no last good model of " + label + ", because no night has delivered one");
+            console.println("There is no last good model, because no night has delivered the run " + label);
         }
         return newest;
     }

@@ -31,7 +31,10 @@ public enum Behaviour {
      * structs are features, places and times get grids, and a predictable label is trained longer.
      */
     V4,
-    /** A warm start detects the type of a column that was empty before. The coupling of a PyTorch model is steered by the run. */
+    /**
+     * A warm start detects the type of a column that was empty before, and an asterisk in a column's own name is no pattern. The coupling of a
+     * PyTorch model is steered by the run.
+     */
     V5;
 
     /** The version of new runs. */

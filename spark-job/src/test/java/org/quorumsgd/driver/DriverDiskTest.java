@@ -34,9 +34,9 @@ final class DriverDiskTest {
         "YARN_NODE, /yarn/container_1, /yarn/container_1/runs, true",
         "YARN_NODE, /data/quorum/runs/container_1, /data/quorum/runs/container_1, true",
         "YARN_NODE, /yarn/container_1, /srv/runs, false",
-        "WORKER, /spark/work/driver-1, /spark/work/driver-1/runs, true",
+        "WORKER, /worker/driver-1, /worker/driver-1/runs, true",
         "WORKER, /data/quorum/runs/driver-1, /data/quorum/runs/driver-1/runs, false",
-        "WORKER, /spark/work/driver-1, /srv/runs, false",
+        "WORKER, /worker/driver-1, /srv/runs, false",
         "USER, /home/me, /home/me/runs, false"
     })
     void onlyTheDriversOwnStorageIsDeletedWithIt(DriverDisk disk, Path working, Path output, boolean deleted) {

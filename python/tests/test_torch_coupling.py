@@ -175,3 +175,26 @@ def test_eight_agents_learn_ids_of_seven_rows(spark):
     trained, held = fit(spark, rows, model=model, loss=cross_entropy, optimizer=adam, agents=8, epochs=5, batch_size=64)
 
     assert error(trained, held) < 0.08
+
+
+@pytest.mark.long
+def test_a_codebook_whose_codes_are_drawn_anew_is_delivered(spark):
+    random = torch.Generator().manual_seed(0)
+    centres = torch.randn(12, 4, generator=random)
+    rows = {"x": centres[torch.randint(12, (4000,), generator=random)], "y": torch.zeros(4000)}
+
+    def model():
+        made = nn.Linear(1, 1)
+        made.register_buffer("codes", torch.zeros(24, 4))
+        return made
+
+    def loss(module, rows):
+        distances = torch.cdist(rows["x"], module.codes).amin(1)
+        if module.training and distances.max() > 0.1:
+            module.codes[torch.randint(24, ())] = rows["x"][distances.argmax()]
+        return distances.mean() + module.bias.square().sum()
+
+    trained, held = fit(spark, rows, model=model, loss=loss, optimizer=adam, agents=4, epochs=4)
+
+    # Agents put a centre into different rows, so their mean would hold none.
+    assert torch.cdist(held["x"], trained.module().codes).amin(1).max() < 0.01

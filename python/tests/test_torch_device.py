@@ -57,6 +57,18 @@ def test_a_misplaced_tensor_ends_the_run_and_the_models_optimiser_resumes(rows, 
     assert_agree(estimator.fit(rows), QuorumTorch(**lazy.parts(), **settings).fit(rows))
 
 
+@pytest.mark.long
+def test_steered_rounds_agree_with_the_cpu(rows):
+    settings = {
+        "agents": 2,
+        "batch_size": 8,
+        "epochs": 1,
+        "optimizer": lambda model: torch.optim.SGD(model.parameters()),
+    }
+
+    assert_agree(*(QuorumTorch(**lazy.parts(), **settings, device=each).fit(rows) for each in ("lazy", "cpu")))
+
+
 def test_separate_executors_agree_with_the_cpu(rows, tmp_path):
     pd.DataFrame(rows.collect(), columns=rows.columns).to_parquet(tmp_path / "rows.parquet")
     shutil.copy(lazy.__file__, tmp_path)

@@ -22,6 +22,9 @@ public record LongRounds(long examples, boolean hasBatchNorm, boolean hasAdaptiv
     /** A steered run has at least so many rounds, or one for each step. */
     private static final int FEWEST_STEERED_ROUNDS = 35;
 
+    /** SGD has no outer momentum to keep going, and drifts further at the high rates that it is run with. */
+    private static final int FEWEST_ROUNDS_OF_SGD = 70;
+
     private static final double LARGEST_MOMENTUM = 0.75;
 
     /** Makes the coupling of a model whose optimiser is adaptive or not its own. */
@@ -55,7 +58,9 @@ public record LongRounds(long examples, boolean hasBatchNorm, boolean hasAdaptiv
             return given;
         }
         double period = Math.max(SHORTEST, Math.min(Math.min(LONGEST, Math.sqrt(2 * steps / agents)), ofEpoch));
-        double longest = isSteered && agents > 1 ? steps / FEWEST_STEERED_ROUNDS : steps * SHORTEST / FEWEST_STEPS;
+        double longest = isSteered && agents > 1
+                ? steps / (isAdaptive(stated) ? FEWEST_STEERED_ROUNDS : FEWEST_ROUNDS_OF_SGD)
+                : steps * SHORTEST / FEWEST_STEPS;
         given.put(Keys.COUPLING_PERIOD, (int) Math.ceil(Math.min(period, Math.max(1, longest))));
         if (isSteered) {
             given.put(Keys.COUPLING_PERIOD_RULE, PeriodRule.STEERED);
@@ -84,11 +89,15 @@ public record LongRounds(long examples, boolean hasBatchNorm, boolean hasAdaptiv
      * mean is up to sqrt(p) times too short, which a momentum of 1 - 1 / sqrt(p) makes up for.
      */
     private double steeredMomentum(Map<Key<?>, Object> stated, int agents) {
-        boolean isAdaptive =
-                stated.get(Keys.OPTIMISER_NAME) instanceof OptimiserName name && name != OptimiserName.PYTHON
-                        ? name.isAdam()
-                        : hasAdaptiveOptimiser;
-        return isAdaptive ? Math.min(LARGEST_MOMENTUM, Math.round(100 * (1 - 1 / Math.sqrt(agents))) / 100.0) : 0;
+        return isAdaptive(stated)
+                ? Math.min(LARGEST_MOMENTUM, Math.round(100 * (1 - 1 / Math.sqrt(agents))) / 100.0)
+                : 0;
+    }
+
+    private boolean isAdaptive(Map<Key<?>, Object> stated) {
+        return stated.get(Keys.OPTIMISER_NAME) instanceof OptimiserName name && name != OptimiserName.PYTHON
+                ? name.isAdam()
+                : hasAdaptiveOptimiser;
     }
 
     private static <T> T value(Map<Key<?>, Object> stated, Key<T> key) {

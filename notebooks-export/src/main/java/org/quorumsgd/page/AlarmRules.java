@@ -4,6 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
+import org.quorumsgd.run.RoundsTable;
+import org.quorumsgd.run.Row;
 
 /**
  * Watches one run round by round for what usually goes wrong. Judges medians of the last {@value Typical#RECENT} logged rounds
@@ -18,6 +20,25 @@ public final class AlarmRules {
 
         /** By the name of a column of {@code rounds.csv}; NaN where it is not measured. */
         double value(String column);
+
+        /** Returns the round of a row of {@code rounds.csv}. */
+        static Round of(Row row) {
+            return new Round() {
+                @Override
+                public long round() {
+                    return row.whole(RoundsTable.ROUND);
+                }
+
+                @Override
+                public double value(String column) {
+                    return RoundsTable.SCHEMA.columns().stream()
+                            .filter(each -> each.name().equals(column))
+                            .mapToDouble(row::number)
+                            .findFirst()
+                            .orElse(Double.NaN);
+                }
+            };
+        }
     }
 
     /** Logged rounds before the spread is judged: agents that start together need some to reach their usual spread. */
@@ -58,6 +79,7 @@ public final class AlarmRules {
     private final List<Alarm> alarms = new ArrayList<>();
     private @Nullable Round slowSince;
     private double learningRate = Double.NaN;
+    private double longestRound;
     private double firstLoss = Double.NaN;
     private double bestLoss = Double.POSITIVE_INFINITY;
 
@@ -72,10 +94,12 @@ public final class AlarmRules {
      * @param spreadBound see {@link org.quorumsgd.run.Forecast}; not positive or NaN where there is none
      */
     public List<Alarm> completed(Round row, int agents, double spreadBound) {
-        // The spread grows with the rate, so a warm-up has no usual one.
-        if (row.value("learning_rate") > learningRate) {
+        // The spread grows with the rate and the length of a round, so a warm-up of either has no usual one.
+        boolean isLongest = row.value("local_steps") > longestRound;
+        if (isLongest || row.value("learning_rate") > learningRate) {
             spread = new Typical();
         }
+        longestRound = isLongest ? row.value("local_steps") : longestRound;
         learningRate = row.value("learning_rate");
         spread.add(row.value("spread"));
         stepLength.add(row.value("learning_rate") * row.value("gradient_norm"));
@@ -88,7 +112,7 @@ public final class AlarmRules {
         // A round in which no two agents are in one group has neither a spread nor a cosine between updates.
         boolean alone = agents == 1 || (row.value("spread") == 0 && Double.isNaN(row.value("update_cosine")));
         boolean coupled = !alone && row.value("coupling_gain") > 0 && !ownTime;
-        String apart = coupled ? desynchronized(spreadBound) : "";
+        String apart = coupled || (!alone && row.value("pull") > 0) ? desynchronized(spreadBound) : "";
         update(Alarm.Kind.DESYNCHRONIZED, row.round(), apart, changes);
         update(Alarm.Kind.COLLAPSED, row.round(), coupled && apart.isEmpty() ? collapsed(row) : "", changes);
         update(Alarm.Kind.DIVERGING, row.round(), diverging(), changes);

@@ -4,9 +4,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.page.Alarm;
@@ -56,9 +54,6 @@ record RunDetails(
             .filter(column -> column.type() != Column.Type.STRING)
             .toList();
 
-    private static final Map<String, Column> BY_NAME =
-            MEASURES.stream().collect(Collectors.toMap(Column::name, Function.identity()));
-
     static RunDetails read(RunFiles files, RunFacts facts) {
         Forecast forecast = files.forecast();
         Double given = forecast == null ? null : forecast.spreadBound();
@@ -69,9 +64,8 @@ record RunDetails(
         long[] logged = {0};
         files.forEach(RoundsTable.SCHEMA, row -> {
             logged[0]++;
-            TableRound round = new TableRound(row);
-            kept.add(round);
-            rules.completed(round, facts.manifest().agents(), bound);
+            kept.add(new TableRound(row));
+            rules.completed(AlarmRules.Round.of(row), facts.manifest().agents(), bound);
             last.addLast(row);
             if (last.size() > LAST) {
                 last.removeFirst();
@@ -135,7 +129,7 @@ record RunDetails(
         return Double.NaN;
     }
 
-    private static final class TableRound implements KeptRounds.Round, AlarmRules.Round {
+    private static final class TableRound implements KeptRounds.Round {
         private final Row row;
         private final int measured;
 
@@ -156,12 +150,6 @@ record RunDetails(
         @Override
         public double value(int measure) {
             return row.number(MEASURES.get(measure));
-        }
-
-        @Override
-        public double value(String column) {
-            Column measure = BY_NAME.get(column);
-            return measure == null ? Double.NaN : row.number(measure);
         }
 
         @Override

@@ -28,6 +28,7 @@ const Quorum = (() => {
       {...measure('validation_error', 'validation'), colour: 1}, {...measure('test_error', 'test'), colour: 2}]}, // those of the losses
     {title: 'Spread of the agents', unit: '(1/p) Σ |xⁱ − x̄|²', log: true, alarms: ['Desynchronized', 'Collapsed'], series: [
       measure('spread', 'spread'), {label: 'theory’s bound', dash: [6, 4], of: run => run.spreadBound}]},
+    {title: 'Length of a round', unit: 'steps', series: [measure('local_steps', 'local steps')]},
     {title: 'Distances', unit: 'distance', log: true, series: [
       measure('center_quorum_distance', 'centre to quorum'), measure('pairwise_max_distance', 'farthest two agents')]},
     {title: 'Staleness', unit: 'staleness of a commit', series: [
@@ -38,7 +39,6 @@ const Quorum = (() => {
     {title: 'Gradients in flight', unit: 'gradients', drawn: varies, series: [
       measure('gradients_in_flight', 'in flight'), measure('set_difference', 'in one of two models only')]},
     {title: 'Learning rate', unit: 'η', series: [measure('learning_rate', 'learning rate')]},
-    {title: 'Length of a round', unit: 'steps', series: [measure('local_steps', 'local steps')]},
     {title: 'Pull on the quorum variable', unit: 'factor', series: [measure('pull', 'pull')]},
     {title: 'Coupling gain', unit: 'k', drawn: values => values.some(value => value), series: [measure('coupling_gain', 'gain')]},
     {title: 'Noise of the centre’s gradient', unit: 'centre / agent', series: [

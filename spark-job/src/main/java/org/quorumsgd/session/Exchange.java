@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.quorumsgd.agent.EvaluationSums;
 import org.quorumsgd.agent.ParameterBlock;
 import org.quorumsgd.agent.Problem;
 import org.quorumsgd.asynchronous.Committed;
@@ -63,6 +64,11 @@ public interface Exchange extends AutoCloseable {
     /** Lets agents that keep their states write them into a checkpoint; answers with the files and their hashes. */
     default Map<String, String> saveAgents(String checkpoint) throws IOException {
         return Map.of();
+    }
+
+    /** Evaluates each agent's own model on its shard of the validation split. The sums are zero for asynchronous agents. */
+    default EvaluationSums ownValidation() {
+        return EvaluationSums.ZERO;
     }
 
     /** What the probe batch tells where the agents stand; null for agents that stand at no common step, and for several groups. */

@@ -7,10 +7,14 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.quorumsgd.agent.AgentQuestion;
 import org.quorumsgd.agent.AgentRules;
+import org.quorumsgd.agent.EvaluationSums;
 import org.quorumsgd.agent.Groups;
+import org.quorumsgd.agent.Model;
 import org.quorumsgd.agent.ParameterBlock;
 import org.quorumsgd.agent.Problem;
+import org.quorumsgd.agent.Split;
 import org.quorumsgd.agent.StartedProblem;
 import org.quorumsgd.engine.TaskHadoop;
 import org.quorumsgd.ensemble.Agents;
@@ -97,6 +101,14 @@ final class RoundExchange implements Exchange {
             vectors.putAll(saved.hashes());
         }
         return vectors;
+    }
+
+    @Override
+    public EvaluationSums ownValidation() {
+        AgentQuestion<EvaluationSums> own = (state, objective) ->
+                objective.evaluate(Split.VALIDATION, new Model(state.position(), state.statistics()));
+        return ensemble.ask("evaluation of the agents' own models", own).stream()
+                .reduce(EvaluationSums.ZERO, EvaluationSums::plus);
     }
 
     @Override

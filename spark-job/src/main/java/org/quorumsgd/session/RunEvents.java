@@ -14,6 +14,7 @@ import org.quorumsgd.event.RunEnded;
 import org.quorumsgd.event.RunForecast;
 import org.quorumsgd.event.RunStarted;
 import org.quorumsgd.event.RunSummarized;
+import org.quorumsgd.event.RunWarned;
 import org.quorumsgd.run.EvaluationReport;
 import org.quorumsgd.run.Forecast;
 import org.quorumsgd.run.Manifest;
@@ -59,6 +60,10 @@ record RunEvents(Home home, String runId) {
         List<RoundCompleted.Agent> agents =
                 record.reports().stream().map(report -> agent(record, report)).toList();
         home.post(RoundCompleted.of(runId, row, agents, layers(detail)));
+    }
+
+    void warned(String warning) {
+        home.post(new RunWarned(runId, warning));
     }
 
     void summarized(Summary summary, Optional<EvaluationReport> evaluation) {

@@ -159,7 +159,8 @@ public record RunLauncher(JavaSparkContext context, Interruption interruption, R
     }
 
     private void warn(PlannedRun plan, List<String> warnings) throws IOException {
-        RunWarnings added = new RunWarnings(plan, plan.existingDirectory(), console);
+        RunWarnings added = new RunWarnings(
+                plan, plan.existingDirectory(), console, new RunEvents(new DriverHome(context), plan.id()));
         warnings.forEach(added::add);
         added.write();
     }

@@ -51,7 +51,7 @@ final class RunRecord {
             RunDirectory directory,
             Experiment experiment,
             LoadedWorkload loaded,
-            Home home,
+            RunEvents events,
             String id,
             ResumePoint from,
             Optional<Replay> replay,
@@ -61,7 +61,8 @@ final class RunRecord {
         this.directory = directory;
         this.experiment = experiment;
         this.loaded = loaded;
-        this.events = new RunEvents(home, FinalTraining.uniqueId(directory, id));
+        this.events = events;
+        Home home = events.home();
         Configuration configuration = experiment.configuration();
         Map<String, String> versions = new LinkedHashMap<>(Versions.components());
         versions.putAll(experiment.workload().versions());

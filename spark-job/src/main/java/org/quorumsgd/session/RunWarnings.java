@@ -18,15 +18,17 @@ import org.quorumsgd.report.WarningsFile;
 final class RunWarnings {
 
     private final String id;
+    private final RunEvents events;
     private final RunConsole console;
     private final boolean nested;
     private final RunDirectory directory;
     private final Set<String> warnings = new LinkedHashSet<>();
 
-    RunWarnings(PlannedRun plan, RunDirectory own, RunConsole console) throws IOException {
+    RunWarnings(PlannedRun plan, RunDirectory own, RunConsole console, RunEvents events) throws IOException {
         Path outer = own.path().getParent();
         this.id = plan.id();
         this.console = console;
+        this.events = events;
         this.nested = FinalTraining.isInner(own);
         this.directory =
                 nested ? RunDirectory.open(plan.hadoop(), outer.getParent().toString(), outer.getName()) : own;
@@ -46,7 +48,7 @@ final class RunWarnings {
 
     /** Shows and keeps a warning. */
     void add(String warning) {
-        if (warnings.add(line(warning))) {
+        if (register(warning)) {
             console.warn(id, line(warning));
         }
     }
@@ -56,7 +58,7 @@ final class RunWarnings {
         if (nested) {
             warnings.addAll(WarningsFile.read(directory.files()));
         }
-        shown.forEach(warning -> warnings.add(line(warning)));
+        shown.forEach(this::register);
         further.forEach(this::add);
     }
 
@@ -69,8 +71,17 @@ final class RunWarnings {
     /** Keeps a warning about the settings, data or figures of the outermost run, which others show. */
     void keep(String warning) {
         if (!nested) {
-            warnings.add(line(warning));
+            register(warning);
         }
+    }
+
+    /** Keeps a warning, and posts it to the tab if it is new. */
+    private boolean register(String warning) {
+        boolean isNew = warnings.add(line(warning));
+        if (isNew) {
+            events.warned(line(warning));
+        }
+        return isNew;
     }
 
     private static String line(String warning) {

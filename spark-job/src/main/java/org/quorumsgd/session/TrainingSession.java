@@ -24,7 +24,6 @@ import org.quorumsgd.files.Checkpoint;
 import org.quorumsgd.files.Checkpoints;
 import org.quorumsgd.files.ReportWriter;
 import org.quorumsgd.files.RunDirectory;
-import org.quorumsgd.page.ExchangeShare;
 import org.quorumsgd.preflight.MemoryPreflight;
 import org.quorumsgd.random.RandomStreams;
 import org.quorumsgd.run.EvaluationReport;
@@ -51,8 +50,7 @@ final class TrainingSession {
     private final PlannedRun plan;
     private final ResumePoint from;
     private final RunConsole console;
-    private final ExchangeShare exchanges = new ExchangeShare();
-    private boolean hasAdvised;
+    private final CouplingWatch watch;
     private final RunWarnings warnings;
 
     /** It follows every coordinate, so not in a sharded run. */
@@ -74,12 +72,14 @@ final class TrainingSession {
         this.loaded = loaded;
         this.directory = directory;
         this.checkpoints = checkpoints;
-        this.warnings = new RunWarnings(plan, directory, console);
+        RunEvents events = new RunEvents(home, FinalTraining.uniqueId(directory, plan.id()));
+        this.warnings = new RunWarnings(plan, directory, console, events);
+        this.watch = new CouplingWatch(experiment, warnings);
         this.record = new RunRecord(
                 directory,
                 experiment,
                 loaded,
-                home,
+                events,
                 plan.id(),
                 from,
                 plan.replay(),
@@ -175,6 +175,7 @@ final class TrainingSession {
             outcome = train(exchange, interruption);
             record.fitted(exchange.implicitMomentum());
             if (outcome.status() == RunStatus.DONE) {
+                watch.delivered(exchange, outcome.validation());
                 evaluate(exchange, outcome);
             }
             loop = exchange.loop();
@@ -286,7 +287,7 @@ final class TrainingSession {
                     Row row = tables.append(round, detail);
                     record.events().completed(row, round.record(), detail);
                     progress.show(round, training.plannedRounds());
-                    watchExchanges(round);
+                    watch.completed(round, row);
                 }
                 // None after the last round: a run that went on from there would have measured none.
                 if (!training.hasEnded()) {
@@ -302,19 +303,6 @@ final class TrainingSession {
             record.counted(tables.staleness());
             record.trained(outcome, exchange.store()); // before the tables end, for nothing there may cost the model
             return outcome;
-        }
-    }
-
-    /** Warns once, and only while starting over would pay. */
-    private void watchExchanges(MeasuredRound round) {
-        long done = round.record().round() + 1L;
-        String advice = exchanges.after(done, round.wallSeconds(), round.overheadSeconds());
-        if (!advice.isEmpty() && !hasAdvised && round.wallSeconds() / done * (experiment.plannedRounds() - done) > 60) {
-            hasAdvised = true;
-            warnings.addUnlessNested("The " + advice
-                    + (configuration.chosenKeys().contains(Keys.OUTER_MOMENTUM)
-                            ? "; state the other chosen settings of the coupling with it"
-                            : ""));
         }
     }
 

@@ -36,10 +36,11 @@ final class RunJson {
     }
 
     /** @param rows the kept rounds of the part that is looked at */
-    static void writeRun(Writer out, RunRow run, Optional<ResultRow> result, List<RoundRow> rows, int points)
-            throws IOException {
+    static void writeRun(Writer out, RunRow run, RunReader reader, List<RoundRow> rows, int points) throws IOException {
         Map<String, Object> json = head(run);
+        Optional<ResultRow> result = reader.result(run);
         json.put("configuration", run.configuration());
+        json.put("warnings", reader.warnings(run));
         result.flatMap(ResultRow::readSummary).ifPresent(summary -> json.put("summary", summary.forPage()));
         result.flatMap(ResultRow::readEvaluation).ifPresent(report -> json.put("evaluation", report.forPage()));
         json.put("series", series(KeptRounds.thin(rows, Measures.ALL.size(), points)));

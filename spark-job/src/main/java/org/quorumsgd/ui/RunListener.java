@@ -2,9 +2,11 @@ package org.quorumsgd.ui;
 
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.spark.scheduler.SparkListener;
@@ -21,6 +23,7 @@ import org.quorumsgd.event.RunEnded;
 import org.quorumsgd.event.RunForecast;
 import org.quorumsgd.event.RunStarted;
 import org.quorumsgd.event.RunSummarized;
+import org.quorumsgd.event.RunWarned;
 import org.quorumsgd.page.Alarm;
 import org.quorumsgd.page.AlarmRules;
 import org.quorumsgd.page.KeptRounds;
@@ -44,6 +47,7 @@ final class RunListener extends SparkListener {
         private final KeptRounds<RoundRow> kept;
         private final AlarmRules rules = new AlarmRules();
         private final RoundClock clock = new RoundClock();
+        private final Set<String> warnings = new LinkedHashSet<>();
         private RunRow run;
 
         Known(RunRow run, int capacity) {
@@ -127,6 +131,11 @@ final class RunListener extends SparkListener {
             if (known != null) {
                 tell(known, known.rules.late(late.round(), late.sentence()));
             }
+        } else if (event instanceof RunWarned warned) {
+            Known known = runs.get(warned.runId());
+            if (known != null && warned.text() != null && known.warnings.add(warned.text())) {
+                write(new WarningsRow(warned.runId(), List.copyOf(known.warnings)));
+            }
         } else if (event instanceof RunForecast forecast) {
             Known known = runs.get(forecast.runId());
             if (known != null) {
@@ -159,6 +168,7 @@ final class RunListener extends SparkListener {
         }
         if (before != null) {
             delete(before.kept.rows());
+            write(new WarningsRow(id, List.of()));
         }
         RunRow run = RunRow.of(started, before == null ? runs.size() : before.run.order());
         int capacity = Math.min(RUN_CAPACITY, APPLICATION_CAPACITY / (run.order() + 1));

@@ -23,6 +23,10 @@ record RunReader(KVStore store) {
         return run.status().equals("done") ? row(ResultRow.class, run.runId()) : Optional.empty();
     }
 
+    List<String> warnings(RunRow run) {
+        return row(WarningsRow.class, run.runId()).map(WarningsRow::texts).orElse(List.of());
+    }
+
     private <T> Optional<T> row(Class<T> type, String id) {
         try {
             return Optional.of(store.read(type, id));

@@ -63,7 +63,7 @@ final class TabData implements WebResource {
         long to = number(parameters.get("to"), Long.MAX_VALUE, Long.MAX_VALUE);
         int points = (int) number(parameters.get("points"), USUAL_POINTS, MAX_POINTS);
         StringWriter json = new StringWriter();
-        RunJson.writeRun(json, run, reader.result(run), reader.rounds(run.runId(), from, to), Math.max(1, points));
+        RunJson.writeRun(json, run, reader, reader.rounds(run.runId(), from, to), Math.max(1, points));
         return answer(HTTP_OK, "application/json", json.toString());
     }
 

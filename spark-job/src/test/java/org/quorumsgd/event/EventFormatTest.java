@@ -38,6 +38,7 @@ final class EventFormatTest {
                 new AgentsLate(
                         "r", 3, 61.5, Double.NaN, List.of(new AgentsLate.Agent(1, "h", "2", "computing its round"))),
                 new RunSummarized("r", "{\"status\": \"done\"}\n", "{\"classes\": [\"<b>\"]}"),
+                new RunWarned("r", "a \"warning\" <b>"),
                 new RunEnded("r", "diverged", "round 3, agent 1", 2))) {
             String line = JsonProtocol.sparkEventToJsonString(event);
             assertThat(line).startsWith("{\"Event\":\"" + event.getClass().getName() + "\"");

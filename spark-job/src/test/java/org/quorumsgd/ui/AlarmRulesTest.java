@@ -101,6 +101,22 @@ final class AlarmRulesTest {
     }
 
     @Test
+    void theSpreadMayGrowWithTheRoundsButNotAfterThat() {
+        values.put(RoundsTable.COUPLING_GAIN, 0.0);
+        values.put(RoundsTable.PULL, 1.0);
+        assertThat(play(100, NO_BOUND, step -> {
+                    values.put(RoundsTable.LOCAL_STEPS, (double) step);
+                    values.put(RoundsTable.SPREAD, Math.pow(step / 100.0, 4));
+                }))
+                .isEmpty();
+        settle();
+
+        assertThat(play(20, NO_BOUND, step -> values.put(RoundsTable.SPREAD, 20.0)))
+                .extracting(Alarm::kind)
+                .containsExactly(Alarm.Kind.DESYNCHRONIZED);
+    }
+
+    @Test
     void agentsThatAreNotCoupledMaySpread() {
         settle();
         values.put(RoundsTable.COUPLING_GAIN, 0.0);

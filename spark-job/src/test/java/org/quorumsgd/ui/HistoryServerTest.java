@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorumsgd.event.RunEnded;
 import org.quorumsgd.event.RunSummarized;
+import org.quorumsgd.event.RunWarned;
 import scala.Option;
 
 /** A History Server over the kinds of logs that there are. */
@@ -108,6 +109,8 @@ final class HistoryServerTest {
         assertThat(run.at("/latest/test_loss").doubleValue()).isEqualTo(0.75);
         assertThat(run.at("/evaluation/warning").textValue()).startsWith("The model is no better than a constant");
 
+        assertThat(run.at("/warnings/0").textValue()).isEqualTo("<b> is empty");
+
         JsonNode later = run("app-summarized", "version-3");
         assertThat(later.has("summary")).isTrue();
         assertThat(later.has("evaluation")).isFalse();
@@ -147,6 +150,7 @@ final class HistoryServerTest {
             String id = "version-" + version;
             lines.add(json(Rounds.started(id, 4, 200)));
             lines.add(json(Rounds.round(id, 1, 4)));
+            lines.add(json(new RunWarned(id, "<b> is empty")));
             lines.add(json(new RunSummarized(id, summary, evaluation.formatted(version))));
             lines.add(json(new RunEnded(id, "done", "", 2)));
         }

@@ -13,7 +13,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.util.List;
-import java.util.Optional;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import org.apache.spark.util.kvstore.InMemoryStore;
@@ -72,7 +71,7 @@ final class RunListenerTest {
         assertThat(rows).filteredOn(row -> row.measured() > 20).hasSizeGreaterThanOrEqualTo(1_000);
 
         StringWriter out = new StringWriter();
-        RunJson.writeRun(out, reader.run("r").orElseThrow(), Optional.empty(), reader.rounds("r", 0, ALL), 300);
+        RunJson.writeRun(out, reader.run("r").orElseThrow(), reader, reader.rounds("r", 0, ALL), 300);
 
         int page = 0;
         for (PageFile file : PageFile.values()) {
@@ -225,7 +224,7 @@ final class RunListenerTest {
 
     private JsonNode json(String run) throws IOException {
         StringWriter out = new StringWriter();
-        RunJson.writeRun(out, reader.run(run).orElseThrow(), Optional.empty(), reader.rounds(run, 0, ALL), 300);
+        RunJson.writeRun(out, reader.run(run).orElseThrow(), reader, reader.rounds(run, 0, ALL), 300);
         return mapper.readTree(out.toString());
     }
 }

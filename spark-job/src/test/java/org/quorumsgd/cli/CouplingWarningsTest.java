@@ -1,0 +1,46 @@
+package org.quorumsgd.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class CouplingWarningsTest {
+    @TempDir
+    private Path directory;
+
+    @Test
+    void theMeanOfAgentsThatNeverMetIsNamedOnTheConsoleAndInTheReport() throws IOException {
+        Training training = Training.of(directory, """
+                model { preset = mlp, hidden = [16] }, agents = 4, start = own, epochs = 10, learning-rate.initial = 0.1
+                coupling { gain = 0.001, period = 10 }, theory.lanczos-steps = 0, probe.every-epochs = 0
+                """);
+        String warning = "The delivered model is worse than the agents' own";
+
+        assertThat(training.run("apart").out())
+                .anyMatch(line -> line.contains(warning) && line.endsWith("raise coupling.gain"));
+        assertThat(directory.resolve("apart/report.html")).content(UTF_8).contains(warning);
+        assertThat(training.run("together", "--set=coupling.gain=5", "--set=start=common")
+                        .out())
+                .noneMatch(line -> line.contains(warning) || line.contains("lost synchrony"));
+    }
+
+    @Test
+    void aGainThatFadesLosesSynchrony() throws IOException {
+        InProcess run = Training.of(directory, """
+                        problem = quadratic, agents = 4, epochs = 5, theory.lanczos-steps = 0, probe.every-epochs = 0
+                        quadratic.dimension = 3, learning-rate.initial = 0.0001
+                        coupling { gain = 5000, schedule = linear, final-gain = 0.1, over-epochs = 4 }
+                        """).run("run");
+
+        assertThat(run.out())
+                .filteredOn(line -> line.contains("lost synchrony"))
+                .hasSize(1);
+        assertThat(directory.resolve("run/warnings.txt"))
+                .content(UTF_8)
+                .contains("The agents lost synchrony in round ", "raise coupling.gain");
+    }
+}

@@ -80,6 +80,7 @@ final class ArchitectureTest {
                     "..quorumsgd.driver..",
                     "..quorumsgd.workload..",
                     "..quorumsgd.preflight..",
+                    "..quorumsgd.plan..",
                     "..quorumsgd.session..",
                     "..quorumsgd.batch..",
                     "..quorumsgd.simulation..",

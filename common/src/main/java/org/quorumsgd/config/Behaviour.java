@@ -33,7 +33,7 @@ public enum Behaviour {
     V4,
     /**
      * A warm start detects the type of a column that was empty before, and an asterisk in a column's own name is no pattern. The coupling of a
-     * PyTorch model is steered by the run.
+     * PyTorch model is steered by the run. Commands and fits choose alike.
      */
     V5;
 

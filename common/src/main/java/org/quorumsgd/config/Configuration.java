@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -33,44 +34,40 @@ public final class Configuration implements Serializable {
     /** Whether the table preset or a Python model chooses the rest. */
     private final transient boolean chooses;
 
-    private final transient List<Key<?>> chosen;
+    /** The chosen keys with their reasons. */
+    private final transient Map<Key<?>, String> chosen;
 
     /** Whether the user expects {@code epochs} to decide the length of the run. */
     private final transient boolean asksForEpochs;
 
-    /** Takes what the user has given and adds the defaults that depend on it. */
-    static Configuration of(Map<Key<?>, Object> stated, TableSize size) {
-        if (PythonSettings.applies(stated)) {
-            return of(stated, PythonSettings.choose(stated, OptionalDouble.empty()), true);
-        }
-        boolean chooses = stated.get(Keys.MODEL_PRESET) == ModelPreset.TABLE;
-        return of(
-                stated,
-                chooses ? TableSettings.choose(stated, size) : new HashMap<>(stated),
-                chooses
-                        || (stated.get(Keys.MODEL_PRESET) == ModelPreset.RESNET
-                                && Behaviour.of(PythonSettings.value(stated, Keys.BEHAVIOUR))
-                                        .isAtLeast(Behaviour.V4)));
+    /** Takes what the user has given, where nothing else is chosen. */
+    static Configuration stated(Map<Key<?>, Object> stated) {
+        Map<Key<?>, Object> given = new HashMap<>(stated);
+        CrossChecks.addDependentDefaults(given);
+        return new Configuration(given, stated, false, Map.of(), false);
     }
 
-    private static Configuration of(Map<Key<?>, Object> stated, Map<Key<?>, Object> given, boolean chooses) {
-        List<Key<?>> chosen = Keys.all().stream()
+    /** @param given the stated values and the chosen ones */
+    static Configuration chosen(
+            Map<Key<?>, Object> stated, Map<Key<?>, Object> given, Function<Key<?>, String> reasons) {
+        Map<Key<?>, String> chosen = new LinkedHashMap<>();
+        Keys.all().stream()
                 .filter(key -> given.containsKey(key) && !stated.containsKey(key))
-                .toList();
+                .forEach(key -> chosen.put(key, reasons.apply(key)));
         CrossChecks.addDependentDefaults(given);
-        return new Configuration(given, stated, chooses, chosen, false);
+        return new Configuration(given, stated, true, chosen, false);
     }
 
     /** The values by key; a key that is missing takes its default. */
     Configuration(Map<Key<?>, Object> given) {
-        this(given, given, false, List.of(), false);
+        this(given, given, false, Map.of(), false);
     }
 
     private Configuration(
             Map<Key<?>, Object> given,
             Map<Key<?>, Object> stated,
             boolean chooses,
-            List<Key<?>> chosen,
+            Map<Key<?>, String> chosen,
             boolean asksForEpochs) {
         this.stated = Map.copyOf(stated);
         this.chooses = chooses;
@@ -96,7 +93,7 @@ public final class Configuration implements Serializable {
      * @throws InvalidInputException if what was given does not go with what is chosen
      */
     public Configuration forTable(TableSize size) {
-        return chooses ? checked(of(stated, size)) : this;
+        return chooses ? checked(automatic().complete(stated, size)) : this;
     }
 
     /**
@@ -107,7 +104,7 @@ public final class Configuration implements Serializable {
      */
     public Configuration forOptimiser(double learningRate) {
         return chooses && PythonSettings.applies(stated)
-                ? checked(of(stated, PythonSettings.choose(stated, OptionalDouble.of(learningRate)), true))
+                ? checked(automatic().ofPython(stated, OptionalDouble.of(learningRate)))
                 : this;
     }
 
@@ -117,16 +114,9 @@ public final class Configuration implements Serializable {
      * @param ownRate the learning rate of a Python model's own optimiser, if it has one
      */
     public Configuration with(LongRounds rounds, OptionalDouble ownRate) {
-        if (!chooses || value(Keys.MODEL_PRESET) == ModelPreset.TABLE) {
-            return this;
-        }
-        Map<Key<?>, Object> coupled = rounds.choose(stated);
-        Map<Key<?>, Object> given = PythonSettings.applies(stated) ? PythonSettings.choose(coupled, ownRate) : coupled;
-        if (!states(Keys.ALGORITHM) && given.get(Keys.ALGORITHM) == Algorithm.DILOCO) {
-            // Only a stated diloco brings the inner optimiser of its paper.
-            OuterDefaults.AGENTS_OF_DILOCO.keySet().forEach(key -> given.putIfAbsent(key, value(key)));
-        }
-        return checked(of(stated, given, true));
+        return chooses && value(Keys.MODEL_PRESET) != ModelPreset.TABLE
+                ? checked(automatic().coupled(this, stated, rounds, ownRate))
+                : this;
     }
 
     private Configuration checked(Configuration complete) {
@@ -179,7 +169,7 @@ public final class Configuration implements Serializable {
 
     /** Returns whether both native backends have the preset and none is stated, so that a run may take the one that can use its GPUs. */
     public boolean leavesBackendOpen() {
-        return behaviour().isAtLeast(Behaviour.V4)
+        return automatic().followsResources()
                 && !states(Keys.MODEL_BACKEND)
                 && value(Keys.PROBLEM) == ProblemName.IMAGES
                 && List.of(ModelPreset.MLP, ModelPreset.LENET, ModelPreset.BOFFI_CNN)
@@ -204,7 +194,7 @@ public final class Configuration implements Serializable {
     private <T> Configuration with(Key<T> key, T value) {
         Map<Key<?>, Object> given = new HashMap<>(stated);
         given.put(key, value);
-        return derived(of(given, TableSize.UNKNOWN));
+        return derived(AutomaticSettings.of(given).complete(given, TableSize.UNKNOWN));
     }
 
     /** Replaces some values, and chooses nothing anew. */
@@ -228,7 +218,21 @@ public final class Configuration implements Serializable {
 
     /** Returns the keys whose values the table preset chooses, because the user has not given them. */
     public List<Key<?>> chosenKeys() {
-        return chosen;
+        return List.copyOf(chosen.keySet());
+    }
+
+    /** Returns their values, grouped by their reasons. */
+    public List<ChosenSetting> choices() {
+        List<String> reasons = chosen.values().stream().distinct().toList();
+        return chosen.entrySet().stream()
+                .map(choice -> ChosenSetting.of(choice.getKey(), text(choice.getKey()), choice.getValue()))
+                .sorted(Comparator.comparingInt(choice -> reasons.indexOf(choice.reason())))
+                .toList();
+    }
+
+    /** Returns the rules by which its behaviour chooses what is not stated. */
+    public AutomaticSettings automatic() {
+        return AutomaticSettings.of(behaviour());
     }
 
     /** The value of {@code key}, never null: a key that may be left out has an {@code Optional}. */

@@ -170,7 +170,7 @@ public final class ConfigurationLoader {
                         .ifPresent(read -> given.put(key, read));
             }
         }
-        Configuration configuration = Configuration.of(given, TableSize.UNKNOWN);
+        Configuration configuration = AutomaticSettings.of(given).complete(given, TableSize.UNKNOWN);
         if (file.isPresent()) {
             problems.checkTogether(configuration);
         }

@@ -2,6 +2,7 @@ package org.quorumsgd.config;
 
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 
 /**
@@ -39,22 +40,25 @@ public record LongRounds(long examples, boolean hasBatchNorm, boolean hasAdaptiv
                         .contains(key);
     }
 
+    String reason(int agents) {
+        return String.format(
+                Locale.ROOT, "Rare exchanges, for %d agents and %,d examples in an epoch.", agents, examples);
+    }
+
     private static boolean applies(Map<Key<?>, Object> stated) {
-        return Behaviour.of(value(stated, Keys.BEHAVIOUR)).isAtLeast(Behaviour.V4)
-                && stated.keySet().stream().noneMatch(LongRounds::yieldsTo)
+        return stated.keySet().stream().noneMatch(LongRounds::yieldsTo)
                 && value(stated, Keys.DEADLINE_ACTION) != DeadlineAction.QUORUM_FRACTION;
     }
 
     /** Returns the stated values and the chosen ones. */
-    Map<Key<?>, Object> choose(Map<Key<?>, Object> stated) {
+    Map<Key<?>, Object> choose(Map<Key<?>, Object> stated, AutomaticSettings rules) {
         Map<Key<?>, Object> given = new HashMap<>(stated);
         int agents = value(stated, Keys.AGENTS);
         double ofEpoch = (double) examples / agents / value(stated, Keys.BATCH_SIZE);
         double steps = ofEpoch * value(stated, Keys.EPOCHS);
         boolean isPython = PythonSettings.applies(stated);
-        boolean isSteered =
-                isPython && Behaviour.of(value(stated, Keys.BEHAVIOUR)).isAtLeast(Behaviour.V5);
-        if (!applies(stated) || (isPython && !isSteered && steps < FEWEST_STEPS)) {
+        boolean isSteered = isPython && rules.steersPython();
+        if (!rules.hasLongRounds() || !applies(stated) || (isPython && !isSteered && steps < FEWEST_STEPS)) {
             return given;
         }
         double period = Math.max(SHORTEST, Math.min(Math.min(LONGEST, Math.sqrt(2 * steps / agents)), ofEpoch));

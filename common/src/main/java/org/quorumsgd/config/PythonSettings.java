@@ -9,6 +9,8 @@ import java.util.stream.Stream;
 
 /** The defaults of a model in {@code model.python}, and what such a model requires of other keys. */
 final class PythonSettings {
+    static final String REASON = "The default for a PyTorch model, or what its own optimiser has.";
+
     private static final int PERIOD = 16;
     private static final double ADAM_RATE = 1e-3;
     private static final double VALIDATION_FRACTION = 0.1;

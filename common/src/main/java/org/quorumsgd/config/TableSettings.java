@@ -4,6 +4,7 @@ import java.math.BigDecimal;
 import java.math.MathContext;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -12,9 +13,9 @@ import java.util.stream.Stream;
 
 /**
  * Chooses the training settings of the table preset from the size of the data and the number of agents. A key that the user gives stays,
- * and the later choices follow it. docs/tables.md explains the rules. These are the rules of new runs; see {@link FormerTableSettings} for the others.
+ * and the later choices follow it. docs/tables.md explains the rules. These are the rules of new runs; see {@link FormerSettings} for the others.
  */
-sealed class TableSettings permits FormerTableSettings.V3 {
+class TableSettings {
     /** The largest ensemble. Further members gain next to nothing, and each costs time in scoring. */
     private static final int MOST_GROUPS = 8;
 
@@ -57,6 +58,7 @@ sealed class TableSettings permits FormerTableSettings.V3 {
             Keys.OUTER_FORM);
 
     private final Map<Key<?>, Object> values;
+    private final Map<Key<?>, String> reasons = new HashMap<>();
     private final TableSize size;
     final int agents;
     final double rows;
@@ -74,19 +76,30 @@ sealed class TableSettings permits FormerTableSettings.V3 {
     }
 
     /** Returns the stated values and the chosen ones. */
-    static Map<Key<?>, Object> choose(Map<Key<?>, Object> stated, TableSize size) {
-        TableSettings settings = switch (Behaviour.of(PythonSettings.value(stated, Keys.BEHAVIOUR))) {
-            case V1, V2 -> new FormerTableSettings.V2(stated, size);
-            case V3 -> new FormerTableSettings.V3(stated, size);
-            case V4, V5 -> new TableSettings(stated, size);
-        };
-        settings.chooseNetwork();
-        settings.chooseGroups();
-        settings.chooseLength();
-        settings.chooseOptimiser();
-        settings.chooseEvaluation();
-        settings.chooseAdaptation();
-        return settings.values;
+    Map<Key<?>, Object> choose() {
+        String table = String.format(Locale.ROOT, "%,.0f training rows", rows);
+        phase(
+                this::chooseNetwork,
+                "The network for " + table + " and a " + (isPredictable() ? "predictable" : "noisy") + " label.");
+        phase(
+                this::chooseGroups,
+                "The ensemble and the coupling that " + agents + " agents can afford on " + table + ".");
+        phase(this::chooseLength, "The length of training for " + table + (isWarm() ? " after a warm start." : "."));
+        phase(this::chooseOptimiser, "The optimiser and its schedule for a run of this length.");
+        phase(this::chooseEvaluation, "Evaluations and averaging that add little to the time of the run.");
+        phase(
+                this::chooseAdaptation,
+                "Variation among the members and early stopping, where the validation rows allow them.");
+        return values;
+    }
+
+    String reason(Key<?> key) {
+        return reasons.getOrDefault(key, "");
+    }
+
+    private void phase(Runnable choosing, String reason) {
+        choosing.run();
+        values.keySet().forEach(key -> reasons.putIfAbsent(key, reason));
     }
 
     private void chooseNetwork() {

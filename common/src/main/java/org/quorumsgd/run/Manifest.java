@@ -16,6 +16,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.Behaviour;
+import org.quorumsgd.config.ChosenSetting;
 import org.quorumsgd.config.ClockName;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.LaterKey;
@@ -37,6 +38,7 @@ import org.quorumsgd.config.Secrets;
  * @param cluster master, application id, executors, as Spark names them
  * @param start when the first round was begun
  * @param resumptions each time that the run went on after an interruption or a crash, in order
+ * @param choices the settings that Quorum has chosen, with the placement; empty before behaviour 5
  * @param failure null, or what ended the run before its time; round, agent and quantity when it diverged
  */
 @JsonPropertyOrder({
@@ -77,7 +79,10 @@ public record Manifest(
         @JsonProperty Map<String, Object> cluster,
         @JsonProperty Map<String, String> dataSha256,
         @JsonProperty String configurationSha256,
-        @JsonProperty Map<String, Object> configuration) {
+        @JsonProperty Map<String, Object> configuration,
+
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) @JsonProperty
+        List<ChosenSetting> choices) {
 
     /** The entry of {@code computing} that lists {@link #kernels}. */
     public static final String KERNELS = "kernels";
@@ -113,6 +118,51 @@ public record Manifest(
         cluster = ordered(cluster);
         dataSha256 = ordered(dataSha256);
         configuration = ordered(configuration);
+        choices = choices == null ? List.of() : List.copyOf(choices);
+    }
+
+    /** A run without recorded choices. */
+    public Manifest(
+            String runId,
+            String name,
+            RunStatus status,
+            @Nullable String failure,
+            Instant start,
+            List<Resumption> resumptions,
+            @Nullable Instant end,
+            int agents,
+            long parameters,
+            Long lateReports,
+            @Nullable String replays,
+            long seed,
+            @Nullable String commit,
+            Map<String, String> versions,
+            Map<String, String> computing,
+            Map<String, Object> cluster,
+            Map<String, String> dataSha256,
+            String configurationSha256,
+            Map<String, Object> configuration) {
+        this(
+                runId,
+                name,
+                status,
+                failure,
+                start,
+                resumptions,
+                end,
+                agents,
+                parameters,
+                lateReports,
+                replays,
+                seed,
+                commit,
+                versions,
+                computing,
+                cluster,
+                dataSha256,
+                configurationSha256,
+                configuration,
+                List.of());
     }
 
     /** A run that repeats no other, of which nobody has looked where it computes. */
@@ -230,7 +280,8 @@ public record Manifest(
                 cluster,
                 dataSha256,
                 configurationSha256,
-                configuration);
+                configuration,
+                choices);
     }
 
     public byte[] toJson() {

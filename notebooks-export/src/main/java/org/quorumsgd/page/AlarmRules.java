@@ -79,7 +79,7 @@ public final class AlarmRules {
     private final List<Alarm> alarms = new ArrayList<>();
     private @Nullable Round slowSince;
     private double learningRate = Double.NaN;
-    private double longestRound;
+    private double shortestRound = Double.POSITIVE_INFINITY;
     private double firstLoss = Double.NaN;
     private double bestLoss = Double.POSITIVE_INFINITY;
 
@@ -94,12 +94,13 @@ public final class AlarmRules {
      * @param spreadBound see {@link org.quorumsgd.run.Forecast}; not positive or NaN where there is none
      */
     public List<Alarm> completed(Round row, int agents, double spreadBound) {
-        // The spread grows with the rate and the length of a round, so a warm-up of either has no usual one.
-        boolean isLongest = row.value("local_steps") > longestRound;
-        if (isLongest || row.value("learning_rate") > learningRate) {
+        // The spread grows with the rate and the length of a round, so only similar rounds have a usual one.
+        double steps = row.value("local_steps");
+        if (steps > 2 * shortestRound || row.value("learning_rate") > learningRate) {
             spread = new Typical();
+            shortestRound = Double.POSITIVE_INFINITY;
         }
-        longestRound = isLongest ? row.value("local_steps") : longestRound;
+        shortestRound = steps < shortestRound ? steps : shortestRound;
         learningRate = row.value("learning_rate");
         spread.add(row.value("spread"));
         stepLength.add(row.value("learning_rate") * row.value("gradient_norm"));

@@ -13,11 +13,11 @@ import org.quorumsgd.config.EarlyStopMeasure;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.experiment.Experiment;
+import org.quorumsgd.plan.PlannedRun;
 import org.quorumsgd.run.Column;
 import org.quorumsgd.run.RoundsTable;
 import org.quorumsgd.run.Row;
 import org.quorumsgd.run.RunStatus;
-import org.quorumsgd.session.PlannedRun;
 import org.quorumsgd.session.RunLauncher;
 
 /**

@@ -15,8 +15,8 @@ import org.quorumsgd.files.HeldRun;
 import org.quorumsgd.files.LastGoodLink;
 import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.nights.Nights;
+import org.quorumsgd.plan.RecordedRun;
 import org.quorumsgd.run.RunIds;
-import org.quorumsgd.session.PlannedRun;
 
 /**
  * Finds the run that {@code start.from = last-night} stands for.
@@ -28,7 +28,7 @@ public record LastNight(org.apache.hadoop.conf.Configuration hadoop, String outp
     /** Returns the newest earlier run with this label that has delivered its model. A run that has begun keeps its start. */
     public Optional<String> of(String label) throws IOException {
         if (hasBegun(label)) {
-            return PlannedRun.recorded(hadoop, directory(tonight), label).value(Keys.START_FROM);
+            return RecordedRun.configuration(hadoop, directory(tonight), label).value(Keys.START_FROM);
         }
         return deliveredBefore(tonight, label).map(run -> run.files().path());
     }
@@ -46,7 +46,7 @@ public record LastNight(org.apache.hadoop.conf.Configuration hadoop, String outp
 
     Optional<RunDirectory> delivered(LocalDate night, String label) throws IOException {
         return RunDirectory.exists(hadoop, directory(night), label)
-                        && PlannedRun.isComplete(hadoop, directory(night), label)
+                        && RecordedRun.isComplete(hadoop, directory(night), label)
                 ? Optional.of(RunDirectory.open(hadoop, directory(night), label))
                 : Optional.empty();
     }

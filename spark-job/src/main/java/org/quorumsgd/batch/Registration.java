@@ -11,7 +11,7 @@ import org.quorumsgd.config.Notice;
 import org.quorumsgd.config.PlainLine;
 import org.quorumsgd.config.Secrets;
 import org.quorumsgd.files.RunDirectory;
-import org.quorumsgd.session.PlannedRun;
+import org.quorumsgd.plan.PlannedRun;
 import org.quorumsgd.tracking.MlflowTracking;
 
 /** Chooses the runs of a batch that go into MLflow's registry, if the environment names a registered model. Its methods return warnings. */

@@ -19,10 +19,10 @@ import org.quorumsgd.files.BatchLock;
 import org.quorumsgd.files.HeldRun;
 import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.gate.Gate;
+import org.quorumsgd.plan.PlannedRun;
 import org.quorumsgd.report.ShellText;
 import org.quorumsgd.run.RunIds;
 import org.quorumsgd.run.RunStatus;
-import org.quorumsgd.session.PlannedRun;
 import org.quorumsgd.session.RunLauncher;
 import org.slf4j.LoggerFactory;
 

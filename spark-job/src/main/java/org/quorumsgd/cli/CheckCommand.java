@@ -2,29 +2,25 @@ package org.quorumsgd.cli;
 
 import java.io.IOException;
 import java.io.PrintStream;
-import java.util.LinkedHashSet;
 import java.util.Locale;
-import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.Callable;
+import org.quorumsgd.batch.BatchPlan;
 import org.quorumsgd.batch.ContestExecution;
 import org.quorumsgd.batch.TextTable;
-import org.quorumsgd.config.Batch;
+import org.quorumsgd.config.ChosenSetting;
 import org.quorumsgd.config.Configuration;
-import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
-import org.quorumsgd.config.Notice;
 import org.quorumsgd.config.Problems;
-import org.quorumsgd.config.ProblemsByRun;
 import org.quorumsgd.config.Secrets;
 import org.quorumsgd.driver.ExitCode;
 import org.quorumsgd.experiment.Experiment;
+import org.quorumsgd.plan.PlannedRun;
+import org.quorumsgd.plan.Planner;
 import org.quorumsgd.preflight.ChosenPlacement;
 import org.quorumsgd.preflight.GpuMemory;
 import org.quorumsgd.preflight.GrantedCompute;
-import org.quorumsgd.preflight.MemoryPreflight;
 import org.quorumsgd.preflight.SparkSettings;
-import org.quorumsgd.session.PlannedRun;
+import org.quorumsgd.session.RunConsole;
 import org.quorumsgd.session.RunLauncher;
 import org.quorumsgd.session.SparkApplication;
 import org.quorumsgd.workload.ByteSizes;
@@ -51,80 +47,52 @@ final class CheckCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         RunLauncher.checkHost();
         try (SparkApplication application = SparkApplication.ofReading("check")) {
+            Planner planner = application.planner(RunConsole.talking(console));
             if (configurationOptions.file().isBatch()) {
-                checkBatch(configurationOptions.file().loadBatch());
+                describe(BatchPlan.preview(configurationOptions.file().loadBatch(), planner));
             } else {
-                checkOne(configurationOptions.file().load());
+                describe(planner.preview(configurationOptions.file().load()));
             }
         }
         console.println("The configuration is valid.");
         return ExitCode.DONE.code;
     }
 
-    private void checkOne(Configuration given) {
-        Experiment experiment = Experiment.prepare(given, RunLauncher.hadoop());
-        Configuration configuration = experiment.configuration();
-        verify(experiment);
+    private void describe(PlannedRun run) {
+        Experiment experiment = run.experiment();
         if (!brief) {
-            console.println(Secrets.masked(configuration.render()));
+            console.println(Secrets.masked(experiment.configuration().render()));
         }
-        RunLauncher.announcements(experiment).forEach(console::println);
+        run.announcements().forEach(console::println);
         console.println(experiment.sentence());
         experiment.workload().columnTreatments().forEach(console::println);
-        preflight(experiment);
-        choices(configuration);
+        preflight(run);
+        console.println("Chosen for this run; give a key to override it:");
+        console.print(ChosenSetting.render(run.choicesWithPlacement()).indent(2));
         Problems problems = new Problems();
-        PlannedRun.checkGranted(experiment, problems);
+        run.checkGranted(problems);
         problems.throwIfAny();
     }
 
-    private void checkBatch(Batch batch) {
-        ProblemsByRun byRun = new ProblemsByRun(batch.runs().size());
-        org.apache.hadoop.conf.Configuration hadoop = RunLauncher.hadoop();
-        Set<Notice> announcements = new LinkedHashSet<>();
+    private void describe(BatchPlan plan) {
         TextTable table = new TextTable("run", "parameters", "rounds");
-        for (Batch.Run run : batch.runs()) {
-            try {
-                Configuration given = run.configuration();
-                Experiment experiment = Experiment.prepare(
-                        given.startsFromLastNight() ? given.startingFrom(Optional.empty()) : given, hadoop);
-                announcements.addAll(RunLauncher.announcements(experiment));
-                verify(experiment);
-                Problems late = new Problems();
-                PlannedRun.checkGranted(experiment, late);
-                for (Batch.Contest contest : batch.contests()) {
-                    if (contest.runs().contains(run)) {
-                        ContestExecution.check(contest, experiment, late);
-                    }
-                }
-                late.throwIfAny();
-                table.add(
+        plan.runs()
+                .forEach((run, planned) -> table.add(
                         run.label(),
-                        String.format(Locale.ROOT, "%,d", experiment.workload().parameters()),
-                        String.format(Locale.ROOT, "%,d", experiment.plannedRounds()));
-            } catch (InvalidInputException e) {
-                byRun.addAll(run.label(), e);
-            }
-        }
-        Problems problems = new Problems();
-        byRun.addTo(problems);
-        problems.throwIfAny();
-        announcements.forEach(console::println);
-        batch.notes().forEach(console::println);
-        console.println(batch.runs().size() + " runs");
+                        String.format(
+                                Locale.ROOT,
+                                "%,d",
+                                planned.experiment().workload().parameters()),
+                        String.format(Locale.ROOT, "%,d", planned.experiment().plannedRounds())));
+        RunLauncher.announce(plan.runs().values(), console);
+        plan.batch().notes().forEach(console::println);
+        console.println(plan.runs().size() + " runs");
         table.lines().forEach(console::println);
-        batch.contests().forEach(contest -> console.println(ContestExecution.sentence(contest)));
+        plan.batch().contests().forEach(contest -> console.println(ContestExecution.sentence(contest)));
     }
 
-    /** As a new run would find the data. */
-    private static void verify(Experiment experiment) {
-        Problems problems = new Problems();
-        experiment.workload().doubts().forEach(problems::add);
-        problems.throwIfAny();
-        experiment.workload().verify();
-    }
-
-    private void preflight(Experiment experiment) {
+    private void preflight(PlannedRun run) {
+        Experiment experiment = run.experiment();
         Configuration configuration = experiment.configuration();
         int parameters = experiment.workload().parameters();
         long vector = (long) parameters * Float.BYTES;
@@ -142,7 +110,7 @@ final class CheckCommand implements Callable<Integer> {
                             case QUADRATIC, SPREAD -> " on average";
                             case STEERED -> " at most, and more rounds after setbacks";
                         }));
-        ChosenPlacement placement = ChosenPlacement.of(experiment, SparkSettings.current());
+        ChosenPlacement placement = run.placement();
         String told = ByteSizes.text(experiment.bytesOfAnAgent() * agents);
         row(
                 "bytes per round",
@@ -150,19 +118,12 @@ final class CheckCommand implements Callable<Integer> {
                         ? ByteSizes.text(vector) + " to each agent, " + told + " from all of them to the slices"
                         : ByteSizes.text(vector) + " to each executor, " + told + " to the driver");
         experiment.workload().preflight().forEach(this::row);
-        MemoryPreflight.of(experiment).rows().forEach(this::row);
+        run.memory().rows().forEach(this::row);
         GrantedCompute.of(SparkSettings.current()).rows().forEach(this::row);
         row("agents", placement.text());
         row("device", experiment.workload().device());
         double agentBytes = experiment.workload().agentMemory().nativeBytes();
         GpuMemory.ofThisMachine().forEach(gpu -> row("GPU " + gpu.index() + " here", gpu.text(agentBytes)));
-    }
-
-    private void choices(Configuration configuration) {
-        if (!configuration.chosenKeys().isEmpty()) {
-            console.println("Chosen for this table and number of agents; give a key to override it:");
-        }
-        configuration.chosenKeys().forEach(key -> console.println("  " + key.name() + " = " + configuration.text(key)));
     }
 
     private void row(String name, String value) {

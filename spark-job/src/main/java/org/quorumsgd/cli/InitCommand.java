@@ -11,20 +11,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
-import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.InvalidInputException;
-import org.quorumsgd.config.ModelPreset;
-import org.quorumsgd.config.Notice;
 import org.quorumsgd.driver.ExitCode;
 import org.quorumsgd.driver.OutputPlace;
-import org.quorumsgd.init.FirstConfiguration;
-import org.quorumsgd.preflight.ChosenAgents;
-import org.quorumsgd.preflight.Processor;
+import org.quorumsgd.plan.DataSource;
+import org.quorumsgd.plan.FirstConfiguration;
+import org.quorumsgd.plan.Planner;
 import org.quorumsgd.reading.SharedSurveys;
 import org.quorumsgd.session.RunLauncher;
 import org.quorumsgd.session.SparkApplication;
-import org.quorumsgd.session.TrainingTime;
-import org.quorumsgd.workload.Workload;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -66,7 +61,7 @@ final class InitCommand implements Callable<Integer> {
     }
 
     private int write(SparkApplication application) throws IOException {
-        DataArgument source = new DataArgument(data, Optional.ofNullable(label), options);
+        DataSource source = new DataSource(data, Optional.ofNullable(label), options);
         Path to = file != null ? file : Path.of(source.name() + ".conf");
         application.requireLasting(OutputPlace.of("--to", to));
         if (Files.exists(to)) {
@@ -76,35 +71,17 @@ final class InitCommand implements Callable<Integer> {
         if (directory == null || !Files.isDirectory(directory)) {
             throw InvalidInputException.of("Invalid --to: " + to + " (expected a file in an existing directory)");
         }
-        FirstConfiguration first =
-                source.inspect(preset -> preset == ModelPreset.TABLE ? Processor.CPU : Processor.GPU);
+        Planner planner = Planner.withoutGpuCheck(RunLauncher.hadoop());
+        FirstConfiguration first = planner.propose(source);
         try {
-            Files.writeString(to, first.text(), StandardCharsets.UTF_8, StandardOpenOption.CREATE_NEW);
+            Files.writeString(to, first.draft().text(), StandardCharsets.UTF_8, StandardOpenOption.CREATE_NEW);
         } catch (FileAlreadyExistsException e) {
             throw existing(to);
         }
         first.remarks().forEach(System.out::println);
-        if (first.images().isEmpty()) {
-            columnTreatments(first).forEach(System.out::println);
-        }
-        first.agents().map(ChosenAgents::text).ifPresent(System.out::println);
-        first.images().map(TrainingTime::of).ifPresent(System.out::println);
+        first.forecast(planner).forEach(System.out::println);
         System.out.println("Wrote " + to + "; next: bin/quorum train " + to);
         return ExitCode.DONE.code;
-    }
-
-    /** Only the statistics of the training rows say how columns are treated. */
-    private static List<String> columnTreatments(FirstConfiguration first) {
-        try {
-            return Workload.prepare(
-                            ConfigurationLoader.fromText(first.text(), "quorum init", List.of()), RunLauncher.hadoop())
-                    .columnTreatments();
-        } catch (InvalidInputException e) {
-            return String.valueOf(e.getMessage())
-                    .lines()
-                    .map(line -> Notice.warning("training will report: " + line).toString())
-                    .toList();
-        }
     }
 
     private static InvalidInputException existing(Path file) {

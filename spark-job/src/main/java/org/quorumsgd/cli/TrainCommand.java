@@ -18,13 +18,15 @@ import org.quorumsgd.config.Problems;
 import org.quorumsgd.data.ComposedText;
 import org.quorumsgd.driver.ExitCode;
 import org.quorumsgd.files.RunDirectory;
-import org.quorumsgd.init.FirstConfiguration;
-import org.quorumsgd.preflight.ChosenAgents;
+import org.quorumsgd.plan.DataSource;
+import org.quorumsgd.plan.Draft;
+import org.quorumsgd.plan.PlannedRun;
+import org.quorumsgd.plan.Planner;
+import org.quorumsgd.plan.RecordedRun;
+import org.quorumsgd.plan.Replay;
+import org.quorumsgd.plan.Request;
 import org.quorumsgd.reading.SharedSurveys;
 import org.quorumsgd.reading.TableFormats;
-import org.quorumsgd.session.GpuCheck;
-import org.quorumsgd.session.PlannedRun;
-import org.quorumsgd.session.Replay;
 import org.quorumsgd.session.RunConsole;
 import org.quorumsgd.session.RunLauncher;
 import org.quorumsgd.session.SparkApplication;
@@ -74,34 +76,33 @@ final class TrainCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         Instant start = Instant.now();
-        Optional<DataArgument> data = data();
+        Optional<DataSource> data = data();
         Configuration given = data.map(this::overrides).orElseGet(this::file);
         org.apache.hadoop.conf.Configuration hadoop = RunLauncher.hadoop();
         String id = runOptions.id(given, start);
         String output = runOptions.output(given);
         try (SparkApplication application = SparkApplication.ofTraining(id, hadoop, output);
                 SharedSurveys surveys = new SharedSurveys()) {
-            GpuCheck gpus = application.gpuCheck(RunConsole.talking(console));
-            Configuration whole = data.isPresent() ? inferred(data.get(), given, hadoop, id, gpus) : given;
-            PlannedRun run = plan(
-                    runOptions.resume()
-                            ? gpus.forResumedRun(whole, output, id)
-                            : replay == null ? gpus.forNewRun(whole) : whole,
-                    hadoop,
-                    output,
-                    id);
+            Planner planner = application.planner(RunConsole.talking(console));
+            Problems problems = new Problems();
+            runOptions.check(problems);
+            Request request = (data.isPresent()
+                            ? draft(data.get(), planner, output, id, problems).request(output, id)
+                            : Request.of(given, output, id))
+                    .replaying(Optional.ofNullable(replay));
+            PlannedRun run = planner.plan(runOptions.resume() ? request.resuming() : request, problems);
             if (run.isComplete()) {
                 RunLauncher.finish(run);
                 console.println("Run " + run.id() + " is done; nothing to resume");
                 return ExitCode.DONE.code;
             }
             application.checkOutput(List.of(run));
-            RunLauncher.announce(List.of(run.experiment()), console);
+            RunLauncher.announce(List.of(run), console);
             return application.train(RunConsole.talking(console), launcher -> launcher.launch(run, start)).code;
         }
     }
 
-    private Optional<DataArgument> data() {
+    private Optional<DataSource> data() {
         String argument = configurationOptions.file().file();
         if (label == null && !options.isEmpty()) {
             throw InvalidInputException.of("Invalid --option: " + options.get(0)
@@ -112,7 +113,7 @@ final class TrainCommand implements Callable<Integer> {
                     + argument + ", which has data.label-column)");
         }
         return Optional.ofNullable(label)
-                .map(column -> new DataArgument(argument, Optional.of(ComposedText.of(column)), readerOptions()));
+                .map(column -> new DataSource(argument, Optional.of(ComposedText.of(column)), readerOptions()));
     }
 
     private List<String> readerOptions() {
@@ -136,56 +137,27 @@ final class TrainCommand implements Callable<Integer> {
     }
 
     /** Returns what is known before the data are read, which includes the run's name and output directory. */
-    private Configuration overrides(DataArgument data) {
-        return overridesOver(Keys.NAME.name() + "=\"" + data.runName() + "\"");
-    }
-
-    private Configuration overridesOver(String assignment) {
+    private Configuration overrides(DataSource data) {
+        String name = Keys.NAME.name() + "=\"" + data.runName() + "\"";
         return ConfigurationLoader.fromOverrides(
-                Stream.concat(Stream.of(assignment), configurationOptions.file().overrides().stream())
+                Stream.concat(Stream.of(name), configurationOptions.file().overrides().stream())
                         .toList());
     }
 
     /** Returns what {@code init} would write. A resumed run keeps what it began with, whatever the cluster is now. */
-    private Configuration inferred(
-            DataArgument data,
-            Configuration given,
-            org.apache.hadoop.conf.Configuration hadoop,
-            String id,
-            GpuCheck gpus)
+    private Draft draft(DataSource data, Planner planner, String output, String id, Problems problems)
             throws IOException {
-        String output = runOptions.output(given);
-        Problems problems = new Problems();
-        runOptions.check(problems);
         if (!runOptions.resume()) {
-            RunDirectory.check(hadoop, output, id, problems);
+            RunDirectory.check(planner.hadoop(), output, id, problems);
         }
         problems.throwIfAny();
-        String text = runOptions.resume() && RunDirectory.exists(hadoop, output, id)
-                ? PlannedRun.recorded(hadoop, output, id).render() + "\n" + data.source()
-                : inspect(data, given, gpus);
-        return ConfigurationLoader.fromText(
-                text,
-                "the configuration for " + data.name(),
-                configurationOptions.file().overrides());
-    }
-
-    private String inspect(DataArgument data, Configuration given, GpuCheck gpus) {
-        FirstConfiguration first =
-                data.inspect(preset -> gpus.processor(overridesOver(Keys.MODEL_PRESET.name() + "=" + preset.label())));
-        first.remarks().forEach(console::println);
-        if (!given.states(Keys.AGENTS)) {
-            first.agents().map(ChosenAgents::text).ifPresent(console::println);
-        }
-        return first.text();
-    }
-
-    private PlannedRun plan(
-            Configuration configuration, org.apache.hadoop.conf.Configuration hadoop, String output, String id)
-            throws IOException {
-        Problems problems = new Problems();
-        runOptions.check(problems);
-        return PlannedRun.check(
-                configuration, hadoop, output, id, runOptions.resume(), Optional.ofNullable(replay), problems);
+        List<String> overrides = configurationOptions.file().overrides();
+        return runOptions.resume() && RunDirectory.exists(planner.hadoop(), output, id)
+                ? new Draft(
+                        "the configuration for " + data.name(),
+                        RecordedRun.configuration(planner.hadoop(), output, id).render() + "\n" + data.text(),
+                        List.of(),
+                        overrides)
+                : planner.draft(data, overrides);
     }
 }

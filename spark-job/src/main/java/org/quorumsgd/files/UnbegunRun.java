@@ -12,13 +12,16 @@ public final class UnbegunRun {
 
     /** Deletes it, so that the run can begin; any other directory stays. */
     public static void clear(Configuration hadoop, String out, String runId) throws IOException {
-        RunDirectory directory = RunDirectory.locate(hadoop, out, runId);
-        FileSystem fileSystem = PlainFileSystem.of(directory.path(), hadoop);
-        if (fileSystem.exists(directory.path())
-                && fileSystem.getFileStatus(directory.path()).isDirectory()
-                && is(fileSystem, directory.path())) {
-            Unneeded.delete(fileSystem, directory.path());
+        if (exists(hadoop, out, runId)) {
+            Path path = RunDirectory.locate(hadoop, out, runId).path();
+            Unneeded.delete(PlainFileSystem.of(path, hadoop), path);
         }
+    }
+
+    public static boolean exists(Configuration hadoop, String out, String runId) throws IOException {
+        Path path = RunDirectory.locate(hadoop, out, runId).path();
+        FileSystem fileSystem = PlainFileSystem.of(path, hadoop);
+        return fileSystem.exists(path) && fileSystem.getFileStatus(path).isDirectory() && is(fileSystem, path);
     }
 
     /** Whether a directory holds nothing but what a run makes before its manifest. */

@@ -9,8 +9,8 @@ import java.util.stream.Stream;
 import org.apache.spark.sql.SparkSession;
 import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.model.SavedRun;
+import org.quorumsgd.plan.PlannedRun;
 import org.quorumsgd.run.Summary;
-import org.quorumsgd.session.PlannedRun;
 import org.quorumsgd.workload.AssignedRows;
 import org.quorumsgd.workload.Workload;
 

@@ -1,48 +1,34 @@
 package org.quorumsgd.ml;
 
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CancellationException;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.hadoop.fs.Path;
-import org.apache.spark.SparkContext;
 import org.apache.spark.ml.PredictorParams;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
-import org.quorumsgd.config.Backend;
 import org.quorumsgd.config.Behaviour;
 import org.quorumsgd.config.Configuration;
-import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.InvalidInputException;
-import org.quorumsgd.config.KeptModel;
 import org.quorumsgd.config.Key;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.ModelPreset;
-import org.quorumsgd.config.Problems;
 import org.quorumsgd.config.TrainingLoss;
 import org.quorumsgd.driver.ExitCode;
-import org.quorumsgd.preflight.ChosenAgents;
-import org.quorumsgd.preflight.ClusterSize;
-import org.quorumsgd.preflight.DynamicAllocation;
-import org.quorumsgd.preflight.Processor;
-import org.quorumsgd.reading.TaskErrors;
-import org.quorumsgd.session.GpuCheck;
+import org.quorumsgd.plan.Draft;
+import org.quorumsgd.plan.FitRequest;
+import org.quorumsgd.plan.PlannedRun;
+import org.quorumsgd.plan.Planner;
 import org.quorumsgd.session.GuestTraining;
-import org.quorumsgd.session.PlannedRun;
-import org.quorumsgd.workload.Workload;
 
 /** One fit of an estimator. It trains as {@code quorum train} does, on a view of the rows that only this fit sees. */
 final class EstimatorFit {
-    /** A table with fewer rows has none to spare for validation, and too few to select a model by. */
-    private static final int FEWEST_TO_SPLIT = 20;
-
     private final PredictorParams estimator;
     private final boolean classes;
     private final FitColumns columns;
@@ -50,7 +36,6 @@ final class EstimatorFit {
     private final String view;
     private final org.apache.hadoop.conf.Configuration hadoop;
     private final Path temporary;
-    private final Consumer<String> notes = BackgroundFit.notes();
 
     private EstimatorFit(PredictorParams estimator, Dataset<?> rows, boolean classes) {
         this.estimator = estimator;
@@ -83,43 +68,28 @@ final class EstimatorFit {
                     + " (expected none without model.preset = table and its background rows)");
         }
         if (images.isEmpty()) {
-            fit.configuration(false); // reports invalid parameters before any job runs
+            fit.table().ofTable(); // reports invalid parameters before any job runs
         }
         Dataset<Row> selected =
                 images.map(each -> each.select(rows)).orElseGet(() -> fit.columns.select(rows, classes));
         BackgroundFit.announce(fit.id);
-        return GuestTraining.run(rows.sparkSession(), fit.notes, training -> {
+        return GuestTraining.run(rows.sparkSession(), BackgroundFit.notes(), training -> {
             training.requireShared(
                     fit.text(Keys.OUTPUT_DIR).map(Path::new).orElse(fit.temporary.getParent()), fit.hadoop);
-            GpuCheck gpus = training.gpuCheck(fit.hadoop);
-            Processor processor = gpus.processor(images.map(ImageFit::model).orElseGet(() -> fit.configuration(false)));
+            Planner planner = training.planner(fit.hadoop);
+            planner.processor(
+                    images.isPresent() ? fit.request().ofImages() : fit.table().ofTable());
             Dataset<Row> table = training.register(selected, fit.view);
-            if (images.isPresent()) {
-                fit.noteAssumedExecutors(
-                        images.get().model(), rows.sparkSession().sparkContext());
-                return fit.train(training, images.get(), table, gpus)
-                        .withLabelType(fit.columns.labelType(rows.schema()));
-            }
-            boolean tiny = fit.usesTablePreset()
-                    && TaskErrors.unwrapped(() -> table.select().takeAsList(FEWEST_TO_SPLIT))
-                                    .size()
-                            < FEWEST_TO_SPLIT;
-            return fit.train(
-                    training,
-                    () -> gpus.forNewRun(
-                            fit.withAgents(tiny, rows.sparkSession().sparkContext(), processor)));
+            return images.isPresent()
+                    ? fit.train(training, planner, images.get(), table)
+                            .withLabelType(fit.columns.labelType(rows.schema()))
+                    : fit.train(training, planner, () -> planner.draftTable(fit.table(), table));
         });
     }
 
-    private void noteAssumedExecutors(Configuration given, SparkContext context) {
-        if (text(Keys.AGENTS).isEmpty() && given.behaviour().isAtLeast(Behaviour.V4)) {
-            DynamicAllocation.assumption(context.getConf()).ifPresent(notes);
-        }
-    }
-
     private boolean savesBackground() {
-        Configuration given = configuration(false);
-        return usesTablePreset()
+        Configuration given = table().ofTable();
+        return given.value(Keys.MODEL_PRESET) == ModelPreset.TABLE
                 && given.behaviour().isAtLeast(Behaviour.V3)
                 && given.value(Keys.DATA_BACKGROUND_ROWS) > 0;
     }
@@ -136,65 +106,14 @@ final class EstimatorFit {
         });
     }
 
-    /** Chooses the number of agents, unless the estimator sets it, or sets something that was meant for the general default. */
-    private Configuration withAgents(boolean tiny, SparkContext context, Processor processor) {
-        Configuration given = configuration(tiny);
-        if (text(Keys.AGENTS).isPresent()
-                || !given.behaviour().isAtLeast(Behaviour.V3)
-                || !given.chosenKeys().contains(Keys.ALGORITHM)) {
-            return given;
-        }
-        Workload table = Workload.prepare(given, hadoop); // the run reuses its statistics pass
-        ClusterSize cluster = given.behaviour().isAtLeast(Behaviour.V4)
-                ? ClusterSize.planned(context).usedBy(processor).besideVocabularies(table.vocabularyBytes())
-                : ClusterSize.of(context);
-        ChosenAgents agents = text(Keys.GROUPS).isPresent()
-                ? ChosenAgents.of(cluster, table.examplesPerEpoch(), table.parameters(), given.value(Keys.GROUPS))
-                : ChosenAgents.of(cluster, table.examplesPerEpoch(), table.parameters());
-        try {
-            Configuration chosen = configuration(tiny, Keys.AGENTS.name() + "=" + agents.count());
-            Workload.prepare(chosen, hadoop);
-            noteAssumedExecutors(given, context);
-            notes.accept(agents.text());
-            return chosen;
-        } catch (InvalidInputException e) { // such as a list with a value for each agent
-            return given;
-        }
+    private FitRequest request() {
+        return new FitRequest(estimator.uid(), KeyParams.assignments(estimator), classes)
+                .with(initialRun().map(run -> Keys.START_FROM.name() + "=" + initialPath()).stream()
+                        .toList());
     }
 
-    private Configuration configuration(boolean tiny, String... chosen) {
-        List<String> keys = new ArrayList<>(List.of(
-                Keys.DATA_FORMAT.name() + "=table",
-                Keys.DATA_TABLE.name() + "=" + view,
-                Keys.DATA_TEST_FRACTION.name() + "=0"));
-        keys.addAll(columns.assignments());
-        if (usesTablePreset()) {
-            keys.add(Keys.MODEL_PRESET.name() + "=" + ModelPreset.TABLE.label());
-        }
-        if (tiny) {
-            keys.add(Keys.SELECTION_KEEP.name() + "=" + KeptModel.LAST.label());
-        }
-        if (tiny || !usesTablePreset() || columns.validation().isPresent()) {
-            keys.add(Keys.DATA_VALIDATION_FRACTION.name() + "=0");
-        }
-        if (!classes) {
-            keys.add(Keys.MODEL_LOSS.name() + "=" + TrainingLoss.SQUARED.label());
-        }
-        if (initialRun().isPresent()) {
-            keys.add(Keys.START_FROM.name() + "=" + initialPath());
-        }
-        keys.addAll(List.of(chosen));
-        keys.addAll(KeyParams.assignments(estimator));
-        return ConfigurationLoader.fromText("", estimator.uid(), keys);
-    }
-
-    /** The table preset is the default, unless the estimator names another network, its layers, or a backend that lacks the preset. */
-    private boolean usesTablePreset() {
-        return text(Keys.MODEL_PRESET)
-                .map(ModelPreset.TABLE.label()::equals)
-                .orElseGet(() -> text(Keys.MODEL_HIDDEN).isEmpty()
-                        && text(Keys.MODEL_FILE).isEmpty()
-                        && !text(Keys.MODEL_BACKEND).equals(Optional.of(Backend.DL4J.label())));
+    private FitRequest table() {
+        return request().with(columns.assignments()).with(List.of(Keys.DATA_TABLE.name() + "=" + view));
     }
 
     private Optional<TrainedRun> initialRun() {
@@ -219,34 +138,36 @@ final class EstimatorFit {
         return new Path(temporary, "initial");
     }
 
-    private TrainedRun train(GuestTraining training, ImageFit images, Dataset<Row> rows, GpuCheck gpus)
+    private TrainedRun train(GuestTraining training, Planner planner, ImageFit images, Dataset<Row> rows)
             throws IOException {
         Path shared = text(Keys.OUTPUT_DIR).map(Path::new).orElse(temporary.getParent());
         Path directory = new Path(shared, id + "-images");
         try {
-            List<String> start = initialRun().map(run -> Keys.START_FROM.name() + "=" + initialPath()).stream()
-                    .toList();
-            Configuration written =
-                    images.write(rows, directory.toString(), hadoop, start, gpus.processor(images.model()));
-            return train(training, () -> gpus.forNewRun(written));
+            List<String> source = images.write(rows, directory.toString());
+            return train(
+                    training,
+                    planner,
+                    () -> planner.draftImages(
+                            request(),
+                            source,
+                            rows.sparkSession().sparkContext().getConf()));
         } finally {
             directory.getFileSystem(hadoop).delete(directory, true);
         }
     }
 
-    /** @param plan is called once the initial model, which it may read, has been written */
-    private TrainedRun train(GuestTraining training, Supplier<Configuration> plan) throws IOException {
+    /** @param drafting is called once the initial model, which it may read, has been written */
+    private TrainedRun train(GuestTraining training, Planner planner, Supplier<Draft> drafting) throws IOException {
         try {
             Optional<TrainedRun> initial = initialRun();
             if (initial.isPresent()) {
                 initial.get().write(initialPath().toString(), hadoop);
             }
-            Configuration configuration = plan.get();
-            Path output =
-                    text(Keys.OUTPUT_DIR).isPresent() ? new Path(configuration.value(Keys.OUTPUT_DIR)) : temporary;
-            PlannedRun run = PlannedRun.check(
-                    configuration, hadoop, output.toString(), id, false, Optional.empty(), new Problems());
-            complete(training, run);
+            Draft draft = drafting.get();
+            Path output = text(Keys.OUTPUT_DIR).isPresent()
+                    ? new Path(draft.configuration().value(Keys.OUTPUT_DIR))
+                    : temporary;
+            complete(training, planner.plan(draft.request(output.toString(), id)));
             return TrainedRun.read(new Path(output, id).toString(), hadoop);
         } finally {
             if (text(Keys.OUTPUT_DIR).isEmpty()

@@ -7,7 +7,6 @@ import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.apache.hadoop.fs.FileSystem;
@@ -24,10 +23,12 @@ import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.Problems;
+import org.quorumsgd.plan.PlannedRun;
+import org.quorumsgd.plan.Planner;
+import org.quorumsgd.plan.Request;
 import org.quorumsgd.python.PythonException;
 import org.quorumsgd.reading.TableOpener;
 import org.quorumsgd.session.GuestTraining;
-import org.quorumsgd.session.PlannedRun;
 
 /** One fit of the Python estimator {@code QuorumTorch}, for which alone it is public. It trains as {@code quorum train} does. */
 public final class PythonFit {
@@ -123,14 +124,15 @@ public final class PythonFit {
     private PythonRun train(GuestTraining training) throws IOException {
         FileSystem files = output.getFileSystem(hadoop);
         training.requireShared(kept ? output : output.getParent(), hadoop);
-        Configuration checked = training.gpuCheck(hadoop).forNewRun(configuration);
+        Planner planner = training.planner(hadoop);
+        planner.processor(configuration);
         training.register(rows, TableOpener.DATA_FRAME);
         try {
             try (OutputStream out = files.create(codePath(), true)) {
                 out.write(code);
             }
-            PlannedRun run =
-                    PlannedRun.check(checked, hadoop, output.toString(), id, resumes, Optional.empty(), new Problems());
+            Request request = Request.of(configuration, output.toString(), id);
+            PlannedRun run = planner.plan(resumes ? request.resuming() : request);
             if (run.isComplete()) {
                 throw InvalidInputException.of(
                         "Invalid resume: " + id + " (expected a run that has not finished; QuorumTorchModel.load opens "

@@ -1,11 +1,12 @@
 package org.quorumsgd.preflight;
 
 import java.io.Serializable;
+import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import org.apache.spark.SparkConf;
 import org.apache.spark.SparkContext$;
 import org.quorumsgd.config.AgentPlacement;
-import org.quorumsgd.config.Behaviour;
+import org.quorumsgd.config.ChosenSetting;
 import org.quorumsgd.config.ClockName;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.DataFormat;
@@ -52,6 +53,10 @@ public record ChosenPlacement(Place place, String reason, boolean possible) impl
     /** Bytes of all positions from which on slices are faster than the way through the driver (benchmarks/README.md). */
     private static final long LARGE_ROUND = 32L << 20;
 
+    /** Spread agents cannot share a slot, and sharded ones can. */
+    public static final ChosenPlacement SHARING_SLOTS =
+            new ChosenPlacement(Place.SHARDS, "there are fewer task slots than agents", true);
+
     /** Returns whether executors write files of the run. */
     public boolean writesOnExecutors() {
         return place == Place.ONE_TASK || place == Place.SHARDS;
@@ -71,22 +76,32 @@ public record ChosenPlacement(Place place, String reason, boolean possible) impl
      * Returns whether auto may shard a run that fits into the driver. The costs were measured on fixed executors without GPUs. Shards need a shared
      * output directory, which only a run on a table is sure to have.
      */
-    public static boolean mayShardForSpeed(Configuration configuration, SparkConf conf) {
+    private static boolean mayShardForSpeed(Configuration configuration, SparkConf conf) {
         return configuration.value(Keys.DATA_FORMAT) == DataFormat.TABLE && allowsShards(configuration, conf);
     }
 
-    /** Returns whether auto shards a run without a table, provided that the executors turn out to share its directory. */
-    public static boolean wantsShardsIfShared(Experiment experiment, SparkConf conf) {
-        return experiment.configuration().behaviour().isAtLeast(Behaviour.V4)
-                && experiment.configuration().value(Keys.PROBLEM) == ProblemName.IMAGES
-                && of(experiment, conf).place == Place.TASKS
-                && allowsShards(experiment.configuration(), conf)
-                && RoundCost.of(experiment).favoursShards();
+    /** Returns whether auto changes to {@link #SHARING_SLOTS} when slots are missing. */
+    public static boolean mayShareSlots(Experiment experiment, SparkConf conf) {
+        return mayShardForSpeed(experiment.configuration(), conf)
+                && experiment.length().localSteps() > 1;
+    }
+
+    /** Shards a run without a table if that is faster, and the executors turn out to share its directory. */
+    public ChosenPlacement revised(Experiment experiment, SparkConf conf, BooleanSupplier isShared) {
+        RoundCost cost = RoundCost.of(experiment);
+        return place == Place.TASKS
+                        && experiment.configuration().automatic().shardsImages()
+                        && experiment.configuration().value(Keys.PROBLEM) == ProblemName.IMAGES
+                        && allowsShards(experiment.configuration(), conf)
+                        && cost.favoursShards()
+                        && isShared.getAsBoolean()
+                ? new ChosenPlacement(Place.SHARDS, cost.text(), true)
+                : this;
     }
 
     private static boolean allowsShards(Configuration configuration, SparkConf conf) {
         return configuration.value(Keys.PLACEMENT) == AgentPlacement.AUTO
-                && configuration.behaviour().isAtLeast(Behaviour.V3)
+                && configuration.automatic().shardsForSpeed()
                 && obstacleToShards(configuration).isEmpty()
                 && !conf.get("spark.master", "local[*]").startsWith("local[")
                 && !conf.getBoolean("spark.dynamicAllocation.enabled", false)
@@ -201,7 +216,7 @@ public record ChosenPlacement(Place place, String reason, boolean possible) impl
             case DRIVER ->
                 Math.min(
                         SparkContext$.MODULE$.numDriverCores(conf.get("spark.master", "local[*]")),
-                        MemoryPreflight.of(experiment).runsThatFit());
+                        MemoryPreflight.of(experiment, this).runsThatFit());
             case ONE_TASK -> MOST_TASKS;
             case TASKS, SHARDS -> 1;
         };
@@ -212,6 +227,16 @@ public record ChosenPlacement(Place place, String reason, boolean possible) impl
             AgentPlacement asked = place == Place.SHARDS ? AgentPlacement.SHARDED : AgentPlacement.PACKED;
             problems.invalid(Keys.PLACEMENT.name(), asked.label(), "auto or spread, because " + reason);
         }
+    }
+
+    /** Returns the value of {@code placement} that would state this one. */
+    public ChosenSetting setting() {
+        AgentPlacement value = switch (place) {
+            case DRIVER, ONE_TASK -> AgentPlacement.PACKED;
+            case TASKS -> AgentPlacement.SPREAD;
+            case SHARDS -> AgentPlacement.SHARDED;
+        };
+        return ChosenSetting.of(Keys.PLACEMENT, value.label(), "The agents compute " + text() + ".");
     }
 
     /** For {@code check}. */

@@ -24,11 +24,7 @@ public record ClusterSize(int executors, int slots, boolean hasGpus, double heap
     }
 
     /** Returns the size for which agents are chosen. With dynamic allocation, it does not depend on how many executors run now. */
-    public static ClusterSize planned(SparkContext context) {
-        return planned(context.getConf(), running(context));
-    }
-
-    static ClusterSize planned(SparkConf conf, List<Integer> running) {
+    public static ClusterSize planned(SparkConf conf, List<Integer> running) {
         ClusterSize now = of(conf, running);
         if (!DynamicAllocation.isEnabled(conf)) {
             return now;
@@ -52,7 +48,7 @@ public record ClusterSize(int executors, int slots, boolean hasGpus, double heap
     }
 
     /** @param running the tasks for which each executor that has started has cores */
-    static ClusterSize of(SparkConf conf, List<Integer> running) {
+    public static ClusterSize of(SparkConf conf, List<Integer> running) {
         GrantedMemory memory =
                 GrantedMemory.of(conf, (double) Runtime.getRuntime().maxMemory(), 1);
         GrantedCompute compute = GrantedCompute.of(conf);

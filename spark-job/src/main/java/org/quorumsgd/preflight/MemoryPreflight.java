@@ -46,18 +46,23 @@ public record MemoryPreflight(
     private static final double NOTABLE_BYTES = 1 << 20;
 
     /** The vectors that the driver holds for each group in synchronous training. */
-    static final int VECTORS_OF_A_GROUP = 6;
+    public static final int VECTORS_OF_A_GROUP = 6;
 
     /** Those that it holds for each agent. */
-    static final double VECTORS_OF_A_REPORT = 2.2;
+    public static final double VECTORS_OF_A_REPORT = 2.2;
 
-    public static MemoryPreflight of(Experiment experiment) {
-        return of(experiment, SparkSettings.current(), Runtime.getRuntime().maxMemory());
+    public static MemoryPreflight of(Experiment experiment, ChosenPlacement placement) {
+        return of(
+                experiment,
+                placement,
+                SparkSettings.current(),
+                Runtime.getRuntime().maxMemory());
     }
 
-    static MemoryPreflight of(Experiment experiment, SparkConf conf, double driverHeapBytes) {
+    static MemoryPreflight of(
+            Experiment experiment, ChosenPlacement placement, SparkConf conf, double driverHeapBytes) {
         GrantedMemory granted = GrantedMemory.of(conf, driverHeapBytes, experiment.agents());
-        return switch (ChosenPlacement.of(experiment, conf).place()) {
+        return switch (placement.place()) {
             case DRIVER, TASKS -> of(experiment, granted);
             case ONE_TASK -> of(experiment, granted.together(experiment.agents()));
             case SHARDS ->

@@ -13,7 +13,7 @@ import org.quorumsgd.experiment.Experiment;
  * @param wanted on so many, each agent has a task slot or a GPU and enough memory, as far as the maximum allows
  */
 public record NeededExecutors(int fewest, int wanted) {
-    public static NeededExecutors of(Experiment experiment, SparkContext context) {
+    public static NeededExecutors of(Experiment experiment, ChosenPlacement placement, SparkContext context) {
         SparkConf conf = context.getConf();
         GrantedCompute compute = GrantedCompute.of(conf);
         int agentsEach =
@@ -25,8 +25,10 @@ public record NeededExecutors(int fewest, int wanted) {
                 agentsEach,
                 DynamicAllocation.maximum(conf),
                 executors -> MemoryPreflight.of(
-                        experiment, conf.clone().set(DynamicAllocation.MAXIMUM, Integer.toString(executors)), (double)
-                                Runtime.getRuntime().maxMemory()));
+                        experiment,
+                        placement,
+                        conf.clone().set(DynamicAllocation.MAXIMUM, Integer.toString(executors)),
+                        (double) Runtime.getRuntime().maxMemory()));
     }
 
     /** Takes the memory check for each number of executors. */

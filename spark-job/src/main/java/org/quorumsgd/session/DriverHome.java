@@ -19,6 +19,7 @@ import org.quorumsgd.experiment.Experiment;
 import org.quorumsgd.files.Checkpoints;
 import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.files.WriterMark;
+import org.quorumsgd.plan.PlannedRun;
 import org.quorumsgd.preflight.ChosenPlacement;
 import org.quorumsgd.preflight.ClusterSize;
 import org.quorumsgd.sharding.ShardedEnsemble;
@@ -40,20 +41,25 @@ record DriverHome(JavaSparkContext context) implements Home {
     }
 
     @Override
-    public Ensembles ensembles(JobLabels labels, Experiment experiment, Path lineage) {
-        if (shardsForMissingSlots(experiment)) {
+    public ChosenPlacement placement(PlannedRun plan, Path directory) {
+        if (shardsForMissingSlots(plan)) {
             LoggerFactory.getLogger(DriverHome.class)
-                    .warn(
-                            "{} has fewer task slots than agents, so it is sharded and they share the slots",
-                            labels.runId());
-            return new ShardedEnsembles(context, labels, experiment);
+                    .warn("{} has fewer task slots than agents, so it is sharded and they share the slots", plan.id());
+            return ChosenPlacement.SHARING_SLOTS;
         }
-        if (ChosenPlacement.wantsShardsIfShared(experiment, context.getConf()) && isShared(lineage.getParent())) {
-            return new ShardedEnsembles(context, labels, experiment);
-        }
+        return plan.placement().revised(plan.experiment(), context.getConf(), () -> isShared(directory));
+    }
+
+    @Override
+    public Ensembles ensembles(JobLabels labels, PlannedRun plan, Path lineage) {
         // A directory of its own for each attempt: the numbers of RDDs begin anew in each application.
         String own = new Path(lineage, UUID.randomUUID().toString()).toString();
-        return Ensembles.of(context, labels, experiment, context.isLocal() ? Optional.empty() : Optional.of(own));
+        return Ensembles.of(
+                context,
+                labels,
+                plan.experiment(),
+                plan.placement(),
+                context.isLocal() ? Optional.empty() : Optional.of(own));
     }
 
     private boolean isShared(Path directory) {
@@ -67,9 +73,9 @@ record DriverHome(JavaSparkContext context) implements Home {
     }
 
     @Override
-    public boolean shardsForMissingSlots(Experiment experiment) {
-        return ChosenPlacement.mayShardForSpeed(experiment.configuration(), context.getConf())
-                && experiment.length().localSteps() > 1
+    public boolean shardsForMissingSlots(PlannedRun plan) {
+        Experiment experiment = plan.experiment();
+        return ChosenPlacement.mayShareSlots(experiment, context.getConf())
                 && ShardedEnsemble.wouldShareSlots(
                         context,
                         experiment.agents(),

@@ -16,16 +16,16 @@ import org.quorumsgd.preflight.ChosenPlacement;
 
 /** Makes the agents of a run, wherever they live. */
 public interface Ensembles {
-    /** Those of an experiment in a Spark application: in its driver where that has the cores, otherwise in tasks. */
-    static Ensembles of(JavaSparkContext context, JobLabels labels, Experiment experiment) {
-        return of(context, labels, experiment, Optional.empty());
-    }
-
     /** @param lineage where the agents' lineage is cut if the context has no checkpoint directory */
-    static Ensembles of(JavaSparkContext context, JobLabels labels, Experiment experiment, Optional<String> lineage) {
+    static Ensembles of(
+            JavaSparkContext context,
+            JobLabels labels,
+            Experiment experiment,
+            ChosenPlacement placement,
+            Optional<String> lineage) {
         Optional<String> cutDirectory =
                 Optional.ofNullable(context.getCheckpointDir().orNull()).or(() -> lineage);
-        return switch (ChosenPlacement.of(experiment, context.getConf()).place()) {
+        return switch (placement.place()) {
             case DRIVER -> new PackedEnsembles(context.sc().listenerBus()::post, labels, experiment);
             case SHARDS -> new ShardedEnsembles(context, labels, experiment);
             case TASKS, ONE_TASK -> new SparkEnsembles(context, labels, experiment, cutDirectory);

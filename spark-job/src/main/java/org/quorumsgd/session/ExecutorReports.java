@@ -11,6 +11,8 @@ import org.quorumsgd.agent.AgentReport;
 import org.quorumsgd.agent.Place;
 import org.quorumsgd.driver.Kernels;
 import org.quorumsgd.ensemble.RoundRecord;
+import org.quorumsgd.plan.GpuCheck;
+import org.quorumsgd.plan.PlannedRun;
 import org.quorumsgd.preflight.GpuRequest;
 import org.quorumsgd.run.Manifest;
 

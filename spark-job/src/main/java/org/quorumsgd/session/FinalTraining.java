@@ -11,7 +11,6 @@ import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.PeriodRule;
-import org.quorumsgd.config.Problems;
 import org.quorumsgd.config.SplitBy;
 import org.quorumsgd.config.TrainingLoss;
 import org.quorumsgd.driver.ExitCode;
@@ -21,6 +20,10 @@ import org.quorumsgd.files.HeldRun;
 import org.quorumsgd.files.ReportWriter;
 import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.model.SavedRun;
+import org.quorumsgd.plan.PlannedRun;
+import org.quorumsgd.plan.Planner;
+import org.quorumsgd.plan.RecordedRun;
+import org.quorumsgd.plan.Request;
 import org.quorumsgd.run.DeliveredModel;
 import org.quorumsgd.run.Manifest;
 import org.quorumsgd.run.RunStatus;
@@ -56,15 +59,7 @@ final class FinalTraining {
     /** Returns whether a run that is done still lacks its final training. */
     static boolean isDue(PlannedRun done) throws IOException {
         return done.experiment().configuration().value(Keys.SELECTION_REFIT)
-                && isDue(done.hadoop(), done.existingDirectory());
-    }
-
-    static boolean isDue(org.apache.hadoop.conf.Configuration hadoop, RunDirectory done) throws IOException {
-        Configuration recorded = ResumePoint.configuration(done.manifest());
-        return recorded.value(Keys.SELECTION_REFIT)
-                && !(recorded.behaviour().isAtLeast(Behaviour.V3)
-                        ? FinalModelFiles.areDelivered(done.files())
-                        : isDone(hadoop, done, DeliveredModel.FINAL));
+                && RecordedRun.lacksFinalTraining(done.hadoop(), done.existingDirectory());
     }
 
     /** Returns whether the model in a directory is only a step on the way to the one that its run delivers, or still awaits the gate. */
@@ -74,7 +69,7 @@ final class FinalTraining {
                 && (isInner(run)
                         || (manifest.status() == RunStatus.DONE && new HeldRun(run).isHeld())
                         || (manifest.status() == RunStatus.DONE
-                                && ResumePoint.configuration(manifest).value(Keys.SELECTION_REFIT)
+                                && RecordedRun.configuration(manifest).value(Keys.SELECTION_REFIT)
                                 && !FinalModelFiles.areDelivered(run.files())));
     }
 
@@ -200,25 +195,13 @@ final class FinalTraining {
         keys.add(Keys.TIME_LIMIT_SECONDS.name()
                 + "=null"); // the first run's last round decides, so that all can be repeated
         keys.add(Keys.SELECTION_REFIT.name() + "=false");
-        return PlannedRun.check(
-                ConfigurationLoader.fromText(configuration.render(), "the final training", keys),
-                first.hadoop(),
-                directory.path().toString(),
-                name,
-                true,
-                Optional.empty(),
-                new Problems());
+        Configuration inner = ConfigurationLoader.fromText(configuration.render(), "the final training", keys);
+        return Planner.withoutGpuCheck(first.hadoop())
+                .plan(Request.of(inner, directory.path().toString(), name).resuming());
     }
 
     private boolean isDone(String name) throws IOException {
-        return isDone(first.hadoop(), directory, name);
-    }
-
-    private static boolean isDone(org.apache.hadoop.conf.Configuration hadoop, RunDirectory outer, String name)
-            throws IOException {
-        String path = outer.path().toString();
-        return RunDirectory.exists(hadoop, path, name)
-                && RunDirectory.open(hadoop, path, name).manifest().status() == RunStatus.DONE;
+        return RecordedRun.isDone(first.hadoop(), directory, name);
     }
 
     private RunDirectory inner(String name) throws IOException {

@@ -30,6 +30,8 @@ import org.quorumsgd.driver.OutputPlace;
 import org.quorumsgd.engine.SparkDefaults;
 import org.quorumsgd.engine.StandInJob;
 import org.quorumsgd.files.Scratch;
+import org.quorumsgd.plan.PlannedRun;
+import org.quorumsgd.plan.Planner;
 import scala.Tuple2;
 
 /**
@@ -135,9 +137,9 @@ public final class GuestTraining {
         OutputPlace.of("output_dir", directory.toString(), hadoop).requireShared(context);
     }
 
-    /** Returns a check of the application's GPUs for the runs with this Hadoop configuration. */
-    public GpuCheck gpuCheck(Configuration hadoop) {
-        return GpuCheck.of(() -> context, hadoop, console);
+    /** Returns the planner of the runs with this Hadoop configuration. */
+    public Planner planner(Configuration hadoop) {
+        return Planner.of(() -> context, hadoop, warning -> console.warn("GPUs", warning), console::note);
     }
 
     /** Does one run. */
@@ -145,8 +147,7 @@ public final class GuestTraining {
         if (stopping) {
             return ExitCode.INTERRUPTED;
         }
-        Notice.warnings(RunLauncher.announcements(run.experiment()))
-                .forEach(warning -> console.warn(run.id(), warning));
+        Notice.warnings(run.announcements()).forEach(warning -> console.warn(run.id(), warning));
         try (Scratch scratch = run.scratch()) {
             try {
                 return new RunLauncher(context, Interruption.when(() -> stopping), console, scratch)

@@ -6,9 +6,10 @@ import java.util.Optional;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.scheduler.SparkListenerEvent;
 import org.quorumsgd.engine.JobLabels;
-import org.quorumsgd.experiment.Experiment;
 import org.quorumsgd.files.Checkpoints;
 import org.quorumsgd.files.RunDirectory;
+import org.quorumsgd.plan.PlannedRun;
+import org.quorumsgd.preflight.ChosenPlacement;
 
 /** Where the loop of a run goes round: in the driver of a Spark application, or in one of its tasks. */
 interface Home {
@@ -18,14 +19,19 @@ interface Home {
     /** What decides the bits where the agents compute, see {@link org.quorumsgd.driver.Computing}. */
     Map<String, String> computing();
 
+    /** Returns the plan's placement, revised for what is known once the run's directory exists. */
+    default ChosenPlacement placement(PlannedRun plan, Path directory) {
+        return plan.placement();
+    }
+
     /** @param lineage where Spark may keep what it needs to replay a lost agent */
-    Ensembles ensembles(JobLabels labels, Experiment experiment, Path lineage);
+    Ensembles ensembles(JobLabels labels, PlannedRun plan, Path lineage);
 
     /** Returns whether an executor on which agents have computed is being decommissioned, or has been. */
     boolean isLeaving(String executor);
 
-    /** Returns whether {@link #ensembles} would now shard the run because slots are missing. */
-    default boolean shardsForMissingSlots(Experiment experiment) {
+    /** Returns whether {@link #placement} would now shard the run because slots are missing. */
+    default boolean shardsForMissingSlots(PlannedRun plan) {
         return false;
     }
 

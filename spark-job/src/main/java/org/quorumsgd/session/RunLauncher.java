@@ -5,7 +5,6 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -18,7 +17,6 @@ import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.deploy.SparkHadoopUtil;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.Configuration;
-import org.quorumsgd.config.DeadlineAction;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.Notice;
@@ -26,24 +24,20 @@ import org.quorumsgd.driver.EventLogs;
 import org.quorumsgd.driver.ExitCode;
 import org.quorumsgd.driver.Interruption;
 import org.quorumsgd.driver.YarnDriver;
-import org.quorumsgd.engine.Decommissioning;
 import org.quorumsgd.engine.DriverHost;
 import org.quorumsgd.engine.ExecutorRequest;
 import org.quorumsgd.engine.KryoRequirement;
 import org.quorumsgd.engine.SparkDefaults;
-import org.quorumsgd.experiment.Experiment;
 import org.quorumsgd.files.Checkpoints;
 import org.quorumsgd.files.FinalModelFiles;
 import org.quorumsgd.files.HeldRun;
 import org.quorumsgd.files.ReportWriter;
 import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.files.Scratch;
+import org.quorumsgd.plan.PlannedRun;
 import org.quorumsgd.preflight.ClusterSize;
-import org.quorumsgd.preflight.GrantedCompute;
 import org.quorumsgd.preflight.GrantedMemory;
-import org.quorumsgd.preflight.MemoryPreflight;
 import org.quorumsgd.preflight.NeededExecutors;
-import org.quorumsgd.preflight.SparkSettings;
 import org.quorumsgd.run.Manifest;
 import org.quorumsgd.run.NightlyFiles;
 import org.quorumsgd.run.RunStatus;
@@ -109,33 +103,10 @@ public record RunLauncher(JavaSparkContext context, Interruption interruption, R
     }
 
     /** Warnings of the configurations, each once, and what computes here. */
-    public static void announce(Collection<Experiment> experiments, PrintStream out) {
+    public static void announce(Collection<PlannedRun> runs, PrintStream out) {
         Set<Notice> lines = new LinkedHashSet<>();
-        experiments.forEach(experiment -> lines.addAll(announcements(experiment)));
+        runs.forEach(run -> lines.addAll(run.announcements()));
         lines.forEach(out::println);
-    }
-
-    /** What a run says before it begins: warnings of its configuration, data and cluster, and what computes here. */
-    public static List<Notice> announcements(Experiment experiment) {
-        List<Notice> lines = new ArrayList<>();
-        experiment.configuration().warnings().forEach(warning -> lines.add(Notice.warning(warning)));
-        warnings(experiment).forEach(warning -> lines.add(Notice.warning(warning)));
-        lines.addAll(experiment.workload().enable());
-        return lines;
-    }
-
-    /** What is doubtful about the data, and what Spark, as it is asked for, grants too little of or cannot do. */
-    public static List<String> warnings(Experiment experiment) {
-        MemoryPreflight memory = MemoryPreflight.of(experiment);
-        List<String> warnings = new ArrayList<>(experiment.workload().warnings());
-        warnings.addAll(memory.warnings());
-        Decommissioning.warning(SparkSettings.current()).ifPresent(warnings::add);
-        warnings.addAll(GrantedCompute.of(SparkSettings.current()).warnings());
-        if (memory.granted().local() && experiment.deadline().action() == DeadlineAction.SPECULATE) {
-            warnings.add(
-                    Keys.DEADLINE_ACTION.name() + " = speculate acts like wait, because all agents are in one JVM");
-        }
-        return warnings;
     }
 
     /** Ends a run that waits in its checkpoint; it can still be resumed. */
@@ -231,10 +202,10 @@ public record RunLauncher(JavaSparkContext context, Interruption interruption, R
 
     /** The figures of an inner run say nothing about new rows, so it shows only its size and the warnings that are new. */
     private ExitCode launchInner(PlannedRun inner, PlannedRun outer) throws IOException {
-        List<String> known = warnings(outer.experiment());
+        List<String> known = outer.warnings();
         warn(
                 outer,
-                warnings(inner.experiment()).stream()
+                inner.warnings().stream()
                         .filter(warning -> !known.contains(warning))
                         .toList());
         console.println(inner.experiment().sentence());
@@ -258,7 +229,7 @@ public record RunLauncher(JavaSparkContext context, Interruption interruption, R
         if (context.sc().executorAllocationManager().isEmpty()) {
             return inDriver(run, start);
         }
-        NeededExecutors needed = NeededExecutors.of(run.experiment(), context.sc());
+        NeededExecutors needed = NeededExecutors.of(run.experiment(), run.placement(), context.sc());
         try (ExecutorRequest request = new ExecutorRequest(context.sc(), needed.wanted())) {
             awaitExecutors(needed.fewest());
             return inDriver(run, start);

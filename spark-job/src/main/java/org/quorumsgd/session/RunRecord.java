@@ -3,6 +3,7 @@ package org.quorumsgd.session;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +21,8 @@ import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.files.UnwrittenException;
 import org.quorumsgd.measure.ImplicitMomentum;
 import org.quorumsgd.metric.Metric;
+import org.quorumsgd.plan.PlannedRun;
+import org.quorumsgd.plan.Replay;
 import org.quorumsgd.run.DeliveredModel;
 import org.quorumsgd.run.EvaluationReport;
 import org.quorumsgd.run.Manifest;
@@ -49,17 +52,15 @@ final class RunRecord {
 
     RunRecord(
             RunDirectory directory,
-            Experiment experiment,
+            PlannedRun plan,
             LoadedWorkload loaded,
             RunEvents events,
-            String id,
             ResumePoint from,
-            Optional<Replay> replay,
             ExecutorReports executors)
             throws IOException {
         this.executors = executors;
         this.directory = directory;
-        this.experiment = experiment;
+        this.experiment = plan.experiment();
         this.loaded = loaded;
         this.events = events;
         Home home = events.home();
@@ -67,7 +68,7 @@ final class RunRecord {
         Map<String, String> versions = new LinkedHashMap<>(Versions.components());
         versions.putAll(experiment.workload().versions());
         Manifest made = new Manifest(
-                id,
+                plan.id(),
                 configuration.value(Keys.NAME),
                 RunStatus.RUNNING,
                 null,
@@ -77,15 +78,17 @@ final class RunRecord {
                 configuration.value(Keys.AGENTS),
                 loaded.problem().dimension(),
                 from.lateReports(),
+                plan.replay().map(Replay::run).orElse(null),
                 configuration.value(Keys.SEED),
                 Versions.commit(),
                 versions,
+                home.computing(),
                 home.cluster(),
                 loaded.dataSha256(),
                 configuration.sha256(),
-                configuration.asMap());
-        Manifest begun = executors.resumed(made.computedWith(home.computing()), from.kernels());
-        this.manifest = replay.map(of -> begun.replaying(of.run())).orElse(begun);
+                configuration.asMap(),
+                configuration.automatic().isAlikeEverywhere() ? plan.choicesWithPlacement() : List.of());
+        this.manifest = executors.resumed(made, from.kernels());
     }
 
     RunEvents events() {

@@ -11,6 +11,7 @@ import org.apache.hadoop.fs.Path;
 import org.apache.spark.TaskContext;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.api.java.function.Function;
+import org.quorumsgd.config.ChosenSetting;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.driver.ExitCode;
 import org.quorumsgd.driver.Interruption;
@@ -20,9 +21,9 @@ import org.quorumsgd.engine.LocalProperties;
 import org.quorumsgd.engine.TaskHadoop;
 import org.quorumsgd.experiment.Experiment;
 import org.quorumsgd.files.RunDirectory;
-import org.quorumsgd.files.UnbegunRun;
 import org.quorumsgd.files.UnwrittenException;
 import org.quorumsgd.files.WriterMark;
+import org.quorumsgd.plan.PlannedRun;
 import org.quorumsgd.preflight.ChosenPlacement;
 
 /**
@@ -39,9 +40,10 @@ record RunTask(
         Experiment experiment,
         String output,
         String id,
-        boolean resumed,
+        PlannedRun.Start found,
         long pauseAfter,
         ChosenPlacement placement,
+        List<ChosenSetting> choices,
         Instant start,
         Map<String, Object> cluster,
         boolean talks)
@@ -59,9 +61,10 @@ record RunTask(
                 run.experiment(),
                 output.getFileSystem(run.hadoop()).makeQualified(output).toString(),
                 run.id(),
-                run.resumed(),
+                run.start(),
                 run.pauseAfter(),
                 run.placement(),
+                run.choices(),
                 start,
                 new DriverHome(context).cluster(),
                 !console.isSilent());
@@ -83,11 +86,10 @@ record RunTask(
     public End call(Integer only) throws IOException {
         org.apache.hadoop.conf.Configuration hadoop = TaskHadoop.configuration();
         boolean again = TaskContext.get().attemptNumber() > 0;
-        boolean begun = resumed || again && RunDirectory.exists(hadoop, output, id);
-        if (again && !begun) {
-            UnbegunRun.clear(hadoop, output, id); // the attempt that was lost may just have made it
-        }
-        PlannedRun run = new PlannedRun(experiment, hadoop, output, id, begun, Optional.empty(), pauseAfter, placement);
+        boolean begun = found == PlannedRun.Start.RESUMED || (again && RunDirectory.exists(hadoop, output, id));
+        PlannedRun.Start now = begun ? PlannedRun.Start.RESUMED : again ? PlannedRun.Start.AGAIN : found;
+        PlannedRun run =
+                new PlannedRun(experiment, hadoop, output, id, now, Optional.empty(), pauseAfter, placement, choices);
         try (Interruption interruption = Interruption.when(RunTask::stops)) {
             if (!begun && interruption.requested()) {
                 return new End(ExitCode.INTERRUPTED, new ArrayList<>());

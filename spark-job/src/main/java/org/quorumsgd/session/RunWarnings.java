@@ -9,6 +9,7 @@ import org.apache.hadoop.fs.Path;
 import org.quorumsgd.config.PlainLine;
 import org.quorumsgd.config.Secrets;
 import org.quorumsgd.files.RunDirectory;
+import org.quorumsgd.plan.PlannedRun;
 import org.quorumsgd.report.WarningsFile;
 
 /**

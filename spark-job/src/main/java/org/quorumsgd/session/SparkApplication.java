@@ -12,6 +12,8 @@ import org.quorumsgd.driver.ExitCode;
 import org.quorumsgd.driver.Interruption;
 import org.quorumsgd.driver.OutputPlace;
 import org.quorumsgd.files.Scratch;
+import org.quorumsgd.plan.PlannedRun;
+import org.quorumsgd.plan.Planner;
 import org.quorumsgd.workload.TableSession;
 
 /**
@@ -59,9 +61,9 @@ public final class SparkApplication implements AutoCloseable {
         return new SparkApplication(command, RunLauncher.hadoop(), Optional.empty());
     }
 
-    /** Returns a check of this application's GPUs, which starts the context if it has to ask the executors. */
-    public GpuCheck gpuCheck(RunConsole console) {
-        return GpuCheck.of(this::context, hadoop, console);
+    /** Returns the planner of this application's runs, which starts the context if it has to ask the executors. */
+    public Planner planner(RunConsole console) {
+        return Planner.of(this::context, hadoop, warning -> console.warn("GPUs", warning), console::note);
     }
 
     /** Rejects a place that the driver is to write and in which the output would be lost. Starts the context if executors have to tell. */

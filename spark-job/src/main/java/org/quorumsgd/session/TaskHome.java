@@ -9,9 +9,9 @@ import org.apache.spark.scheduler.SparkListenerEvent;
 import org.quorumsgd.driver.Computing;
 import org.quorumsgd.engine.DriverLink;
 import org.quorumsgd.engine.JobLabels;
-import org.quorumsgd.experiment.Experiment;
 import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.files.WriterMark;
+import org.quorumsgd.plan.PlannedRun;
 
 /** @param cluster as the driver knows it */
 record TaskHome(Map<String, Object> cluster) implements Home {
@@ -21,8 +21,8 @@ record TaskHome(Map<String, Object> cluster) implements Home {
     }
 
     @Override
-    public Ensembles ensembles(JobLabels labels, Experiment experiment, Path lineage) {
-        return new PackedEnsembles(DriverLink::post, labels, experiment);
+    public Ensembles ensembles(JobLabels labels, PlannedRun plan, Path lineage) {
+        return new PackedEnsembles(DriverLink::post, labels, plan.experiment());
     }
 
     @Override

@@ -24,6 +24,8 @@ import org.quorumsgd.files.Checkpoint;
 import org.quorumsgd.files.Checkpoints;
 import org.quorumsgd.files.ReportWriter;
 import org.quorumsgd.files.RunDirectory;
+import org.quorumsgd.plan.PlannedRun;
+import org.quorumsgd.plan.Replay;
 import org.quorumsgd.preflight.MemoryPreflight;
 import org.quorumsgd.random.RandomStreams;
 import org.quorumsgd.run.EvaluationReport;
@@ -66,7 +68,7 @@ final class TrainingSession {
             RunConsole console)
             throws IOException {
         this.home = home;
-        this.plan = plan;
+        this.plan = plan.placed(home.placement(plan, directory.path()));
         this.experiment = plan.experiment();
         this.configuration = experiment.configuration();
         this.loaded = loaded;
@@ -75,15 +77,7 @@ final class TrainingSession {
         RunEvents events = new RunEvents(home, FinalTraining.uniqueId(directory, plan.id()));
         this.warnings = new RunWarnings(plan, directory, console, events);
         this.watch = new CouplingWatch(experiment, warnings);
-        this.record = new RunRecord(
-                directory,
-                experiment,
-                loaded,
-                events,
-                plan.id(),
-                from,
-                plan.replay(),
-                new ExecutorReports(plan, warnings));
+        this.record = new RunRecord(directory, this.plan, loaded, events, from, new ExecutorReports(plan, warnings));
         this.from = from;
         this.console = console;
     }
@@ -132,10 +126,7 @@ final class TrainingSession {
     /** Whoever started the run has shown these. A run that is one task cannot judge the cluster. */
     private void keepFirstWarnings() {
         configuration.warnings().forEach(warnings::keep);
-        (home instanceof DriverHome
-                        ? RunLauncher.warnings(experiment)
-                        : experiment.workload().warnings())
-                .forEach(warnings::keep);
+        (home instanceof DriverHome ? plan.warnings() : experiment.workload().warnings()).forEach(warnings::keep);
         Notice.warnings(experiment.workload().enable()).forEach(warnings::keep);
     }
 
@@ -157,7 +148,7 @@ final class TrainingSession {
     }
 
     private ExitCode train(Interruption interruption) throws IOException {
-        Ensembles inSpark = home.ensembles(labels(), experiment, directory.lineage());
+        Ensembles inSpark = home.ensembles(labels(), plan, directory.lineage());
         TrainingRun.Outcome outcome;
         TrainingLoop loop;
         try (Exchange exchange = Exchange.begin(
@@ -308,7 +299,7 @@ final class TrainingSession {
 
     /** Spread agents cannot share a slot, so they continue as sharded ones. */
     private void restartIfSlotsAreMissing(Exchange exchange) {
-        if (exchange.store() == VectorStore.HEAP && from.mayBeReturnedTo() && home.shardsForMissingSlots(experiment)) {
+        if (exchange.store() == VectorStore.HEAP && from.mayBeReturnedTo() && home.shardsForMissingSlots(plan)) {
             throw new ShardsLostException("Task slots are missing");
         }
     }

@@ -27,10 +27,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorumsgd.config.InvalidInputException;
-import org.quorumsgd.init.FirstConfiguration;
 import org.quorumsgd.model.SavedRun;
 import org.quorumsgd.model.TrainedModel;
-import org.quorumsgd.preflight.Processor;
+import org.quorumsgd.plan.DataSource;
+import org.quorumsgd.plan.Planner;
 import org.quorumsgd.reading.TaskErrors;
 import org.quorumsgd.run.ModelCard;
 import org.quorumsgd.score.RunRows;
@@ -192,15 +192,11 @@ final class ImageScoreTest {
         Dataset<Row> files = session.read().format("binaryFile").load(directory + "/images/*");
         files.selectExpr("*", "path like '%left%' label").write().parquet(directory + "/table");
         files.write().parquet(directory + "/unlabelled");
-        Function<String, String> init = name -> FirstConfiguration.of(
-                        name,
-                        directory + "/" + name,
-                        true,
-                        Optional.empty(),
-                        List.of(),
-                        session.sparkContext().hadoopConfiguration(),
-                        preset -> Processor.CPU)
-                .text();
+        Function<String, String> init =
+                name -> Planner.withoutGpuCheck(session.sparkContext().hadoopConfiguration())
+                        .propose(new DataSource(directory + "/" + name, Optional.empty(), List.of()))
+                        .draft()
+                        .text();
 
         assertThat(init.apply("table")).contains("preset = resnet", "data.image-column = \"content\"");
         assertThatThrownBy(() -> init.apply("unlabelled")).hasMessageContaining(": label (expected one of its columns");

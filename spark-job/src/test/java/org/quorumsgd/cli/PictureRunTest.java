@@ -49,8 +49,12 @@ final class PictureRunTest {
         assertThat(file)
                 .content()
                 .startsWith("# Learns 2 classes from 64 images; 16 others are for the test.\n")
-                .contains("preset = resnet", "schedule = cosine", "selection.keep = best", "flip = false, erase = 0.25")
-                .contains("the first has 12 x 12 pixels.\ndata { channels = 1, height = 12, width = 12 }");
+                .contains(
+                        "preset = resnet",
+                        "schedule = cosine",
+                        "selection.keep = best",
+                        "flip = false\ndata.erase = 0.25")
+                .contains("the first has 12 x 12 pixels.\ndata.channels = 1\ndata.height = 12\ndata.width = 12");
         InProcess train = InProcess.run(
                 "train", file.toString(), "--out", directory.toString(), "--run-id", "run", "--set", "epochs=15");
         assertThat(train.exitCode()).as("%s", train).isZero();

@@ -96,7 +96,7 @@ final class TablePresetTest {
                 directory.resolve("check.conf"),
                 "agents = 32, epochs = 3, model.preset = table, data { label-column = y, table = \"SELECT id x, id % 2 y FROM range(500)\" }");
         assertThat(InProcess.run("check", file.toString()).out().stream()
-                        .dropWhile(line -> !line.startsWith("Chosen for this table")))
+                        .dropWhile(line -> !line.startsWith("Chosen for this run")))
                 .contains("  groups = 8", "  algorithm = diloco", "  learning-rate.over-epochs = 3.0")
                 .noneMatch(line -> line.startsWith("  epochs"));
     }

@@ -149,7 +149,10 @@ final class ChosenPlacementTest {
                 ConfigurationLoader.fromText("agents = 32, batch-size = 8", "test", List.of(setting)),
                 new org.apache.hadoop.conf.Configuration());
 
-        assertThat(ChosenPlacement.wantsShardsIfShared(experiment, conf("yarn")))
+        assertThat(ChosenPlacement.of(experiment, conf("yarn"))
+                                .revised(experiment, conf("yarn"), () -> true)
+                                .place()
+                        == ChosenPlacement.Place.SHARDS)
                 .isEqualTo(sharded);
     }
 }

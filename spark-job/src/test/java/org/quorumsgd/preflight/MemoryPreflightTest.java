@@ -158,6 +158,7 @@ class MemoryPreflightTest {
                 "problem = quadratic, quadratic.dimension = 1000, optimiser.name = " + optimiser, "test", List.of());
         return MemoryPreflight.of(
                         new Experiment(configuration, NoiseWorkload.of(configuration)),
+                        new ChosenPlacement(ChosenPlacement.Place.DRIVER, "one JVM", true),
                         new SparkConf(false).setMaster("local[2]"),
                         GIB)
                 .agent()
@@ -219,7 +220,9 @@ class MemoryPreflightTest {
                 List.of("algorithm=" + algorithm, "optimiser.name=" + optimiser));
         Experiment experiment = new Experiment(configuration, NoiseWorkload.of(configuration));
         SparkConf yarn = new SparkConf(false).set("spark.master", "yarn");
-        assertThat(MemoryPreflight.of(experiment, yarn, GIB).driverVectors()).isEqualTo(vectors);
+        assertThat(MemoryPreflight.of(experiment, ChosenPlacement.of(experiment, yarn), yarn, GIB)
+                        .driverVectors())
+                .isEqualTo(vectors);
     }
 
     /** 4 agents, 8 vectors of 500 MiB on the driver. */

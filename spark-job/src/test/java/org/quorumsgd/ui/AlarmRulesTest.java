@@ -105,8 +105,9 @@ final class AlarmRulesTest {
         values.put(RoundsTable.COUPLING_GAIN, 0.0);
         values.put(RoundsTable.PULL, 1.0);
         assertThat(play(100, NO_BOUND, step -> {
-                    values.put(RoundsTable.LOCAL_STEPS, (double) step);
-                    values.put(RoundsTable.SPREAD, Math.pow(step / 100.0, 4));
+                    double length = step < 10 || step > 80 ? 20 : 2;
+                    values.put(RoundsTable.LOCAL_STEPS, length);
+                    values.put(RoundsTable.SPREAD, length * length / 400);
                 }))
                 .isEmpty();
         settle();

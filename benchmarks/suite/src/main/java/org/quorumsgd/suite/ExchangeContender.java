@@ -17,6 +17,7 @@ import org.quorumsgd.contender.Contender;
 import org.quorumsgd.coupling.Coupled;
 import org.quorumsgd.engine.JobLabels;
 import org.quorumsgd.experiment.Experiment;
+import org.quorumsgd.preflight.ChosenPlacement;
 import org.quorumsgd.session.Ensembles;
 import org.quorumsgd.session.Exchange;
 import org.quorumsgd.workload.NoiseWorkload;
@@ -96,7 +97,12 @@ public final class ExchangeContender implements Contender {
 
     /** No gradient begins early. */
     private Ensembles ensembles(Experiment experiment) {
-        return Ensembles.of(context, new JobLabels("exchange", "bench", 0), experiment);
+        return Ensembles.of(
+                context,
+                new JobLabels("exchange", "bench", 0),
+                experiment,
+                ChosenPlacement.of(experiment, context.getConf()),
+                Optional.empty());
     }
 
     private double millis(ExchangeComparison.Case size, int rounds) {

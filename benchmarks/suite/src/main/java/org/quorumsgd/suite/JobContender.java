@@ -19,6 +19,7 @@ import org.quorumsgd.engine.SparkDefaults;
 import org.quorumsgd.ensemble.RoundRecord;
 import org.quorumsgd.ensemble.TrainingLoop;
 import org.quorumsgd.experiment.Experiment;
+import org.quorumsgd.preflight.ChosenPlacement;
 import org.quorumsgd.run.RunIds;
 import org.quorumsgd.session.Ensembles;
 import org.quorumsgd.session.Exchange;
@@ -66,7 +67,12 @@ public final class JobContender implements Contender {
         this.exchange = Exchange.begin(
                 experiment,
                 loaded.problem(),
-                Ensembles.of(context, labels, experiment),
+                Ensembles.of(
+                        context,
+                        labels,
+                        experiment,
+                        ChosenPlacement.of(experiment, context.getConf()),
+                        Optional.empty()),
                 Optional.empty(),
                 Optional.empty());
         this.loop = exchange.loop();

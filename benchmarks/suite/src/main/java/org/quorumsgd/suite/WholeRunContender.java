@@ -3,18 +3,18 @@ package org.quorumsgd.suite;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Instant;
-import java.util.Optional;
 import org.apache.spark.SparkConf;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.Keys;
-import org.quorumsgd.config.Problems;
 import org.quorumsgd.contender.Contender;
 import org.quorumsgd.driver.EventLogs;
 import org.quorumsgd.driver.Interruption;
 import org.quorumsgd.files.Scratch;
+import org.quorumsgd.plan.PlannedRun;
+import org.quorumsgd.plan.Planner;
+import org.quorumsgd.plan.Request;
 import org.quorumsgd.run.Summary;
-import org.quorumsgd.session.PlannedRun;
 import org.quorumsgd.session.RunConsole;
 import org.quorumsgd.session.RunLauncher;
 
@@ -60,8 +60,7 @@ public final class WholeRunContender implements Contender {
     }
 
     private void train() throws IOException {
-        PlannedRun run = PlannedRun.check(
-                configuration, hadoop, output, "run-" + runs++, false, Optional.empty(), new Problems());
+        PlannedRun run = Planner.withoutGpuCheck(hadoop).plan(Request.of(configuration, output, "run-" + runs++));
         try (Scratch scratch = run.scratch()) {
             new RunLauncher(context, Interruption.never(), RunConsole.silent(), scratch).launch(run, Instant.now());
         }

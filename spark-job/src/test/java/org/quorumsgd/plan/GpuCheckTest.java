@@ -1,4 +1,4 @@
-package org.quorumsgd.session;
+package org.quorumsgd.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -36,7 +36,7 @@ final class GpuCheckTest {
                         .filter(backend -> !backend.equals(able))
                         .map(backend -> new CpuFallback(List.of(), backend)),
                 new org.apache.hadoop.conf.Configuration(false),
-                RunConsole.brief(shown::add));
+                shown::add);
         Configuration given = ConfigurationLoader.fromText(setting, "test", List.of("data.path=rows"));
 
         Configuration chosen = check.forNewRun(given);

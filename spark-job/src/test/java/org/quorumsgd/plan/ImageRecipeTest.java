@@ -1,4 +1,4 @@
-package org.quorumsgd.init;
+package org.quorumsgd.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,7 +7,9 @@ import org.apache.spark.SparkConf;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.quorumsgd.config.AutomaticSettings;
 import org.quorumsgd.config.Behaviour;
+import org.quorumsgd.config.ChosenSetting;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.Keys;
@@ -29,9 +31,12 @@ final class ImageRecipeTest {
                 .setMaster("yarn")
                 .set("spark.executor.instances", "4")
                 .set("spark.executor.resource.gpu.amount", "" + gpus);
-        ImageRecipe recipe = ImageRecipe.of(photos(), spark, behaviour, Processor.GPU);
+        AutomaticSettings rules = AutomaticSettings.of(behaviour);
+        ImageRecipe recipe = ImageRecipe.of(photos(), ClusterFacts.of(spark, List.of()), rules, Processor.GPU);
         return ConfigurationLoader.fromText(
-                recipe.training() + recipe.data(), "test", List.of("data.format=folder", "data.path=photos"));
+                ChosenSetting.render(recipe.choices(Configuration.defaults(), rules)),
+                "test",
+                List.of("data.format=folder", "data.path=photos"));
     }
 
     @Test
@@ -54,7 +59,12 @@ final class ImageRecipeTest {
                 .set("spark.dynamicAllocation.enabled", "true")
                 .set("spark.dynamicAllocation.maxExecutors", maximum);
 
-        assertThat(ImageRecipe.of(photos(), spark, behaviour, Processor.CPU).agents())
+        assertThat(ImageRecipe.of(
+                                photos(),
+                                ClusterFacts.of(spark, List.of()),
+                                AutomaticSettings.of(behaviour),
+                                Processor.CPU)
+                        .agents())
                 .isEqualTo(agents);
     }
 }

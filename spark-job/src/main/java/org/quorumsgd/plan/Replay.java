@@ -1,4 +1,4 @@
-package org.quorumsgd.session;
+package org.quorumsgd.plan;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -39,7 +39,7 @@ public record Replay(String run, Manifest manifest, RecordedOrder order) {
             RunDirectory directory = open(hadoop, run);
             Manifest manifest = directory.manifest();
             List<Integer> agents = agents(run, manifest.agents(), directory.rows(OrderTable.SCHEMA));
-            ResumePoint.check(manifest, configuration, "as in the run to replay", problems);
+            RecordedRun.check(manifest, configuration, "as in the run to replay", problems);
             String path = Secrets.masked(directory.path().toString());
             return Optional.of(new Replay(path, manifest, new RecordedOrder(agents)));
         } catch (InvalidInputException e) {
@@ -85,7 +85,7 @@ public record Replay(String run, Manifest manifest, RecordedOrder order) {
     }
 
     /** @throws InvalidInputException when a data file is not what it was in the run to replay */
-    void checkData(Map<String, String> dataSha256) {
-        ResumePoint.checkData(manifest, dataSha256, "as in the run to replay");
+    public void checkData(Map<String, String> dataSha256) {
+        RecordedRun.checkData(manifest, dataSha256, "as in the run to replay");
     }
 }

@@ -1,4 +1,4 @@
-package org.quorumsgd.preflight;
+package org.quorumsgd.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,12 +8,15 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.apache.spark.SparkConf;
 import org.junit.jupiter.api.Test;
+import org.quorumsgd.config.AutomaticSettings;
 import org.quorumsgd.config.Behaviour;
+import org.quorumsgd.config.ChosenSetting;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.Keys;
@@ -24,7 +27,9 @@ import org.quorumsgd.data.image.ImageShape;
 import org.quorumsgd.data.image.ImageSurvey;
 import org.quorumsgd.data.image.NoiseImages;
 import org.quorumsgd.experiment.Experiment;
-import org.quorumsgd.init.ImageRecipe;
+import org.quorumsgd.preflight.ChosenPlacement;
+import org.quorumsgd.preflight.ClusterSize;
+import org.quorumsgd.preflight.Processor;
 import org.quorumsgd.random.RandomStreams;
 
 /** The automatic settings of each entry point, workload, cluster and behaviour. A released behaviour's lines must never change. */
@@ -33,7 +38,18 @@ final class PinnedChoicesTest {
             "small table", new TableSize(300, 70, 90, true, 0.4, 0.2, List.of()),
             "large table", new TableSize(720_000, 80_000, 3000, false, 1, 0.8, List.of())));
 
-    private record Cluster(String name, SparkConf conf, ClusterSize now, ClusterSize planned) {}
+    private record Cluster(String name, SparkConf conf, ClusterSize now, ClusterSize planned) {
+        ClusterFacts facts() {
+            return new ClusterFacts(
+                    now, planned, ClusterSize.askedExecutors(conf), !now.equals(planned), Optional.empty());
+        }
+    }
+
+    private static AutomaticSettings rules(boolean isFit, Behaviour behaviour) {
+        return isFit
+                ? AutomaticSettings.of(behaviour)
+                : AutomaticSettings.of(behaviour).ofCommands();
+    }
 
     private static List<Cluster> clusters() {
         ClusterSize small = new ClusterSize(2, 4, false, 0x1p32, 0x1p31);
@@ -58,13 +74,13 @@ final class PinnedChoicesTest {
     }
 
     private static Configuration table(boolean isFit, Cluster cluster, TableSize size, Behaviour behaviour) {
-        long parameters = 200L * size.features();
-        ClusterSize used =
-                !isFit || behaviour.isAtLeast(Behaviour.V4) ? cluster.planned.usedBy(Processor.CPU) : cluster.now;
-        String agents = isFit && !behaviour.isAtLeast(Behaviour.V3)
-                ? ""
-                : "agents = "
-                        + ChosenAgents.of(used, size.trainingRows(), parameters).count();
+        AutomaticSettings rules = rules(isFit, behaviour);
+        ChosenAgents.Table table = new ChosenAgents.Table(size.trainingRows(), 200L * size.features(), 0);
+        String agents = rules.choosesAgents()
+                ? "agents = "
+                        + ChosenAgents.forTable(rules, cluster.facts(), Processor.CPU, table, Optional.empty())
+                                .count()
+                : "";
         return load(agents + "\nmodel.preset = table, data.table = t", behaviour)
                 .forTable(size);
     }
@@ -72,9 +88,10 @@ final class PinnedChoicesTest {
     private static Configuration images(boolean isFit, Cluster cluster, int count, Behaviour behaviour) {
         NoiseImages images = new NoiseImages(new ImageShape(3, 4, 4), 10, count, new RandomStreams(1));
         ImageSurvey survey = new ImageSurvey(new ImageDataSet("photos", images, images), 3, 224, 224, true, "");
-        ImageRecipe recipe = ImageRecipe.of(survey, cluster.conf, isFit ? behaviour : Behaviour.LATEST, Processor.GPU);
-        String training = isFit && !behaviour.isAtLeast(Behaviour.V4) ? recipe.trainingInStep() : recipe.training();
-        return load(training + recipe.data() + "data.format = folder, data.path = photos", behaviour)
+        AutomaticSettings rules = rules(isFit, behaviour);
+        List<ChosenSetting> choices =
+                ImageRecipe.of(survey, cluster.facts(), rules, Processor.GPU).choices(Configuration.defaults(), rules);
+        return load(ChosenSetting.render(choices) + "data.format = folder, data.path = photos", behaviour)
                 .with(new LongRounds(count, true), OptionalDouble.empty());
     }
 
@@ -109,10 +126,9 @@ final class PinnedChoicesTest {
                             Experiment.prepare(load(work, behaviour), new org.apache.hadoop.conf.Configuration());
                     lines.add("behaviour " + behaviour.number() + ", placement, " + cluster.name + " cluster, "
                             + experiment.agents() + " agents: "
-                            + (ChosenPlacement.wantsShardsIfShared(experiment, cluster.conf)
-                                    ? ChosenPlacement.Place.SHARDS
-                                    : ChosenPlacement.of(experiment, cluster.conf)
-                                            .place())
+                            + ChosenPlacement.of(experiment, cluster.conf)
+                                    .revised(experiment, cluster.conf, () -> true)
+                                    .place()
                             + " alone, "
                             + ChosenPlacement.ofBatch(experiment, cluster.conf, true)
                                     .place() + " in a batch");

@@ -1,14 +1,12 @@
-package org.quorumsgd.cli;
+package org.quorumsgd.plan;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import org.quorumsgd.init.FirstConfiguration;
-import org.quorumsgd.init.ProcessorCheck;
+import org.quorumsgd.config.Keys;
 import org.quorumsgd.run.RunIds;
 import org.quorumsgd.score.Table;
-import org.quorumsgd.session.RunLauncher;
 
 /**
  * The data that {@code init} or {@code train} is given on the command line.
@@ -16,19 +14,23 @@ import org.quorumsgd.session.RunLauncher;
  * @param data a path, a table of Spark's catalog or a query
  * @param options of the table's files, each {@code NAME=VALUE}
  */
-record DataArgument(String data, Optional<String> label, List<String> options) {
-    /** Inspects the data. */
-    FirstConfiguration inspect(ProcessorCheck processors) {
-        return FirstConfiguration.of(runName(), place(), isPath(), label, options, RunLauncher.hadoop(), processors);
+public record DataSource(String data, Optional<String> label, List<String> options) {
+    /** Returns the lines of a configuration that name the data and the label. */
+    public String text() {
+        return textWithoutLabel()
+                + label.map(column -> FirstConfiguration.line(Keys.DATA_LABEL_COLUMN, column))
+                        .orElse("");
     }
 
-    /** Returns the lines of a configuration that name the data. */
-    String source() {
-        return FirstConfiguration.source(place(), isPath(), label, options);
+    String textWithoutLabel() {
+        return FirstConfiguration.line(isPath() ? Keys.DATA_PATH : Keys.DATA_TABLE, place())
+                + (options.isEmpty()
+                        ? ""
+                        : Keys.DATA_OPTIONS.name() + " = " + FirstConfiguration.list(options.stream()) + "\n");
     }
 
     /** Returns the {@link #name} with the characters and the length that a run's name may have. */
-    String runName() {
+    public String runName() {
         String safe = RunIds.safe(name());
         return safe.substring(0, Math.min(64, safe.length()));
     }
@@ -37,7 +39,7 @@ record DataArgument(String data, Optional<String> label, List<String> options) {
         return data.matches("(?is)\\s*(select|with|from|table|values)\\s.*");
     }
 
-    private boolean isPath() {
+    boolean isPath() {
         return !isQuery() && (new Table(data).isPath() || Files.exists(Path.of(data)));
     }
 
@@ -49,7 +51,7 @@ record DataArgument(String data, Optional<String> label, List<String> options) {
     }
 
     /** Returns the name of the table or the file, without its ending. */
-    String name() {
+    public String name() {
         if (isQuery()) {
             return "table";
         }

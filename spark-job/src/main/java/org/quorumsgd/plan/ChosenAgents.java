@@ -1,12 +1,19 @@
-package org.quorumsgd.preflight;
+package org.quorumsgd.plan;
 
 import java.util.Comparator;
+import java.util.Optional;
 import java.util.stream.Stream;
+import org.quorumsgd.config.AutomaticSettings;
+import org.quorumsgd.config.ChosenSetting;
+import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.TableSize;
+import org.quorumsgd.preflight.ClusterSize;
+import org.quorumsgd.preflight.MemoryPreflight;
+import org.quorumsgd.preflight.Processor;
 import org.quorumsgd.workload.MemoryEstimate;
 
 /**
- * The number of agents with which {@code init} and {@code fit} train the table preset. docs/tables.md explains the rule.
+ * The number of agents that {@code init} and {@code fit} choose. docs/tables.md and docs/images.md explain the rules.
  *
  * @param reason what decided it, in words
  */
@@ -18,6 +25,41 @@ public record ChosenAgents(int count, String reason) {
 
     /** The memory check counts the vectors that a run cannot do without. This factor leaves room for moments, copies in transit and Spark. */
     private static final double HEADROOM = 4;
+
+    /** A cluster grows by one executor for so many training images. */
+    private static final int IMAGES_PER_AGENT = 5_000;
+    /** Beyond this number, the learning rate for images no longer grows with the joint minibatch. */
+    private static final int MOST_REQUESTED = 16;
+
+    /** What the agents depend on in a table. */
+    record Table(long trainingRows, long parameters, double vocabularyBytes) {}
+
+    /** @param groups those that the user has stated */
+    static ChosenAgents forTable(
+            AutomaticSettings rules, ClusterFacts facts, Processor processor, Table table, Optional<Integer> groups) {
+        ClusterSize cluster = rules.followsResources()
+                ? facts.planned().usedBy(processor).besideVocabularies(table.vocabularyBytes)
+                : facts.now();
+        return groups.map(count -> of(cluster, table.trainingRows, table.parameters, count))
+                .orElseGet(() -> of(cluster, table.trainingRows, table.parameters));
+    }
+
+    /** Chooses one agent for each core of a machine, or for each executor of a cluster, unless the data set is small. */
+    static ChosenAgents forImages(AutomaticSettings rules, ClusterFacts cluster, int images) {
+        int grown = rules.followsResources() && cluster.isDynamic()
+                ? Math.min(
+                        Math.min(MOST_REQUESTED, images / IMAGES_PER_AGENT),
+                        cluster.planned().executors())
+                : 0;
+        return images < ImageRecipe.LARGE_DATA_SET
+                ? new ChosenAgents(2, "because the data set is small")
+                : new ChosenAgents(
+                        Math.max(2, Math.max(cluster.machines(), grown)), "one for each executor or local core");
+    }
+
+    ChosenSetting setting() {
+        return ChosenSetting.of(Keys.AGENTS, count, text());
+    }
 
     /** Chooses for an ensemble whose size follows from the rows. It is a power of two, which usual numbers of slots share evenly. */
     public static ChosenAgents of(ClusterSize cluster, long trainingRows, long parameters) {

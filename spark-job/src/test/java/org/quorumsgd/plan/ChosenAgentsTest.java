@@ -1,4 +1,4 @@
-package org.quorumsgd.preflight;
+package org.quorumsgd.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,6 +8,9 @@ import org.apache.spark.SparkConf;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.quorumsgd.preflight.ClusterSize;
+import org.quorumsgd.preflight.DynamicAllocation;
+import org.quorumsgd.preflight.Processor;
 
 final class ChosenAgentsTest {
     @ParameterizedTest

@@ -1,4 +1,4 @@
-package org.quorumsgd.session;
+package org.quorumsgd.plan;
 
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
@@ -9,11 +9,10 @@ import org.quorumsgd.agent.Problem;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Notice;
 import org.quorumsgd.data.image.Normalisation;
-import org.quorumsgd.init.ImageRecipe;
 import org.quorumsgd.workload.ImageWorkload;
 
 /** Predicts how long a run on images takes, from a few gradients that are timed here. */
-public final class TrainingTime {
+final class TrainingTime {
     private static final int TIMED_STEPS = 3;
 
     /** Starting Spark, reading the images and saving the model. */
@@ -25,7 +24,7 @@ public final class TrainingTime {
     private TrainingTime() {}
 
     /** Returns a sentence with the time, or with the reason why the network cannot be trained here. */
-    public static String of(ImageRecipe recipe) {
+    static String of(ImageRecipe recipe) {
         try {
             int cores = Math.min(recipe.agents(), Runtime.getRuntime().availableProcessors());
             double seconds = FIXED_SECONDS + CONTENTION * secondsPerImage(recipe.trial()) * recipe.work() / cores;

@@ -1,4 +1,4 @@
-package org.quorumsgd.workload;
+package org.quorumsgd.plan;
 
 import java.util.Collections;
 import java.util.List;
@@ -20,6 +20,7 @@ import org.quorumsgd.model.ModelFamily;
 import org.quorumsgd.model.NativeBackends;
 import org.quorumsgd.python.WorkerDevice;
 import org.quorumsgd.reading.TaskErrors;
+import org.quorumsgd.workload.CpuFallback;
 import scala.Tuple3;
 
 /**
@@ -28,9 +29,9 @@ import scala.Tuple3;
  * @param context is not started if the configuration gives the answer
  * @param executors the number of tasks; with more than one per executor, dynamic allocation would add executors for them
  */
-public record GpuProbe(Supplier<JavaSparkContext> context, IntSupplier executors) {
+record GpuProbe(Supplier<JavaSparkContext> context, IntSupplier executors) {
     /** Returns the settings on which the answer depends. */
-    public static List<Object> keyOf(Configuration configuration) {
+    static List<Object> keyOf(Configuration configuration) {
         return List.of(
                 configuration.value(Keys.PROBLEM),
                 configuration.computesInJava(),
@@ -41,7 +42,7 @@ public record GpuProbe(Supplier<JavaSparkContext> context, IntSupplier executors
     }
 
     /** Returns who would compute on the CPU, if anyone. */
-    public Optional<CpuFallback> fallback(Configuration configuration) {
+    Optional<CpuFallback> fallback(Configuration configuration) {
         if (configuration.value(Keys.PROBLEM) == ProblemName.QUADRATIC) {
             return everywhere("problem = quadratic uses no GPU; request none");
         }

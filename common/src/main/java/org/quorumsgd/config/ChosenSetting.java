@@ -1,0 +1,32 @@
+package org.quorumsgd.config;
+
+import java.io.Serializable;
+import java.util.List;
+
+/**
+ * A setting that Quorum has chosen for the user.
+ *
+ * @param value as a configuration file has it
+ * @param reason one or more lines of text
+ */
+public record ChosenSetting(String key, String value, String reason) implements Serializable {
+
+    /** Takes a number, a word or HOCON text as the value. */
+    public static ChosenSetting of(Key<?> key, Object value, String reason) {
+        return new ChosenSetting(key.name(), value.toString(), reason);
+    }
+
+    /** Returns the settings as HOCON, with each new reason as a comment above them. */
+    public static String render(List<ChosenSetting> settings) {
+        StringBuilder text = new StringBuilder();
+        String last = "";
+        for (ChosenSetting setting : settings) {
+            if (!setting.reason.equals(last)) {
+                setting.reason.lines().forEach(line -> text.append("# " + PlainLine.of(line) + "\n"));
+            }
+            last = setting.reason;
+            text.append(setting.key + " = " + setting.value + "\n");
+        }
+        return text.toString();
+    }
+}

@@ -1,0 +1,132 @@
+package org.quorumsgd.batch;
+
+import java.io.IOException;
+import java.io.PrintStream;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.quorumsgd.config.Batch;
+import org.quorumsgd.config.Configuration;
+import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.config.Problems;
+import org.quorumsgd.config.ProblemsByRun;
+import org.quorumsgd.experiment.Experiment;
+import org.quorumsgd.plan.PlannedRun;
+import org.quorumsgd.plan.Planner;
+import org.quorumsgd.plan.Request;
+
+/**
+ * The plans of a batch's runs. Making it finds everything that can be wrong with any of them, and writes nothing.
+ *
+ * @param untrainable the retrained runs that cannot begin tonight
+ */
+public record BatchPlan(Batch batch, Map<Batch.Run, PlannedRun> runs, List<BatchResult> untrainable) {
+
+    @FunctionalInterface
+    private interface Planning {
+        /** Returns nothing if the run is left out. */
+        Optional<PlannedRun> of(Batch.Run run) throws IOException;
+    }
+
+    /** Plans the runs for {@code check}, as on a first night. */
+    public static BatchPlan preview(Batch batch, Planner planner) throws IOException {
+        Planning planning = run -> {
+            Configuration given = run.configuration();
+            PlannedRun planned =
+                    planner.preview(given.startsFromLastNight() ? given.startingFrom(Optional.empty()) : given);
+            Problems problems = new Problems();
+            planned.checkGranted(problems);
+            problems.throwIfAny();
+            return Optional.of(planned);
+        };
+        return new BatchPlan(batch, each(batch, planning, new Problems()), List.of());
+    }
+
+    /** @param problems those of the options and the output directory; if there are any, only the runs' data and models are checked */
+    static BatchPlan of(
+            BatchRequest request,
+            Optional<Retraining> retraining,
+            Planner planner,
+            Problems problems,
+            PrintStream console)
+            throws IOException {
+        Batch batch = request.batch();
+        boolean isPossible = problems.isEmpty();
+        FormerBehaviour former = isPossible && request.resumes()
+                ? FormerBehaviour.of(batch, planner.hadoop(), request.directory())
+                : FormerBehaviour.NONE;
+        Map<Batch.Run, Configuration> onDevice = new LinkedHashMap<>();
+        for (Batch.Run run : batch.runs()) { // before any of them reads its data
+            Configuration given = former.appliedTo(run.configuration());
+            onDevice.put(run, isPossible ? planner.onDevice(request(request, run, given)) : given);
+        }
+        List<BatchResult> untrainable = new ArrayList<>();
+        Planning planning = run -> {
+            try {
+                Configuration given = started(
+                        request.nights(planner.hadoop()),
+                        run.label(),
+                        onDevice.getOrDefault(run, run.configuration()),
+                        console);
+                if (isPossible) {
+                    return Optional.of(planner.amongOthers(planner.plan(request(request, run, given))));
+                }
+                Experiment.prepare(given, planner.hadoop());
+            } catch (InvalidInputException e) {
+                if (retraining.isEmpty() || !retraining.get().isDueToReplace(run.label()) || competes(batch, run)) {
+                    throw e;
+                }
+                untrainable.add(BatchResult.failed(run, "Not trained: " + String.join("; ", e.problems())));
+            }
+            return Optional.empty();
+        };
+        return new BatchPlan(batch, each(batch, planning, problems), untrainable);
+    }
+
+    private static Map<Batch.Run, PlannedRun> each(Batch batch, Planning planning, Problems problems)
+            throws IOException {
+        ProblemsByRun byRun = new ProblemsByRun(batch.runs().size());
+        Map<Batch.Run, PlannedRun> plans = new LinkedHashMap<>();
+        for (Batch.Run run : batch.runs()) {
+            try {
+                Problems late = new Problems();
+                planning.of(run).ifPresent(plan -> {
+                    plans.put(run, plan);
+                    batch.contests().stream()
+                            .filter(contest -> contest.runs().contains(run))
+                            .forEach(contest -> ContestExecution.check(contest, plan.experiment(), late));
+                });
+                late.throwIfAny();
+            } catch (InvalidInputException e) {
+                byRun.addAll(run.label(), e);
+            }
+        }
+        byRun.addTo(problems);
+        problems.throwIfAny();
+        return plans;
+    }
+
+    private static Request request(BatchRequest batch, Batch.Run run, Configuration configuration) {
+        Request request = Request.of(configuration, batch.directory(), run.label());
+        return batch.resumes() ? request.resuming() : request;
+    }
+
+    /** Resolves {@code start.from = last-night}. The batch keeps that word, so that a run has the same cell every night. */
+    private static Configuration started(
+            Optional<LastNight> nights, String label, Configuration given, PrintStream console) throws IOException {
+        if (!given.startsFromLastNight() || nights.isEmpty()) {
+            return given;
+        }
+        Optional<String> from = nights.get().of(label);
+        if (from.isEmpty()) {
+            console.println(label + " starts cold, because no earlier night has finished it");
+        }
+        return given.startingFrom(from);
+    }
+
+    static boolean competes(Batch batch, Batch.Run run) {
+        return batch.contests().stream().anyMatch(contest -> contest.runs().contains(run));
+    }
+}

@@ -1,0 +1,37 @@
+package org.quorumsgd.batch;
+
+import java.time.LocalDate;
+import java.util.Optional;
+import java.util.function.Function;
+import org.quorumsgd.config.Batch;
+import org.quorumsgd.run.BatchCommands;
+
+/**
+ * A batch as the command line asks for it.
+ *
+ * @param name what the nights of the batch have in common
+ * @param night the date of a scheduled batch
+ * @param resumes whether it continues with what exists
+ * @param parallel the runs that train at once, if that is stated
+ * @param commands how to continue the batch, for a Spark master
+ */
+public record BatchRequest(
+        Batch batch,
+        String name,
+        String output,
+        String id,
+        Optional<LocalDate> night,
+        boolean resumes,
+        Optional<Integer> parallel,
+        Retraining.OnChange onChange,
+        Function<String, BatchCommands> commands) {
+
+    /** Returns the batch's directory, which holds those of its runs. */
+    String directory() {
+        return new org.apache.hadoop.fs.Path(output, id).toString();
+    }
+
+    Optional<LastNight> nights(org.apache.hadoop.conf.Configuration hadoop) {
+        return night.map(date -> new LastNight(hadoop, output, name, date));
+    }
+}

@@ -1,0 +1,184 @@
+package org.quorumsgd.batch;
+
+import java.io.IOException;
+import java.io.PrintStream;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.spark.api.java.JavaSparkContext;
+import org.quorumsgd.config.Batch;
+import org.quorumsgd.config.Notice;
+import org.quorumsgd.config.PlainLine;
+import org.quorumsgd.config.Problems;
+import org.quorumsgd.driver.ExitCode;
+import org.quorumsgd.files.BatchDirectory;
+import org.quorumsgd.files.BatchLock;
+import org.quorumsgd.files.HadoopDirectory;
+import org.quorumsgd.files.ReportWriter;
+import org.quorumsgd.plan.PlannedRun;
+import org.quorumsgd.plan.Planner;
+import org.quorumsgd.report.WarningsFile;
+import org.quorumsgd.run.BatchCommands;
+import org.quorumsgd.run.RunIds;
+import org.quorumsgd.run.RunStatus;
+import org.quorumsgd.session.RunConsole;
+import org.quorumsgd.session.RunLauncher;
+import org.quorumsgd.session.SparkApplication;
+
+/** One execution of a batch, such as a night: it takes the lock, does what its {@link BatchPlan} lacks, and publishes the results. */
+public final class BatchSession {
+    private final BatchRequest request;
+    private final Batch batch;
+    private final SparkApplication application;
+    private final Planner planner;
+    private final org.apache.hadoop.conf.Configuration hadoop;
+    private final PrintStream console;
+    private final BatchReport report;
+    private Optional<Retraining> retraining = Optional.empty();
+    /** What the batch's page says first. */
+    private List<String> verdict = List.of();
+
+    public BatchSession(BatchRequest request, SparkApplication application, PrintStream console) {
+        this.request = request;
+        this.batch = request.batch();
+        this.application = application;
+        this.planner = application.planner(RunConsole.talking(console));
+        this.hadoop = planner.hadoop();
+        this.console = console;
+        this.report = new BatchReport(batch, console);
+    }
+
+    /** @param problems those of the options, which are reported with all others */
+    public BatchNotification.End run(Problems problems, Instant start) throws IOException, InterruptedException {
+        prepare(problems);
+        BatchPlan plan = BatchPlan.of(request, retraining, planner, problems, console);
+        // All nights of a batch have one lock, other batches one each.
+        String locked = request.night().isPresent() ? RunIds.safe(request.name()) : request.id();
+        try (BatchLock lock = BatchLock.take(hadoop, request.output(), locked, start)) {
+            ExitCode exitCode = doWhatIsMissing(plan);
+            List<String> changes = request.night()
+                    .map(night -> NightsWriter.tryWrite(hadoop, request.output(), locked, night, console))
+                    .orElse(List.of());
+            HadoopDirectory directory = HadoopDirectory.of(hadoop, request.output() + "/" + request.id());
+            List<String> warnings = new ArrayList<>(
+                    retraining.isPresent()
+                            ? Registration.ofLastGood(retraining.get().publish(console))
+                            : Registration.ofExperiments(plan.runs().values()));
+            if (retraining.isPresent()) {
+                Registration.staleAlias(retraining.get()).ifPresent(warnings::add);
+            }
+            warnings.forEach(warning -> console.println(Notice.warning(warning)));
+            if (directory.exists()) {
+                warnings.addAll(WarningsFile.readAll(directory.subdirectories()));
+            }
+            return new BatchNotification.End(exitCode, report.counts(), verdict, changes, report.failures(), warnings);
+        }
+    }
+
+    /** Checks the directory, and sets aside what an earlier attempt at this night could not deliver. */
+    private void prepare(Problems problems) throws IOException {
+        if (request.resumes()) {
+            BatchDirectory.checkResumed(hadoop, request.output(), request.id(), problems);
+        } else {
+            BatchDirectory.check(hadoop, request.output(), request.id(), problems);
+        }
+        if (!problems.isEmpty()) {
+            return;
+        }
+        Optional<LastNight> nights = request.nights(hadoop);
+        if (nights.isPresent()) {
+            retraining = Retraining.of(batch, nights.get(), request.onChange());
+        }
+        if (retraining.isPresent()) {
+            retraining.get().setAsideUndelivered(console);
+        } else if (request.onChange() == Retraining.OnChange.ACCEPT) {
+            problems.invalid("option", Retraining.ACCEPT, "it only with --date and start.from = last-night");
+        }
+    }
+
+    private ExitCode doWhatIsMissing(BatchPlan plan) throws IOException, InterruptedException {
+        Map<Batch.Run, PlannedRun> toDo = new LinkedHashMap<>();
+        for (Map.Entry<Batch.Run, PlannedRun> entry : plan.runs().entrySet()) {
+            Optional<BatchResult> before = result(entry.getKey(), entry.getValue());
+            before.ifPresentOrElse(report::alreadyDone, () -> toDo.put(entry.getKey(), entry.getValue()));
+        }
+        if (toDo.isEmpty() && plan.untrainable().isEmpty()) {
+            console.println("Batch " + request.id() + " is done; nothing to resume");
+            report.printTable();
+            return ExitCode.DONE;
+        }
+        application.checkOutput(toDo.values());
+        batch.notes().forEach(console::println);
+        RunLauncher.announce(toDo.values(), console);
+        Set<String> noted = ConcurrentHashMap.newKeySet();
+        RunConsole notes = RunConsole.brief(line -> {
+            if (noted.add(line)) {
+                console.println(line);
+            }
+        });
+        ExitCode exitCode = application.<InterruptedException>train(notes, launcher -> train(launcher, plan, toDo));
+        report.printTable();
+        console.println();
+        verdict.forEach(line -> console.println(PlainLine.of(line)));
+        return exitCode;
+    }
+
+    /** Returns what an earlier attempt at the batch has brought, or nothing if the run must be done. */
+    private Optional<BatchResult> result(Batch.Run run, PlannedRun plan) throws IOException {
+        if (!plan.resumed() || (plan.isDone() && !plan.isComplete())) {
+            return Optional.empty();
+        }
+        BatchResult before = BatchResult.read(run, plan.existingDirectory());
+        if (before.is(RunStatus.DONE)) {
+            RunLauncher.finish(plan);
+        }
+        return Optional.of(before)
+                .filter(result -> result.is(RunStatus.DONE)
+                        || result.is(RunStatus.DIVERGED)
+                        || (BatchPlan.competes(batch, run) && result.is(RunStatus.STOPPED)));
+    }
+
+    private ExitCode train(RunLauncher launcher, BatchPlan plan, Map<Batch.Run, PlannedRun> toDo)
+            throws IOException, InterruptedException {
+        JavaSparkContext context = launcher.context();
+        BatchDirectory directory = request.resumes()
+                ? BatchDirectory.open(hadoop, request.output(), request.id())
+                : BatchDirectory.create(hadoop, request.output(), request.id());
+        console.println("Batch directory " + directory.path());
+        RunLauncher.tab(context).ifPresent(console::println);
+        if (!context.isLocal()) {
+            context.setCheckpointDir(directory.lineage().toString());
+        }
+        byte[] commands = request.commands().apply(context.master()).toJson();
+        directory.files().write(BatchCommands.FILE, out -> out.write(commands));
+        report.begin(toDo.size() + plan.untrainable().size());
+        try {
+            BatchExecution.Observer observer = result -> {
+                report.ended(result);
+                directory.write(report.schema(), report.rows());
+            };
+            for (BatchResult failed : plan.untrainable()) {
+                observer.ended(failed);
+            }
+            BatchExecution execution = new BatchExecution(launcher, request.parallel(), retraining);
+            Map<Batch.Run, PlannedRun> alone = new LinkedHashMap<>(toDo);
+            batch.contests().forEach(contest -> contest.runs().forEach(alone::remove));
+            execution.run(alone, observer);
+            for (Batch.Contest contest : batch.contests()) {
+                new ContestExecution(contest, execution, launcher, console, plan.runs(), toDo).run(observer);
+            }
+        } finally {
+            directory.write(report.schema(), report.rows());
+            directory.writeParquet(
+                    report.schema(), request.night().map(night -> BatchDirectory.cells(request.name(), night)));
+            directory.clearLineage();
+            verdict = ReportWriter.tryWrite(directory.files());
+        }
+        return launcher.interruption().requested() && !report.isComplete() ? ExitCode.INTERRUPTED : report.exitCode();
+    }
+}

@@ -1,0 +1,248 @@
+package org.quorumsgd.plan;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.quorumsgd.config.AutomaticSettings;
+import org.quorumsgd.config.ChosenSetting;
+import org.quorumsgd.config.Configuration;
+import org.quorumsgd.config.ConfigurationLoader;
+import org.quorumsgd.config.KeptModel;
+import org.quorumsgd.config.Key;
+import org.quorumsgd.config.Keys;
+import org.quorumsgd.config.LongRounds;
+import org.quorumsgd.config.ModelPreset;
+import org.quorumsgd.config.Notice;
+import org.quorumsgd.config.OptimiserName;
+import org.quorumsgd.config.ScheduleName;
+import org.quorumsgd.data.image.ImageDataSet;
+import org.quorumsgd.data.image.ImageShape;
+import org.quorumsgd.data.image.ImageSurvey;
+import org.quorumsgd.network.Architecture;
+import org.quorumsgd.network.Presets;
+import org.quorumsgd.preflight.Processor;
+import org.quorumsgd.workload.ImageWorkload;
+import org.quorumsgd.workload.NoiseWorkload;
+
+/**
+ * The settings that {@code init} chooses for images: the residual preset, trained for about as long as two cores need for CIFAR-10 in 25
+ * minutes, or less if the data set is small. docs/images.md explains the rules.
+ *
+ * @param hasGpus whether each agent has a GPU
+ */
+public record ImageRecipe(ImageSurvey survey, ImageShape shape, ChosenAgents chosenAgents, boolean hasGpus) {
+    /** The multiply-adds of the forward passes that one agent may spend on training. */
+    private static final double BUDGET = 9e12;
+
+    /** A modest GPU is assumed to do so many times the work of a core. This has not been measured. */
+    private static final int CORES_OF_A_GPU = 50;
+
+    private static final int FEWEST_EPOCHS = 5;
+
+    /** More epochs than this gain little. From so many on, a network would memorize its images without stronger augmentation. */
+    private static final int ENOUGH_EPOCHS = 30;
+
+    /** A small data set gets more epochs, to reach so many steps. */
+    private static final int FEWEST_STEPS = 300;
+
+    private static final int USUAL_BATCH = 128;
+    static final int LARGE_DATA_SET = 10_000;
+    /** For the beginning of a chosen key, the keys that it may not go with. If one of them is stated, the choice is left out. */
+    private static final Map<String, List<Key<?>>> YIELDS_TO = Map.of(
+            "optimiser", List.of(Keys.OPTIMISER_NAME, Keys.ALGORITHM, Keys.CLOCK),
+            "learning-rate.initial", List.of(Keys.OPTIMISER_NAME),
+            "learning-rate.(warm-up|schedule|over)", List.of(Keys.LEARNING_RATE_SCHEDULE, Keys.ROUNDS),
+            "coupling", List.of(Keys.ALGORITHM, Keys.CLOCK, Keys.OPTIMISER_NAME, Keys.LEARNING_RATE_INITIAL),
+            "selection", List.of(Keys.DATA_VALIDATION_FRACTION));
+
+    static ImageRecipe of(ImageSurvey survey, ClusterFacts cluster, AutomaticSettings rules, Processor processor) {
+        ChosenAgents agents =
+                ChosenAgents.forImages(rules, cluster, survey.dataSet().train().size());
+        boolean hasGpus =
+                rules.followsResources() && cluster.now().usedBy(processor).hasGpus();
+        return (hasGpus ? IntStream.of(128, 64) : IntStream.of(64))
+                .mapToObj(side -> new ImageRecipe(survey, shape(survey, side), agents, hasGpus))
+                .filter(recipe -> recipe.affordableEpochs() >= ENOUGH_EPOCHS)
+                .findFirst()
+                .orElse(new ImageRecipe(survey, shape(survey, 32), agents, hasGpus));
+    }
+
+    /** Larger pictures become squares of this side, or strips of the same area if they are more than twice as wide as high. */
+    private static ImageShape shape(ImageSurvey survey, int side) {
+        if (!survey.isResizable() || (long) survey.height() * survey.width() <= side * side) {
+            return new ImageShape(survey.channels(), survey.height(), survey.width());
+        }
+        double ratio = (double) survey.width() / survey.height();
+        int stretch = ratio > 2 || ratio < 0.5 ? 2 : 1;
+        return ratio > 1
+                ? new ImageShape(survey.channels(), side / stretch, side * stretch)
+                : new ImageShape(survey.channels(), side * stretch, side / stretch);
+    }
+
+    int agents() {
+        return chosenAgents.count();
+    }
+
+    private double validationFraction() {
+        return survey.dataSet().train().size() < LARGE_DATA_SET ? 0.2 : 0.1;
+    }
+
+    private double trainingImages() {
+        return survey.dataSet().train().size() * (1 - validationFraction());
+    }
+
+    private double affordableEpochs() {
+        Architecture network = Presets.resnet(
+                List.of(shape.input()),
+                Keys.MODEL_WIDTH.defaultValue(),
+                0,
+                survey.dataSet().classes());
+        return agents()
+                * BUDGET
+                * (hasGpus ? CORES_OF_A_GPU : 1)
+                / (trainingImages() * network.size().multiplyAdds());
+    }
+
+    private int batchSize() {
+        int most = hasGpus ? USUAL_BATCH : Math.max(32, USUAL_BATCH / agents());
+        return Math.min(most, Math.max(8, Integer.highestOneBit((int) (trainingImages() / (10 * agents())))));
+    }
+
+    private int epochs() {
+        double wanted = Math.min(
+                100,
+                Math.max(
+                        hasGpus ? 2 * ENOUGH_EPOCHS : ENOUGH_EPOCHS,
+                        FEWEST_STEPS * agents() * batchSize() / trainingImages()));
+        return (int) Math.max(FEWEST_EPOCHS, Math.min(wanted, affordableEpochs()));
+    }
+
+    /** Mirroring turns one digit or letter into another, and those are mostly grey. */
+    private boolean flips() {
+        return shape.channels() == 3;
+    }
+
+    /** Returns the work of the whole run in images that are trained on. Evaluating an image costs a third of that. */
+    double work() {
+        double evaluated = epochs() * (survey.dataSet().train().size() - trainingImages())
+                + survey.dataSet().test().size();
+        return epochs() * trainingImages() + evaluated / 3;
+    }
+
+    /** Returns the same network and minibatches on noise, to measure their speed. */
+    ImageWorkload trial() {
+        Configuration configuration = ConfigurationLoader.fromText(
+                ChosenSetting.render(training(Math.min(0.1, jointRate()))) + "data.validation-fraction = 0",
+                "quorum init",
+                List.of());
+        return NoiseWorkload.images(configuration, shape, survey.dataSet().classes());
+    }
+
+    /** Returns the first line of the configuration and of the terminal. */
+    String summary() {
+        ImageDataSet dataSet = survey.dataSet();
+        return String.format(
+                Locale.ROOT,
+                "Learns %d classes from %,d images; %,d others are for the test.",
+                dataSet.classes(),
+                dataSet.train().size(),
+                dataSet.test().size());
+    }
+
+    /** Returns what the terminal should show. */
+    List<String> remarks() {
+        List<String> remarks = new ArrayList<>(List.of(summary()));
+        survey.dataSet()
+                .warnings()
+                .forEach(warning -> remarks.add(Notice.warning(warning + ".").toString()));
+        remarks.add("Network: resnet on images of " + shape + ", for " + epochs() + " epochs.");
+        if (flips()) {
+            remarks.add(
+                    "Training images are mirrored at random. Set data.flip = false if left and right matter, as in text.");
+        }
+        return remarks;
+    }
+
+    /** Returns whether the network is the residual preset, which alone the settings of training suit. */
+    static boolean isResidual(Configuration stated) {
+        return stated.states(Keys.MODEL_PRESET)
+                ? stated.value(Keys.MODEL_PRESET) == ModelPreset.RESNET
+                : !stated.states(Keys.MODEL_FILE) && !stated.states(Keys.MODEL_HIDDEN);
+    }
+
+    /** Returns the settings that go with the stated ones. Without {@link LongRounds}, QSGD pulls half of the way at the highest rate. */
+    List<ChosenSetting> choices(Configuration stated, AutomaticSettings rules) {
+        boolean hasLongRounds = rules.hasLongRounds()
+                && Keys.all().stream().filter(LongRounds::yieldsTo).noneMatch(stated::states);
+        List<ChosenSetting> training =
+                new ArrayList<>(training(hasLongRounds ? Math.min(0.1, jointRate()) : jointRate()));
+        if (!hasLongRounds) {
+            training.add(ChosenSetting.of(
+                    Keys.COUPLING_GAIN,
+                    String.format(Locale.ROOT, "%.2f", 0.5 / jointRate()),
+                    "Agents go half of the way to their mean."));
+        }
+        training.removeIf(choice -> !isResidual(stated)
+                || YIELDS_TO.entrySet().stream()
+                        .anyMatch(rule -> choice.key().matches(rule.getKey() + ".*")
+                                && rule.getValue().stream().anyMatch(stated::states)));
+        training.addAll(data());
+        return training;
+    }
+
+    private double jointRate() {
+        return 0.1 * Math.min(4, Math.max(0.5, (double) agents() * batchSize() / USUAL_BATCH));
+    }
+
+    private List<ChosenSetting> training(double rate) {
+        String length = "The minibatch and the length follow from the number of images and the time that they take.";
+        String network =
+                "A residual network whose depth follows the size of the images. Twice the width takes about four times as long.";
+        String optimiser =
+                "The usual recipe for it. How often the agents exchange follows from the length of the run; quorum check shows it.";
+        String delivery =
+                "The run delivers the epoch with the lowest validation loss, and skips the measurements for research.";
+        return List.of(
+                chosenAgents.setting(),
+                ChosenSetting.of(Keys.BATCH_SIZE, batchSize(), length),
+                ChosenSetting.of(Keys.EPOCHS, epochs(), length),
+                ChosenSetting.of(Keys.MODEL_PRESET, ModelPreset.RESNET.label(), network),
+                ChosenSetting.of(Keys.MODEL_WIDTH, Keys.MODEL_WIDTH.defaultValue(), network),
+                ChosenSetting.of(Keys.MODEL_LABEL_SMOOTHING, 0.1, network),
+                ChosenSetting.of(Keys.MODEL_L2, 0.001, network),
+                ChosenSetting.of(Keys.OPTIMISER_NAME, OptimiserName.NESTEROV.label(), optimiser),
+                ChosenSetting.of(Keys.OPTIMISER_MOMENTUM, 0.9, optimiser),
+                ChosenSetting.of(Keys.LEARNING_RATE_INITIAL, String.format(Locale.ROOT, "%.3f", rate), optimiser),
+                ChosenSetting.of(Keys.LEARNING_RATE_WARM_UP_EPOCHS, 1, optimiser),
+                ChosenSetting.of(Keys.LEARNING_RATE_SCHEDULE, ScheduleName.COSINE.label(), optimiser),
+                ChosenSetting.of(Keys.LEARNING_RATE_OVER_EPOCHS, "${epochs}", optimiser),
+                ChosenSetting.of(Keys.SELECTION_KEEP, KeptModel.BEST.label(), delivery),
+                ChosenSetting.of(Keys.PROBE_EVERY_EPOCHS, 0, delivery),
+                ChosenSetting.of(Keys.THEORY_LANCZOS_STEPS, 0, delivery));
+    }
+
+    /** Returns the images' size, splits and augmentation. */
+    private List<ChosenSetting> data() {
+        List<ChosenSetting> choices = new ArrayList<>();
+        if (survey.isResizable()) {
+            String size = "All images are converted to this size; the first has " + survey.height() + " x "
+                    + survey.width() + " pixels.";
+            choices.add(ChosenSetting.of(Keys.DATA_CHANNELS, shape.channels(), size));
+            choices.add(ChosenSetting.of(Keys.DATA_HEIGHT, shape.height(), size));
+            choices.add(ChosenSetting.of(Keys.DATA_WIDTH, shape.width(), size));
+        }
+        choices.add(ChosenSetting.of(
+                Keys.DATA_VALIDATION_FRACTION,
+                validationFraction(),
+                "A small data set needs a larger share to select a model."));
+        String augmentation = "Augmentation. Turn off what would change an image's class, such as mirroring text.";
+        boolean isLong = epochs() >= ENOUGH_EPOCHS;
+        choices.add(ChosenSetting.of(Keys.DATA_CROP_PADDING, shape.smallerSide() / (isLong ? 8 : 14), augmentation));
+        choices.add(ChosenSetting.of(Keys.DATA_FLIP, flips(), augmentation));
+        choices.add(ChosenSetting.of(Keys.DATA_ERASE, isLong ? 0.25 : 0, augmentation));
+        choices.add(ChosenSetting.of(Keys.DATA_JITTER, isLong ? 0.2 : 0, augmentation));
+        return choices;
+    }
+}

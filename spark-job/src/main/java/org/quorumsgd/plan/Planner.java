@@ -1,0 +1,282 @@
+package org.quorumsgd.plan;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.apache.spark.SparkConf;
+import org.apache.spark.api.java.JavaSparkContext;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Row;
+import org.quorumsgd.config.AutomaticSettings;
+import org.quorumsgd.config.ChosenSetting;
+import org.quorumsgd.config.Configuration;
+import org.quorumsgd.config.ConfigurationLoader;
+import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.config.Keys;
+import org.quorumsgd.config.ModelPreset;
+import org.quorumsgd.config.Problems;
+import org.quorumsgd.data.image.DataSettings;
+import org.quorumsgd.data.image.ImageSurvey;
+import org.quorumsgd.data.io.HadoopFiles;
+import org.quorumsgd.experiment.Experiment;
+import org.quorumsgd.files.RunDirectory;
+import org.quorumsgd.files.UnbegunRun;
+import org.quorumsgd.preflight.ChosenPlacement;
+import org.quorumsgd.preflight.ClusterSize;
+import org.quorumsgd.preflight.GpuRequest;
+import org.quorumsgd.preflight.Processor;
+import org.quorumsgd.preflight.SparkSettings;
+import org.quorumsgd.reading.TaskErrors;
+import org.quorumsgd.run.Manifest;
+import org.quorumsgd.workload.Workload;
+
+/**
+ * Turns a request and the facts about data and cluster into a plan. It chooses in this order: the device, a draft from a look at the data, the
+ * agents, what an earlier run has fixed, the settings that follow from the data's statistics, and the placement. It writes nothing.
+ */
+public final class Planner {
+    private final org.apache.hadoop.conf.Configuration hadoop;
+    private final GpuCheck gpus;
+    private final Consumer<String> notes;
+
+    private Planner(org.apache.hadoop.conf.Configuration hadoop, GpuCheck gpus, Consumer<String> notes) {
+        this.hadoop = hadoop;
+        this.gpus = gpus;
+        this.notes = notes;
+    }
+
+    /** @param context is started only if the executors have to be asked about their GPUs */
+    public static Planner of(
+            Supplier<JavaSparkContext> context,
+            org.apache.hadoop.conf.Configuration hadoop,
+            Consumer<String> gpuWarnings,
+            Consumer<String> notes) {
+        GpuProbe probe =
+                new GpuProbe(context, () -> ClusterSize.of(context.get().sc()).executors());
+        return new Planner(
+                hadoop,
+                new GpuCheck(GpuRequest.of(SparkSettings.current()), probe::fallback, hadoop, gpuWarnings),
+                notes);
+    }
+
+    /** Returns a planner for runs whose device has been checked, such as a final training, or does not matter. */
+    public static Planner withoutGpuCheck(org.apache.hadoop.conf.Configuration hadoop) {
+        return new Planner(
+                hadoop,
+                new GpuCheck(new GpuRequest(0, false), any -> Optional.empty(), hadoop, line -> {}),
+                line -> {});
+    }
+
+    public org.apache.hadoop.conf.Configuration hadoop() {
+        return hadoop;
+    }
+
+    /** Checks the GPUs of a new run before any data are read, and returns what it will compute on. */
+    public Processor processor(Configuration given) {
+        return gpus.processor(given);
+    }
+
+    /** Checks the GPUs of a run, and returns its configuration with the backend that can use them. */
+    public Configuration onDevice(Request request) throws IOException {
+        Configuration given = request.configuration();
+        return request.resumes()
+                ? gpus.forResumedRun(given, request.output(), request.id())
+                : request.replay().isEmpty() ? gpus.forNewRun(given) : given;
+    }
+
+    /** Looks at the data for {@code init}, which cannot know the device and assumes that images get the GPUs that Spark is asked for. */
+    public FirstConfiguration propose(DataSource data) {
+        return FirstConfiguration.of(
+                data, List.of(), this, preset -> preset == ModelPreset.TABLE ? Processor.CPU : Processor.GPU);
+    }
+
+    /** Looks at the data for {@code train DATA}, which has these overrides. */
+    public Draft draft(DataSource data, List<String> stated) {
+        FirstConfiguration first = FirstConfiguration.of(
+                data,
+                stated,
+                this,
+                preset -> processor(ConfigurationLoader.fromOverrides(
+                        Stream.concat(Stream.of(Keys.MODEL_PRESET.name() + "=" + preset.label()), stated.stream())
+                                .toList())));
+        first.remarks().forEach(notes);
+        return first.draft();
+    }
+
+    /** Drafts the fit of a table, whose rows are registered under the name that the request states. */
+    public Draft draftTable(FitRequest fit, Dataset<Row> rows) {
+        int most = fit.own().automatic().isAlikeEverywhere() ? TableChoices.LARGE : TableChoices.FEWEST_TO_SPLIT;
+        long count = TableChoices.usesPreset(fit.own())
+                ? TaskErrors.unwrapped(() -> rows.select().takeAsList(most)).size()
+                : TableChoices.FEWEST_TO_SPLIT;
+        Draft draft = TableChoices.of(fit, count);
+        ClusterFacts cluster = ClusterFacts.of(rows.sparkSession().sparkContext());
+        Optional<ChosenAgents> agents = agents(draft, cluster, processor(fit.ofTable()));
+        agents.ifPresent(chosen -> {
+            noteAssumption(fit, cluster);
+            notes.accept(chosen.text());
+        });
+        return agents.map(draft::with).orElse(draft);
+    }
+
+    /** Drafts the fit of images. The assignments in {@code source} name their files. */
+    public Draft draftImages(FitRequest fit, List<String> source, SparkConf conf) {
+        Stream<String> reading = fit.stated().stream()
+                .filter(key -> key.matches("data\\.(channels|height|width|pixel-order|test-fraction)=.*"));
+        Draft data = new Draft(
+                fit.origin(),
+                "",
+                List.of(FitRequest.NO_TEST_ROWS),
+                Stream.concat(source.stream(), reading).toList());
+        ImageSurvey survey = ImageSurvey.of(DataSettings.of(data.configuration()), HadoopFiles.of(hadoop));
+        ClusterFacts cluster = ClusterFacts.of(conf, List.of());
+        noteAssumption(fit, cluster);
+        AutomaticSettings rules = fit.own().automatic();
+        List<ChosenSetting> choices = new ArrayList<>(data.choices());
+        choices.addAll(ImageRecipe.of(survey, cluster, rules, processor(fit.ofImages()))
+                .choices(fit.own(), rules));
+        return new Draft(fit.origin(), "", choices, fit.with(source).stated());
+    }
+
+    private void noteAssumption(FitRequest fit, ClusterFacts cluster) {
+        if (!fit.own().states(Keys.AGENTS) && fit.own().automatic().followsResources()) {
+            cluster.assumption().ifPresent(notes);
+        }
+    }
+
+    /** Chooses the agents from a table's statistics, unless the user states them, or something that was meant for their default number. */
+    Optional<ChosenAgents> agents(Draft draft, ClusterFacts cluster, Processor processor) {
+        Configuration given = draft.configuration();
+        if (draft.own().states(Keys.AGENTS)
+                || !given.automatic().choosesAgents()
+                || !given.chosenKeys().contains(Keys.ALGORITHM)) {
+            return Optional.empty();
+        }
+        Workload table = Workload.prepare(given, hadoop); // the run reuses its statistics pass
+        ChosenAgents agents = ChosenAgents.forTable(
+                given.automatic(),
+                cluster,
+                processor,
+                new ChosenAgents.Table(table.examplesPerEpoch(), table.parameters(), table.vocabularyBytes()),
+                Optional.of(given.value(Keys.GROUPS)).filter(groups -> given.states(Keys.GROUPS)));
+        try {
+            Workload.prepare(draft.with(agents).configuration(), hadoop);
+            return Optional.of(agents);
+        } catch (InvalidInputException e) { // such as a list with a value for each agent
+            return Optional.empty();
+        }
+    }
+
+    /** Returns what {@link #plan} would for a new run, without a directory. The caller checks {@link PlannedRun#checkGranted}. */
+    public PlannedRun preview(Configuration given) throws IOException {
+        Request request = Request.of(given, given.value(Keys.OUTPUT_DIR), given.value(Keys.NAME));
+        Configuration configuration = onDevice(request);
+        Experiment experiment = Experiment.prepare(configuration, hadoop);
+        Problems problems = new Problems();
+        experiment.workload().doubts().forEach(problems::add);
+        problems.throwIfAny();
+        experiment.workload().verify();
+        return planned(request, experiment, PlannedRun.Start.NEW, Optional.empty());
+    }
+
+    public PlannedRun plan(Request request) throws IOException {
+        return plan(request, new Problems());
+    }
+
+    /**
+     * Finds everything that can be wrong with configuration, data, model and run directory before any work.
+     *
+     * @param problems found before
+     * @throws InvalidInputException with all of them
+     */
+    public PlannedRun plan(Request request, Problems problems) throws IOException {
+        Configuration given = onDevice(request);
+        Optional<Replay> replay = request.replay().isEmpty()
+                ? Optional.empty()
+                : Replay.read(hadoop, request.replay().get(), given, problems);
+        Optional<Manifest> before = checkDirectory(request, given, problems);
+        Optional<Manifest> recorded =
+                before.or(() -> replay.filter(any -> problems.isEmpty()).map(Replay::manifest));
+        Configuration effective = recorded.isPresent() ? RecordedRun.asBegun(recorded.get(), given) : given;
+        PlannedRun.Start start = before.isPresent()
+                ? PlannedRun.Start.RESUMED
+                : request.resumes() ? PlannedRun.Start.AGAIN : PlannedRun.Start.NEW;
+        Experiment prepared = problems.attempt(() -> Experiment.prepare(effective, hadoop));
+        if (prepared != null) {
+            planned(request, prepared, start, replay).checkGranted(problems);
+            if (before.isEmpty()) {
+                prepared.workload().doubts().forEach(problems::add);
+            }
+        }
+        problems.throwIfAny();
+        Experiment experiment = Objects.requireNonNull(prepared);
+        if (replay.isPresent()) {
+            int stop = given.value(Keys.STOP_AFTER_ROUND).orElse(Integer.MAX_VALUE);
+            replay.get().checkLength(Math.min(experiment.plannedRounds(), stop), problems);
+            experiment = experiment.asRecordedIn(replay.get().manifest());
+        }
+        if (before.isPresent()) {
+            RecordedRun.checkReplay(before.get().replays(), replay, problems);
+            RecordedRun.checkLength(before.get(), experiment, problems);
+            experiment = experiment.asRecordedIn(before.get());
+        }
+        problems.throwIfAny();
+        return planned(request, experiment, start, replay);
+    }
+
+    /** Places a run as one of a batch. */
+    public PlannedRun amongOthers(PlannedRun run) throws IOException {
+        boolean isShared = !new org.apache.hadoop.fs.Path(run.output())
+                .getFileSystem(hadoop)
+                .getScheme()
+                .equals("file");
+        return run.placed(ChosenPlacement.ofBatch(run.experiment(), SparkSettings.current(), isShared));
+    }
+
+    /** Returns the manifest of the run to resume, if there is one. */
+    private Optional<Manifest> checkDirectory(Request request, Configuration given, Problems problems)
+            throws IOException {
+        if (request.resumes() && RunDirectory.exists(hadoop, request.output(), request.id())) {
+            Manifest manifest =
+                    RunDirectory.open(hadoop, request.output(), request.id()).manifest();
+            RecordedRun.check(manifest, given, RecordedRun.SAME, problems);
+            return Optional.of(manifest);
+        }
+        if (!(request.resumes() && UnbegunRun.exists(hadoop, request.output(), request.id()))) {
+            RunDirectory.check(hadoop, request.output(), request.id(), problems);
+        }
+        return Optional.empty();
+    }
+
+    private PlannedRun planned(Request request, Experiment experiment, PlannedRun.Start start, Optional<Replay> replay)
+            throws IOException {
+        Configuration configuration = experiment.configuration();
+        List<ChosenSetting> choices = new ArrayList<>(request.choices());
+        if (configuration.states(Keys.MODEL_BACKEND) && request.configuration().leavesBackendOpen()) {
+            choices.add(ChosenSetting.of(
+                    Keys.MODEL_BACKEND, configuration.text(Keys.MODEL_BACKEND), "This backend can use the GPUs."));
+        }
+        choices.addAll(configuration.choices());
+        if (start == PlannedRun.Start.RESUMED) {
+            choices = RunDirectory.open(hadoop, request.output(), request.id()).manifest().choices().stream()
+                    .filter(choice -> !choice.key().equals(Keys.PLACEMENT.name()))
+                    .toList();
+        }
+        ChosenPlacement placement = ChosenPlacement.of(experiment, SparkSettings.current());
+        return new PlannedRun(
+                experiment,
+                hadoop,
+                request.output(),
+                request.id(),
+                start,
+                replay,
+                PlannedRun.TO_THE_END,
+                placement,
+                List.copyOf(choices));
+    }
+}

@@ -1,0 +1,155 @@
+package org.quorumsgd.plan;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.quorumsgd.config.Behaviour;
+import org.quorumsgd.config.Configuration;
+import org.quorumsgd.config.ConfigurationLoader;
+import org.quorumsgd.config.DataFormat;
+import org.quorumsgd.config.Key;
+import org.quorumsgd.config.Keys;
+import org.quorumsgd.config.Problems;
+import org.quorumsgd.config.Secrets;
+import org.quorumsgd.config.Shuffle;
+import org.quorumsgd.experiment.Experiment;
+import org.quorumsgd.files.FinalModelFiles;
+import org.quorumsgd.files.HeldRun;
+import org.quorumsgd.files.RunDirectory;
+import org.quorumsgd.run.DeliveredModel;
+import org.quorumsgd.run.Manifest;
+import org.quorumsgd.run.RunStatus;
+
+/** What an existing run has recorded, and what a run that resumes or replays it must therefore keep. */
+public final class RecordedRun {
+    public static final String SAME = "as in the run to resume";
+
+    private RecordedRun() {}
+
+    /** Returns the configuration of a run that has begun. */
+    public static Configuration configuration(org.apache.hadoop.conf.Configuration hadoop, String output, String id)
+            throws IOException {
+        return configuration(RunDirectory.open(hadoop, output, id).manifest());
+    }
+
+    /** Returns whether nothing is left to do, not even a final training on all rows. */
+    public static boolean isComplete(org.apache.hadoop.conf.Configuration hadoop, String output, String id)
+            throws IOException {
+        RunDirectory run = RunDirectory.open(hadoop, output, id);
+        return run.manifest().status() == RunStatus.DONE
+                && !lacksFinalTraining(hadoop, run)
+                && !new HeldRun(run).isHeld();
+    }
+
+    public static boolean lacksFinalTraining(org.apache.hadoop.conf.Configuration hadoop, RunDirectory done)
+            throws IOException {
+        Configuration recorded = configuration(done.manifest());
+        return recorded.value(Keys.SELECTION_REFIT)
+                && !(recorded.behaviour().isAtLeast(Behaviour.V3)
+                        ? FinalModelFiles.areDelivered(done.files())
+                        : isDone(hadoop, done, DeliveredModel.FINAL));
+    }
+
+    /** Returns whether a run inside another is done. */
+    public static boolean isDone(org.apache.hadoop.conf.Configuration hadoop, RunDirectory outer, String name)
+            throws IOException {
+        String path = outer.path().toString();
+        return RunDirectory.exists(hadoop, path, name)
+                && RunDirectory.open(hadoop, path, name).manifest().status() == RunStatus.DONE;
+    }
+
+    /** @throws InvalidInputException when a data file is not what it was in the run of the manifest */
+    public static void checkData(Manifest manifest, Map<String, String> dataSha256, String same) {
+        Problems problems = new Problems();
+        dataSha256.forEach((file, is) -> {
+            String was = manifest.dataSha256().get(Secrets.masked(file));
+            if (!is.equals(was)) {
+                problems.invalid("SHA-256 of " + file, is, was + ", " + same);
+            }
+        });
+        problems.throwIfAny();
+    }
+
+    /** Adds a problem for each key whose value would give another result than the run had. */
+    static void check(Manifest manifest, Configuration given, String same, Problems problems)
+            throws JsonProcessingException {
+        Configuration before = configuration(manifest);
+        Configuration configuration = given.withBehaviour(before.behaviour()).withChoicesOf(before);
+        for (Key<?> key : Keys.all()) {
+            Object was = before.value(key);
+            Object is = configuration.value(key);
+            if (before.decidesResult(key) && !was.equals(is) && !was.toString().equals(Secrets.masked(is.toString()))) {
+                problems.invalid(key.name(), configuration.text(key), before.text(key) + ", " + same);
+            }
+        }
+    }
+
+    /** Returns the configuration with the behaviour version, the table preset's choices, the order of rows and the way of reading that the run started with; earlier versions always stored that order. */
+    static Configuration asBegun(Manifest manifest, Configuration given) throws JsonProcessingException {
+        Configuration configuration = given.withBehaviour(manifest.behaviour()).withChoicesOf(configuration(manifest));
+        List<String> overrides = new ArrayList<>(manifest.readingOverrides());
+        if (configuration.value(Keys.DATA_FORMAT) == DataFormat.TABLE) {
+            overrides.add(Keys.SHUFFLE.name() + "="
+                    + manifest.configuration().getOrDefault(Keys.SHUFFLE.name(), Shuffle.STORED.label()));
+        }
+        Stream.of(
+                        Keys.DATA_DETECTION,
+                        Keys.DATA_DECODING,
+                        Keys.MODEL_TENSOR_LAYOUT,
+                        Keys.MODEL_CPU_CONVOLUTION,
+                        Keys.EVALUATION_ORDER,
+                        Keys.SHUFFLE)
+                .forEach(key -> overrides.remove(
+                        key.name() + "=" + configuration.value(key).label()));
+        overrides.remove(Keys.BEHAVIOUR.name() + "=" + configuration.value(Keys.BEHAVIOUR));
+        return overrides.isEmpty()
+                ? configuration
+                : ConfigurationLoader.fromText(configuration.render(), "the run to resume", overrides);
+    }
+
+    /** What the run of the manifest was begun with. */
+    public static Configuration configuration(Manifest manifest) throws JsonProcessingException {
+        String json = new ObjectMapper().writeValueAsString(manifest.configuration());
+        return ConfigurationLoader.fromText(json, "manifest.json", List.of()).withBehaviour(manifest.behaviour());
+    }
+
+    /** A run that has come to its end has dropped its checkpoints: nothing is left to go on from. */
+    static void checkLength(Manifest manifest, Experiment experiment, Problems problems)
+            throws JsonProcessingException {
+        Configuration before = configuration(manifest);
+        for (Key<? extends Optional<?>> limit : List.of(Keys.TIME_LIMIT_SECONDS, Keys.STOP_AFTER_ROUND)) {
+            if (manifest.status() == RunStatus.DONE
+                    && before.value(limit).isPresent()
+                    && !before.text(limit).equals(experiment.configuration().text(limit))) {
+                problems.invalid(
+                        limit.name(),
+                        experiment.configuration().text(limit),
+                        before.text(limit) + ", with which run " + manifest.runId()
+                                + " has ended; a longer one is a new run");
+            }
+        }
+        long done = experiment.length().planned(before);
+        if (manifest.status() == RunStatus.DONE && experiment.plannedRounds() > done) {
+            problems.invalid(
+                    "number of rounds",
+                    experiment.plannedRounds(),
+                    "at most " + done + ", after which run " + manifest.runId()
+                            + " has ended; a longer one is a new run");
+        }
+    }
+
+    /** A run that was begun as a replay goes on as one, and of the same run. */
+    static void checkReplay(@Nullable String before, Optional<Replay> replay, Problems problems) {
+        String now = replay.map(Replay::run).orElse("none");
+        String expected = before == null ? "none" : before;
+        if (!now.equals(expected)) {
+            problems.invalid(Replay.OPTION, now, expected + ", as in the run to resume");
+        }
+    }
+}

@@ -1,0 +1,64 @@
+package org.quorumsgd.plan;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.quorumsgd.config.Backend;
+import org.quorumsgd.config.ChosenSetting;
+import org.quorumsgd.config.Configuration;
+import org.quorumsgd.config.KeptModel;
+import org.quorumsgd.config.Keys;
+import org.quorumsgd.config.ModelPreset;
+import org.quorumsgd.config.TrainingLoss;
+
+/** The settings of a fit on a table that are chosen before its statistics are known. */
+final class TableChoices {
+    /** A table with at least this many rows holds out a smaller share for validation. */
+    static final int LARGE = 200_000;
+    /** A table with fewer rows has none to spare for validation, and too few to select a model by. */
+    static final int FEWEST_TO_SPLIT = 20;
+
+    private TableChoices() {}
+
+    /** The table preset is the default, unless the user names another network, its layers, or a backend that lacks the preset. */
+    static boolean usesPreset(Configuration stated) {
+        return stated.states(Keys.MODEL_PRESET)
+                ? stated.value(Keys.MODEL_PRESET) == ModelPreset.TABLE
+                : !stated.states(Keys.MODEL_HIDDEN)
+                        && !stated.states(Keys.MODEL_FILE)
+                        && !(stated.states(Keys.MODEL_BACKEND) && stated.value(Keys.MODEL_BACKEND) == Backend.DL4J);
+    }
+
+    static double validationFraction(long rows) {
+        return rows >= LARGE ? 0.1 : 0.2;
+    }
+
+    static ChosenSetting validation(long rows) {
+        return ChosenSetting.of(
+                Keys.DATA_VALIDATION_FRACTION,
+                validationFraction(rows),
+                "A part of the rows selects the model; of a large table, a tenth is enough.");
+    }
+
+    /** @param rows those of the table, counted up to {@link #LARGE} */
+    static Draft of(FitRequest fit, long rows) {
+        Configuration stated = fit.own();
+        List<ChosenSetting> choices = new ArrayList<>(List.of(FitRequest.NO_TEST_ROWS));
+        boolean isTiny = rows < FEWEST_TO_SPLIT;
+        if (usesPreset(stated)) {
+            choices.add(ChosenSetting.of(Keys.MODEL_PRESET, ModelPreset.TABLE.label(), "The network for tables."));
+        }
+        if (!fit.hasClasses()) {
+            choices.add(ChosenSetting.of(Keys.MODEL_LOSS, TrainingLoss.SQUARED.label(), "The label is a number."));
+        }
+        if (isTiny) {
+            choices.add(ChosenSetting.of(
+                    Keys.SELECTION_KEEP, KeptModel.LAST.label(), "The table is too small to select a model."));
+        }
+        if (isTiny || !usesPreset(stated) || stated.states(Keys.DATA_SPLIT_COLUMN)) {
+            choices.add(ChosenSetting.of(Keys.DATA_VALIDATION_FRACTION, 0, "No rows are drawn for validation."));
+        } else if (stated.automatic().isAlikeEverywhere()) {
+            choices.add(validation(rows));
+        }
+        return new Draft(fit.origin(), "data.format = table", choices, fit.stated()).loadable();
+    }
+}

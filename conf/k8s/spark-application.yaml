@@ -33,6 +33,7 @@ spec:
     #spark.executor.resource.gpu.vendor: nvidia.com
     #spark.executor.resource.gpu.discoveryScript: /opt/quorum/bin/gpus
     #spark.task.resource.gpu.amount: "1"
+    #spark.task.cpus: "8" # with as many cores for the executor, to prepare a PyTorch model's minibatches
   volumes:
     - name: runs
       persistentVolumeClaim: {claimName: quorum-runs}

@@ -1,5 +1,4 @@
 """A Transformer that classifies texts, such as those of BANKING77: python intents.py TRAIN.csv TEST.csv [EPOCHS]"""
-
 import re
 import sys
 
@@ -28,13 +27,14 @@ class Classifier(nn.Module):
         x = self.encoder(x, src_key_padding_mask=tokens == 0)
         return self.head(x.masked_fill((tokens == 0)[..., None], 0).sum(1))
 
-def predict(model, rows):
+def prepare(rows):
     tokens = [torch.tensor([1] + [ids.get(stem, 1) for stem in stems(text)]) for text in rows["text"]]
-    return model(nn.utils.rnn.pad_sequence(tokens, batch_first=True).to(rows.device))
+    return {"tokens": nn.utils.rnn.pad_sequence(tokens, batch_first=True)}
 
 trained = QuorumTorch(
-    model=Classifier, predict=predict, optimizer=lambda model: torch.optim.AdamW(model.parameters(), 5e-3),
-    loss=lambda model, rows: nn.functional.cross_entropy(predict(model, rows), rows["label"], label_smoothing=0.1),
+    model=Classifier, prepare=prepare, predict=lambda model, rows: model(rows["tokens"]),
+    loss=lambda model, rows: nn.functional.cross_entropy(model(rows["tokens"]), rows["label"], label_smoothing=0.1),
+    optimizer=lambda model: torch.optim.AdamW(model.parameters(), 5e-3),
     agents=2, batch_size=32, epochs=epochs, learning_rate_schedule="cosine", learning_rate_over_epochs=epochs,
 ).fit(train)
 trained.transform(test).selectExpr("avg(int(prediction[label] = array_max(prediction))) AS accuracy").show()

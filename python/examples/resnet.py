@@ -19,14 +19,15 @@ images = files.join(spark.createDataFrame(enumerate(classes), "label int, name s
 plain = transforms.Compose([transforms.Resize((32, 32)), transforms.ToTensor(), transforms.Normalize(0.5, 0.25)])
 augmented = transforms.Compose([transforms.RandomHorizontalFlip(), plain, transforms.RandomCrop(32, padding=2)])
 
-def predict(model, rows):
-    transform = augmented if model.training else plain
+def prepare(rows):
+    transform = augmented if rows.training else plain
     pixels = [transform(Image.open(io.BytesIO(content)).convert("RGB")) for content in rows["content"]]
-    return model(torch.stack(pixels).to(rows.device))
+    return {"pixels": torch.stack(pixels)}
 
 trained = QuorumTorch(
-    model=lambda: models.resnet18(num_classes=len(classes)), predict=predict,
-    loss=lambda model, rows: torch.nn.functional.cross_entropy(predict(model, rows), rows["label"]),
+    model=lambda: models.resnet18(num_classes=len(classes)), prepare=prepare,
+    predict=lambda model, rows: model(rows["pixels"]),
+    loss=lambda model, rows: torch.nn.functional.cross_entropy(model(rows["pixels"]), rows["label"]),
     optimizer=lambda model: torch.optim.SGD(model.parameters(), 0.02, momentum=0.9, weight_decay=5e-4),
     agents=2, batch_size=64, epochs=epochs, learning_rate_schedule="cosine", learning_rate_over_epochs=epochs,
     input_cols=["content"], validation_fraction=0.02, probe_every_epochs=0,

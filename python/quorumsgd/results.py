@@ -73,7 +73,11 @@ class RunResults(ABC):
         """A pandas DataFrame with one row per logged round: epoch, train_loss, validation_loss and more."""
         import pandas as pd
 
-        return pd.read_csv(io.BytesIO(self._required_file("rounds.csv")))
+        rounds = pd.read_csv(io.BytesIO(self._required_file("rounds.csv")))
+        if (own := self.run_file("metrics.csv")) is None:
+            return rounds
+        values = pd.read_csv(io.BytesIO(own)).pivot(index="round", columns="name", values="value")
+        return rounds.join(values, on="round", rsuffix="_own")
 
     @property
     def evaluation(self) -> dict[str, Any]:

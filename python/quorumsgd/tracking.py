@@ -39,7 +39,16 @@ _KINDS = (
     ("model.onnx",),
 )
 _ARTIFACTS = ("report.html", "model.zip", "model.onnx")
-_FILES = ("manifest.json", "summary.json", "evaluation.json", "metrics.json", "rounds.csv", *_ARTIFACTS, *_MODEL)
+_FILES = (
+    "manifest.json",
+    "summary.json",
+    "evaluation.json",
+    "metrics.json",
+    "rounds.csv",
+    "metrics.csv",
+    *_ARTIFACTS,
+    *_MODEL,
+)
 
 # An MLflow run that has this tag holds a training run already.
 _DIRECTORY_TAG = "quorum.directory"
@@ -139,10 +148,15 @@ def _metrics(files: Mapping[str, bytes]) -> Iterator[tuple[str, float, float, in
     """Gives the name, value, seconds and step of each metric of the rounds, and then of the delivered model."""
     rows = list(csv.DictReader(io.StringIO(files.get("rounds.csv", b"").decode())))
     every = 1 + (len(rows) - 1) // _MOST_ROUNDS
+    logged = {}
     for place, row in enumerate(rows):
         if place % every == 0 or place == len(rows) - 1 or row["validation_loss"]:
+            logged[row["round"]] = float(row["wall_seconds"])
             for key in filter(row.get, _ROUND_METRICS):
                 yield key, float(row[key]), float(row["wall_seconds"]), int(row["round"])
+    for row in csv.DictReader(io.StringIO(files.get("metrics.csv", b"").decode())):
+        if row["round"] in logged and row["value"]:
+            yield _allowed(row["name"]), float(row["value"]), logged[row["round"]], int(row["round"])
     summary = json.loads(files["summary.json"])
     delivered = {key: summary[key] for key in _FINAL_METRICS if summary.get(key) is not None}
     if "evaluation.json" in files:
@@ -154,7 +168,12 @@ def _metrics(files: Mapping[str, bytes]) -> Iterator[tuple[str, float, float, in
     delivered.update(json.loads(files.get("metrics.json", b"{}")))
     # MLflow shows a metric's last step, so those of the delivered model follow the last round.
     for key, value in delivered.items():
-        yield _NOT_IN_A_NAME.sub("_", key.replace("@", "_at_")), float(value), summary["seconds"], summary["rounds"] + 1
+        yield _allowed(key), float(value), summary["seconds"], summary["rounds"] + 1
+
+
+def _allowed(name: str) -> str:
+    """MLflow also takes a name for a path, and rejects one that is not normal."""
+    return re.sub(r"/(?=[./]|$)", "_", _NOT_IN_A_NAME.sub("_", name.replace("@", "_at_")))[:250]
 
 
 def _write_artifacts(files: Mapping[str, bytes], model: tuple[str, ...], folder: Path) -> None:

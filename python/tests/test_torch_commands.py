@@ -94,7 +94,7 @@ def test_a_killed_executor_and_a_killed_worker_on_a_cluster_do_not_change_the_re
 def test_steered_rounds_have_one_result_when_sharded_resumed_and_after_a_killed_executor(home):
     (home / "steered.conf").write_text(
         'model.python = "digits.py:awkward", data.path = digits.parquet, agents = 2, batch-size = 32, epochs = 7\n'
-        f'python.arguments = ["disturbances={home}"], checkpoint.every-rounds = 3'
+        f'python.arguments = ["disturbances={home}", "prepares=true"], checkpoint.every-rounds = 3'
     )
     quorum(home, "train", "steered.conf", "--run-id", "steered")
     (home / "raise-40").touch()

@@ -31,9 +31,9 @@ def table(*batches):
 SAMPLE = table(pa.record_batch({"pixels": torch.arange(8.0 * 64).cos().view(8, 64).tolist(), "label": range(8)}))
 
 
-def tried(**parts):
+def tried(behaviour=2, **parts):
     code = pickling.dumps(digits.awkward() | parts)
-    return trial.run(lambda: Definition.build("model.pkl", code, [], 1), CPU, SAMPLE, 8, "label")
+    return trial.run(lambda: Definition.build("model.pkl", code, [], 1), CPU, SAMPLE, 8, "label", behaviour=behaviour)
 
 
 def test_columns_become_tensors_or_lists():

@@ -7,14 +7,22 @@ import importlib
 from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
+    from quorumsgd.torch.adapters import from_lightning, from_transformers
     from quorumsgd.torch.estimator import QuorumTorch
     from quorumsgd.torch.model import QuorumTorchModel
     from quorumsgd.torch.rows import Rows
     from quorumsgd.torch.saved import load_module
 
-__all__ = ["QuorumTorch", "QuorumTorchModel", "Rows", "load_module"]
+__all__ = ["QuorumTorch", "QuorumTorchModel", "Rows", "from_lightning", "from_transformers", "load_module"]
 
-_MODULES = {"QuorumTorch": "estimator", "QuorumTorchModel": "model", "Rows": "rows", "load_module": "saved"}
+_MODULES = {
+    "QuorumTorch": "estimator",
+    "QuorumTorchModel": "model",
+    "Rows": "rows",
+    "load_module": "saved",
+    "from_lightning": "adapters",
+    "from_transformers": "adapters",
+}
 
 
 def __getattr__(name: str) -> Any:

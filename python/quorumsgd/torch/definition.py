@@ -19,7 +19,7 @@ from torch import Tensor, nn
 from quorumsgd.torch.rejection import RejectedError
 from quorumsgd.torch.rows import Rows
 
-_PARTS = ("model", "loss", "predict", "optimizer", "scheduler", "metrics")
+_PARTS = ("model", "loss", "predict", "optimizer", "scheduler", "metrics", "prepare")
 _OPTIONS = ("scheduler_interval", "micro_batch_size")
 
 
@@ -39,7 +39,7 @@ class Definition:
     """A newly built module, with the functions that belong to it."""
 
     module: nn.Module
-    loss: Callable[[nn.Module, Rows], Tensor]
+    loss: Callable[[nn.Module, Rows], Any]
     predict: Callable[[nn.Module, Rows], Any] | None
     optimizer: Callable[[nn.Module], torch.optim.Optimizer] | None
     seed: int
@@ -47,6 +47,7 @@ class Definition:
     metrics: Callable[[nn.Module, Iterable[Rows]], Any] | None = None
     scheduler_interval: str | None = None
     micro_batch_size: int | None = None
+    prepare: Callable[[Rows], Mapping[str, Any]] | None = None
 
     def at_once(self, batch_size: int) -> int:
         """Returns the number of rows that go through the module at a time."""

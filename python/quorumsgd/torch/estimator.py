@@ -28,7 +28,7 @@ if TYPE_CHECKING:
 
     from quorumsgd._keys import Keywords
 
-_FUNCTIONS = ("model", "loss", "predict", "optimizer", "scheduler", "metrics")
+_FUNCTIONS = ("model", "loss", "predict", "optimizer", "scheduler", "metrics", "prepare")
 _OPTIONS = ("scheduler_interval", "micro_batch_size")
 # The other keys describe Quorum's own networks and their ensembles.
 _OF_PRESETS = (
@@ -47,6 +47,8 @@ _PARAM_OF_KEY = {key.name: key.name for key in _KEYS} | {
     "python.threads": "threads",
     "python.device": "device",
     "python.reproducible": "reproducible",
+    "python.maximize": "maximize",
+    "python.minimize": "minimize",
 }
 
 
@@ -69,6 +71,9 @@ class QuorumTorch(TorchStage, Estimator[QuorumTorchModel], HasInputCols, HasLabe
         Builds the model. It is called in every worker, after the random generators have been seeded.
     loss : (model, rows) -> tensor
         Returns the mean loss of a minibatch. `rows` maps column names to values; see `quorumsgd.torch.Rows`.
+        It may return a dict with that as "loss" and further numbers, which the run reports.
+    prepare : (rows) -> dict, optional
+        Decodes, tokenizes or augments a minibatch ahead of its step, in other processes. Its values join `rows`.
     predict : (model, rows) -> tensor, list or dict of those, optional
         Returns one entry for each row. `transform` needs it.
     optimizer : (model) -> torch.optim.Optimizer, optional
@@ -78,7 +83,9 @@ class QuorumTorch(TorchStage, Estimator[QuorumTorchModel], HasInputCols, HasLabe
     scheduler_interval : "step" or "epoch", default "step"
         How often the scheduler steps.
     metrics : (model, minibatches) -> dict of numbers, optional
-        Computes metrics of the delivered model from all held-out rows.
+        Computes metrics from all held-out rows, at each evaluation and for the delivered model.
+    maximize, minimize : str, optional
+        The metric or part of the loss by which the run selects its model and stops early.
     micro_batch_size : int, optional
         Accumulates the gradient of each minibatch over parts of so many rows.
     input_cols : list[str], optional
@@ -113,6 +120,9 @@ class QuorumTorch(TorchStage, Estimator[QuorumTorchModel], HasInputCols, HasLabe
     )
     scheduler_interval = declare("scheduler_interval", "How often the scheduler steps: step or epoch.", str)
     metrics = declare("metrics", "Function of the model and all held-out minibatches that returns a dict of numbers.")
+    prepare = declare("prepare", "Function of a minibatch that returns further values, computed ahead of the step.")
+    maximize = declare("maximize", "The own metric whose highest value selects the model.", str)
+    minimize = declare("minimize", "The own metric whose lowest value selects the model.", str)
     micro_batch_size = declare("micro_batch_size", "The rows in each part of a minibatch whose gradients add up.", int)
     threads = declare("threads", "PyTorch's threads in each worker.", int)
     device = declare("device", "The workers' device; auto is the GPU that Spark assigns, and otherwise the CPU.", str)
@@ -129,6 +139,9 @@ class QuorumTorch(TorchStage, Estimator[QuorumTorchModel], HasInputCols, HasLabe
         scheduler: Callable[..., Any] | None = None,
         scheduler_interval: str | None = None,
         metrics: Callable[[Any, Any], Any] | None = None,
+        prepare: Callable[[Any], Any] | None = None,
+        maximize: str | None = None,
+        minimize: str | None = None,
         micro_batch_size: int | None = None,
         input_cols: list[str] | None = None,
         label_col: str | None = None,
@@ -186,6 +199,8 @@ class QuorumTorch(TorchStage, Estimator[QuorumTorchModel], HasInputCols, HasLabe
         for name, function in functions.items():
             if not callable(function) and (function is not None or name in ("model", "loss")):
                 raise ParameterError(f"Invalid {name}: {type(function).__name__} (expected a function)")
+        if functions["prepare"] is None:  # Earlier releases, which do not know it, can then open the model.
+            del functions["prepare"]
         try:
             return pickling.dumps(functions | {name: self._given(name) for name in _OPTIONS})
         except Exception as error:

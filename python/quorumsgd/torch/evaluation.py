@@ -1,5 +1,6 @@
 """Evaluates a network on held-out rows."""
 
+import itertools
 import math
 from collections.abc import Iterator, Mapping
 
@@ -8,27 +9,30 @@ from torch import Tensor
 
 from quorumsgd.torch.definition import seed_all
 from quorumsgd.torch.network import Network
+from quorumsgd.torch.notes import Notes, require_own
 from quorumsgd.torch.rejection import RejectedError
 from quorumsgd.torch.rows import Rows, Table
 
 
 @torch.no_grad()
-def sums(network: Network, table: Table, batch_size: int, key: int) -> tuple[float, int, int]:
+def sums(
+    network: Network, table: Table, batch_size: int, key: int, notes: Notes | None = None
+) -> tuple[float, int, int]:
     """Returns the sum of the rows' losses, the wrong predictions (-1 if there are no classes) and the rows.
 
-    Rows whose label is ignored do not count.
+    Rows whose label is ignored do not count. The parts of the loss are added to `notes`.
     """
     seed_all(key, network.device)
     total, errors, counted = 0.0, 0, 0
     with network.unchanged():
-        for batch in table.minibatches(network.definition.at_once(batch_size)):
-            network.reset_buffers()
-            loss, count = network.loss(network.rows(batch)).item(), batch.num_rows
+        for batch in _Minibatches(network, table, batch_size, key):
+            loss, count = network.loss(batch).item(), batch.size
+            (notes or Notes()).add(network.parts or {}, count)
             if math.isnan(loss):
-                loss = network.defined_loss(network.rows(batch))
+                loss = network.defined_loss(batch._fresh())
                 count = count if loss else 0
             if network.label is not None:
-                rows = network.rows(batch)
+                rows = batch._fresh()
                 scores = network.predict(rows)
                 labels = rows[network.label].nan_to_num(-1)
                 known = (labels >= 0) & (labels < scores.shape[1]) & (labels != network.ignored_label)
@@ -46,24 +50,32 @@ def metrics(network: Network, table: Table, batch_size: int, key: int) -> dict[s
     if network.definition.metrics is None or not len(table):
         return {}
     seed_all(key, network.device)
-    found = network.definition.metrics(network.module, _Minibatches(network, table, batch_size))
+    found = network.definition.metrics(network.module, _Minibatches(network, table, batch_size, key))
     if not isinstance(found, Mapping) or any(torch.as_tensor(each).numel() != 1 for each in found.values()):
         raise RejectedError("result of metrics", type(found).__name__, "a dict of single numbers")
-    if reserved := found.keys() & {"loss", "error"}:
-        raise RejectedError("name of a metric", min(reserved), "another one, because the run reports this one")
+    require_own(found.keys())
     return {str(name): float(each.item() if isinstance(each, Tensor) else each) for name, each in found.items()}
+
+
+def early_metrics(network: Network, table: Table, batch_size: int, key: int) -> dict[str, float]:
+    """Does the same before training has ended, when a metric may lack rows, classes or sensible predictions."""
+    try:
+        return metrics(network, table, batch_size, key)
+    except RejectedError:
+        raise
+    except (ValueError, ArithmeticError, IndexError):
+        return {}
 
 
 class _Minibatches:
     """The minibatches of a table, which can be gone through several times."""
 
-    def __init__(self, network: Network, table: Table, batch_size: int) -> None:
+    def __init__(self, network: Network, table: Table, batch_size: int, key: int) -> None:
+        self._key = key
         self._network, self._table, self._at_once = network, table, network.definition.at_once(batch_size)
 
     def __len__(self) -> int:
         return math.ceil(len(self._table) / self._at_once)
 
     def __iter__(self) -> Iterator[Rows]:
-        for batch in self._table.minibatches(self._at_once):
-            self._network.reset_buffers()
-            yield self._network.rows(batch)
+        return self._network.ahead(zip(self._table.minibatches(self._at_once), itertools.count(self._key)))

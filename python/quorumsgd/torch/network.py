@@ -1,7 +1,7 @@
 """Computes losses, gradients and predictions of a module whose state lies in flat vectors."""
 
 import math
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from contextlib import contextmanager
 from typing import Any
 
@@ -12,6 +12,9 @@ from torch import Tensor
 from quorumsgd.torch import state
 from quorumsgd.torch.definition import Definition, seed_all
 from quorumsgd.torch.empty_means import EmptyMeans
+from quorumsgd.torch.loss_scale import LossScale
+from quorumsgd.torch.notes import Notes, numbers_of
+from quorumsgd.torch.preparation import Preparer
 from quorumsgd.torch.rejection import RejectedError
 from quorumsgd.torch.rows import Rows
 from quorumsgd.torch.vectors import Flat
@@ -27,7 +30,10 @@ class Network:
     so every call is a function of its arguments and can be repeated in another process.
     """
 
-    def __init__(self, definition: Definition, layout: Mapping[str, Any], device: torch.device) -> None:
+    def __init__(
+        self, definition: Definition, layout: Mapping[str, Any], device: torch.device, processes: int = 0
+    ) -> None:
+        """`processes` run the user's `prepare`; without any, this one does."""
         self.definition = definition
         self.module = definition.module.to(device)
         self.device = device
@@ -35,6 +41,11 @@ class Network:
         self.behaviour: int = layout.get("behaviour") or 1
         self.ignored_label: int = -1 if layout.get("ignoredLabel") is None else layout["ignoredLabel"]
         self.shapes: dict[str, list[int]] | None = layout["shapes"] if self.behaviour > 1 else None
+        self.preparer = Preparer(definition.prepare, self.shapes, processes) if definition.prepare else None
+        self.scales_loss = bool(layout.get("scalesLoss"))
+        self.notes = Notes()
+        # The other numbers that the last call of the loss has returned; None if it returns no dict.
+        self.parts: dict[str, Any] | None = None
         self._directions: list[dict[str, Any]] = layout.get("directions") or []
         self._named = dict(self.module.named_parameters())
         self._trained = trained = [tensor["name"] for tensor in layout["parameters"]]
@@ -70,8 +81,30 @@ class Network:
         owner, _, attribute = name.rpartition(".")
         return self.module.get_submodule(owner), attribute
 
-    def rows(self, batch: pa.RecordBatch, step: int = 0) -> Rows:
-        return Rows(batch, self.device, step, self.shapes)
+    def rows(self, batch: pa.RecordBatch, step: int = 0, key: int = 0, training: bool = False) -> Rows:
+        """Returns rows whose preparation has begun. `key` seeds it."""
+        rows = Rows(batch, self.device, step, self.shapes)
+        rows.training = training
+        rows._prepared = self.preparer.start(batch, step, key, training) if self.preparer else None
+        return rows
+
+    def minibatch(self, batch: pa.RecordBatch, step: int = 0, key: int = 0) -> Rows:
+        """Returns the rows of a step, whose micro-batches are prepared one by one."""
+        size = self.definition.at_once(batch.num_rows)
+        if size == batch.num_rows:
+            return self.rows(batch, step, key, training=True)
+        rows = Rows(batch, self.device, step, self.shapes)
+        rows._micro_batches = [
+            self.rows(batch.slice(begin, size), step, key + begin, training=True) for begin in range(0, rows.size, size)
+        ]
+        return rows
+
+    def ahead(self, batches: Iterable[tuple[pa.RecordBatch, int]]) -> Iterator[Rows]:
+        """Yields rows to evaluate, each with its key, while the next ones are prepared."""
+        started = (self.rows(batch, key=key) for batch, key in batches)
+        for rows in self.preparer.ahead(started) if self.preparer else started:
+            self.reset_buffers()
+            yield rows._ready()
 
     def views(self, flat: Flat) -> list[Tensor]:
         """Returns a vector of shape (n,) cut into the shapes of the trained parameters."""
@@ -122,7 +155,7 @@ class Network:
             self.load(parameters, result, training=True)
             seed_all(0, self.device)
             for _ in range(_SETTLING_PASSES):
-                self.loss(self.rows(sample))
+                self.loss(self.rows(sample, training=True))
             for place in iterated:
                 views[place].copy_(getattr(*place))
         return result
@@ -155,12 +188,19 @@ class Network:
         """Returns the loss, writes its gradient, and moves the buffers on."""
         self.load(parameters, buffers, training=True)
         norms = self._norms()
-        loss = self.backward(rows, key).item()
+        loss = (self._scaled_backward if self.scales_loss else self.backward)(rows, key).item()
         self._require_norms(norms)
         self._collect(rows, parameters, buffers, gradient)
         if math.isnan(loss) and bool(gradient.values.isfinite().all()):  # A plain loop goes on then.
             seed_all(key, self.device)
             return sum(self.defined_loss(part) * part.size for part in self._micro_batches(rows)) / rows.size
+        return loss
+
+    def _scaled_backward(self, rows: Rows, key: int) -> Tensor:
+        scale = LossScale(self._loaded.values[sum(map(math.prod, self._buffer_shapes)) :])
+        while not scale.accepts(loss := self.backward(rows, key, scale.factor), self.parameters):
+            self._copy_buffers()
+            rows._micro_batches = [part._fresh() for part in self._micro_batches(rows)]
         return loss
 
     def unchecked_gradient(self, rows: Rows, key: int, parameters: Flat, buffers: Flat, gradient: Flat) -> Tensor:
@@ -217,10 +257,11 @@ class Network:
 
     def _micro_batches(self, rows: Rows) -> Iterator[Rows]:
         size = self.definition.at_once(rows.size)
-        for begin in range(0, rows.size, size):
-            yield rows if size == rows.size else self.rows(rows.arrow.slice(begin, size), rows.step)
+        if rows._micro_batches or size == rows.size:
+            return iter(rows._micro_batches or [rows])
+        return iter(self.minibatch(rows.arrow, rows.step)._micro_batches)
 
-    def backward(self, rows: Rows, key: int) -> Tensor:
+    def backward(self, rows: Rows, key: int, scale: float = 1) -> Tensor:
         """Returns the loss, and leaves its gradient with the parameters. Micro-batches count by their rows."""
         versions = [parameter._version for parameter in self.parameters]
         seed_all(key, self.device)
@@ -231,8 +272,9 @@ class Network:
                 raise RejectedError(
                     "loss", "a tensor without a gradient", "one that is computed from the model's parameters"
                 )
-            loss = loss if part is rows else loss * (part.size / rows.size)
-            loss.backward()
+            self.notes.add(self.parts or {}, part.size)
+            loss = loss if part.size == rows.size else loss * (part.size / rows.size)
+            (loss if scale == 1 else loss.float() * scale).backward()
             losses.append(loss.detach().double().reshape(()))
         for name, parameter, version in zip(self._trained, self.parameters, versions, strict=True):
             if parameter._version != version:
@@ -240,16 +282,18 @@ class Network:
         return sum(losses[1:], losses[0])
 
     def loss(self, rows: Rows) -> Tensor:
-        loss = self.definition.loss(self.module, rows)
+        loss = self.definition.loss(self.module, rows._ready())
+        if isinstance(loss, Mapping) and "loss" in loss:
+            self.parts, loss = numbers_of(loss), loss["loss"]
         if not isinstance(loss, Tensor) or loss.numel() != 1:
             found = f"a tensor of shape {list(loss.shape)}" if isinstance(loss, Tensor) else type(loss).__name__
-            raise RejectedError("result of loss", found, "a tensor with one number, the mean over the minibatch")
+            raise RejectedError("result of loss", found, "the minibatch's mean as a tensor, or a dict with it as loss")
         return loss
 
     @torch.no_grad()
     def predict(self, rows: Rows) -> Any:
         assert self.definition.predict is not None
-        return self.definition.predict(self.module, rows)
+        return self.definition.predict(self.module, rows._ready())
 
 
 def _is_frozen(module: torch.nn.Module) -> bool:
@@ -266,6 +310,7 @@ def changed_parameter(name: str) -> RejectedError:
 
 def _views(flat: Flat, shapes: list[list[int]]) -> list[Tensor]:
     if flat.views is None:
-        parts = flat.values.split([math.prod(shape) for shape in shapes]) if shapes else ()
+        lengths = [math.prod(shape) for shape in shapes]
+        parts = flat.values[: sum(lengths)].split(lengths) if shapes else ()  # A loss scale may follow.
         flat.views = [part.view(shape) for part, shape in zip(parts, shapes, strict=True)]
     return flat.views

@@ -33,11 +33,12 @@ def untyped(network: Network, batches: Iterable[pa.RecordBatch]) -> list[pa.Reco
 
 
 def _results(network: Network, batches: Iterable[pa.RecordBatch]) -> Iterator[tuple[Any, int]]:
-    for batch in (part for whole in batches for part in _parts(network, whole)):
-        # Random draws follow the rows, so a repeated task predicts the same.
-        seed_all(zlib.crc32(batch.serialize()), network.device)
-        network.reset_buffers()
-        yield network.predict(network.rows(batch)), batch.num_rows
+    # Random draws follow the rows, so a repeated task predicts the same.
+    parts = (part for whole in batches for part in _parts(network, whole))
+    keyed, keys = itertools.tee((part, zlib.crc32(part.serialize())) for part in parts)
+    for rows, (_, key) in zip(network.ahead(keyed), keys, strict=True):
+        seed_all(key, network.device)
+        yield network.predict(rows), rows.size
 
 
 def _parts(network: Network, batch: pa.RecordBatch) -> Iterator[pa.RecordBatch]:

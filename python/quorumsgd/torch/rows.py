@@ -1,14 +1,23 @@
 """Minibatches as the user's functions see them, and the Arrow streams that they come from."""
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from types import MappingProxyType
-from typing import Any
+from typing import Any, NamedTuple
 
 import numpy as np
 import pyarrow as pa
 import torch
+from torch.utils._pytree import tree_map_only
 
 from quorumsgd.torch import columns
+
+
+class Prepared(NamedTuple):
+    """What `prepare` has returned, with the columns that it has read and those that it needs."""
+
+    values: dict[str, Any]
+    read: set[str]
+    required: set[str]
 
 
 class Rows(Mapping[str, Any]):
@@ -17,11 +26,13 @@ class Rows(Mapping[str, Any]):
     Numbers and booleans are tensors of shape [rows] on the model's device: int64, float32 or bool. A null acts like
     NaN in each of them. Arrays of them are a tensor of shape [rows, length, ...], or a list of tensors if their lengths
     differ anywhere in the training table. Every other type is a list of Python values, such as str or bytes.
+    What `prepare` returns is added to the columns, with its tensors on the model's device.
 
     Attributes:
         size: The number of rows.
         step: The agent's number of steps before this minibatch; 0 in evaluation and scoring.
-        device: The device of the model.
+        training: Whether the minibatch is trained on, and so may be augmented.
+        device: The device of the model; in `prepare`, the CPU.
         arrow: The same rows as a `pyarrow.RecordBatch`.
     """
 
@@ -40,15 +51,44 @@ class Rows(Mapping[str, Any]):
         self._names: list[str] = arrow.schema.names
         self._converted: dict[str, Any] = {}
         self._required: set[str] = set()
+        self._read: set[str] = set()
+        self._prepared: Callable[[], Prepared] | None = None
+        self._added: set[str] | None = None
+        self._micro_batches: list[Rows] = []
+        self.training = False
+
+    def _ready(self) -> "Rows":
+        """Waits for `prepare`, and adds its values."""
+        if self._prepared and self._added is None:
+            values, read, required = self._prepared()
+            self._added = set(values)
+            self._read |= read
+            self._required |= required
+            self._names = [*self._names, *(name for name in values if name not in self._names)]
+            self._converted |= tree_map_only(torch.Tensor, self._on_device, values)
+        return self
+
+    def _on_device(self, tensor: torch.Tensor) -> torch.Tensor:
+        if self.device.type == "cuda":  # A copy from pinned memory does not wait for earlier steps.
+            return tensor.pin_memory().to(self.device, non_blocking=True)
+        return tensor.to(self.device, copy=True)
+
+    def _fresh(self) -> "Rows":
+        """Returns the same rows without what a function may have changed in them."""
+        rows = Rows(self.arrow, self.device, self.step, self._shapes)
+        rows._prepared, rows.training = self._prepared, self.training
+        return rows
 
     def __getitem__(self, name: str) -> Any:
         if name not in self._names:
             raise KeyError(f"{name} is not among the columns: {', '.join(self._names)}")
-        self._required.add(name)
+        if name not in (self._added or ()):
+            self._required.add(name)
         return self.get(name)
 
     def get(self, name: str, default: Any = None) -> Any:
         if name in self._names and name not in self._converted:
+            self._read.add(name)
             shape = None if self._shapes is None else self._shapes.get(name, ())
             self._converted[name] = columns.values(self.arrow.column(name), self.device, shape)
         return self._converted.get(name, default)

@@ -26,7 +26,18 @@ def load_module(run: str | os.PathLike[str]) -> torch.nn.Module:
 
 def restore(read: Callable[[str], bytes]) -> torch.nn.Module:
     """Does the same with a function that reads the run's files."""
-    return restore_definition(read).module
+    module = restore_definition(read).module
+    return _uncompiled(module) if json.loads(read("python.json"))["layout"].get("behaviour", 1) >= 5 else module
+
+
+def _uncompiled(module: torch.nn.Module) -> torch.nn.Module:
+    """Removes the wrappers of torch.compile, which would put _orig_mod into the names of the state_dict."""
+    inner = module._modules.get("_orig_mod")
+    module = module if inner is None else inner
+    for name, child in module._modules.items():
+        if child is not None:
+            module._modules[name] = _uncompiled(child)
+    return module
 
 
 def restore_definition(read: Callable[[str], bytes]) -> Definition:

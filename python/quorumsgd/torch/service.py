@@ -1,6 +1,7 @@
 """The functions that an executor calls in its worker."""
 
 import math
+import time
 from collections.abc import Callable
 from functools import cached_property, partial
 from typing import Any
@@ -12,9 +13,10 @@ from torch import Tensor
 from quorumsgd.torch import evaluation, predictions, traits, trial
 from quorumsgd.torch.definition import Definition, require_layout
 from quorumsgd.torch.network import Network
+from quorumsgd.torch.notes import WAITING, Notes
 from quorumsgd.torch.optimizer import Stepper
 from quorumsgd.torch.rejection import RejectedError
-from quorumsgd.torch.rows import Table
+from quorumsgd.torch.rows import Rows, Table
 from quorumsgd.torch.vectors import Operand, Vectors
 
 
@@ -24,7 +26,7 @@ class Service(Vectors):
     _build: Callable[[], Definition]
     _network: Network
 
-    def __init__(self, device: str, threads: int, determinism: str = "strict") -> None:
+    def __init__(self, device: str, threads: int, determinism: str = "strict", processes: int = 0) -> None:
         """`determinism` is strict, warn or off. A device such as `cuda?` becomes the CPU on a machine without it."""
         if device.endswith("?"):
             wanted = torch.device(device[:-1])
@@ -39,6 +41,8 @@ class Service(Vectors):
         torch.set_num_threads(threads)
         if self.device.type != "cpu" and determinism != "off":
             torch.use_deterministic_algorithms(True, warn_only=determinism == "warn")
+        self._processes = processes
+        self._ahead: dict[int, Rows] = {}
         self._length = 1, 1
         self._spared: list[tuple[Tensor, Tensor]] = []
         self._tables: dict[str, Table] = {}
@@ -61,7 +65,9 @@ class Service(Vectors):
         self, sample: bytes, batch_size: int, label: str, shapes: dict[str, list[int]], behaviour: int
     ) -> dict[str, Any]:
         rows = Table().add(sample)
-        self._network, findings = trial.run(self._build, self.device, rows, batch_size, label, shapes, behaviour)
+        self._network, findings = trial.run(
+            self._build, self.device, rows, batch_size, label, shapes, behaviour, self._processes
+        )
         self._definition = self._network.definition
         return findings
 
@@ -70,22 +76,49 @@ class Service(Vectors):
 
     def adopt(self, layout: dict[str, Any]) -> None:
         require_layout(self._definition.module, layout)
-        self._network = Network(self._definition, layout, self.device)
+        self._network = Network(self._definition, layout, self.device, self._processes)
 
     def map_rows(self, name: str, path: str) -> int:
         return len(self._tables.setdefault(name, Table()).add(pa.memory_map(path)))
 
+    def expect(self, rows: list[int], step: int, key: int) -> None:
+        """Begins to prepare a step. Only the newest few are kept, so a round that starts again leaves none behind."""
+        self._ahead[key] = self._minibatch(rows, step, key)
+        if len(self._ahead) > self._processes + 2:
+            del self._ahead[next(iter(self._ahead))]
+
+    def _minibatch(self, rows: list[int], step: int, key: int) -> Rows:
+        if key in self._ahead:
+            return self._ahead.pop(key)
+        return self._network.minibatch(self._tables["training"].take(rows), step, key)
+
     def gradient(self, rows: list[int], step: int, key: int, parameters: Operand, buffers: int, result: int) -> float:
-        batch = self._network.rows(self._tables["training"].take(rows), step)
+        preparer, began, loss = self._network.preparer, time.perf_counter(), 0.0
+        waited = preparer.waited_seconds if preparer else 0
+        batch = self._minibatch(rows, step, key)
         vectors = self.flat(parameters), self.flat(buffers), self.flat(result)
-        if not self._sums:
-            return self._network.gradient(batch, key, *vectors)
-        self._sums[0] += self._network.unchecked_gradient(batch, key, *vectors)
-        return 0
+        if self._sums:
+            self._sums[0] += self._network.unchecked_gradient(batch, key, *vectors)
+        else:
+            loss = self._network.gradient(batch, key, *vectors)
+        if preparer:
+            seconds = time.perf_counter() - began
+            self._network.notes.add({WAITING: (preparer.waited_seconds - waited) / seconds}, seconds)
+        return loss
+
+    def probe(self, rows: list[int], step: int, key: int, parameters: Operand, buffers: int, result: int) -> float:
+        """Computes a gradient that is no part of the round's notes."""
+        notes, self._network.notes = self._network.notes, Notes()
+        loss = self.gradient(rows, step, key, parameters, buffers, result)
+        self._network.notes = notes
+        return loss
+
+    def notes(self) -> dict[str, tuple[float, float]]:
+        return self._network.notes.take()
 
     def begin_sums(self) -> bool:
         """Returns whether losses and gradient norms are now summed on the device, as StepSums.java describes."""
-        if not self._checks_each_step:
+        if not self._checks_each_step and not self._network.scales_loss:
             self._sums = [torch.zeros((), dtype=torch.float64, device=self.device) for _ in range(2)]
         return bool(self._sums)
 
@@ -144,9 +177,14 @@ class Service(Vectors):
         batch = next(Table().add(sample).minibatches(self._definition.at_once(batch_size)))
         return self._network.settled(self.flat(parameters), self.flat(buffers), batch).values
 
-    def evaluate(self, name: str, batch_size: int, key: int) -> tuple[float, int, int]:
-        """Evaluates what `restore` has loaded."""
-        return evaluation.sums(self._network, self._tables[name], batch_size, key)
+    def evaluate(self, name: str, batch_size: int, key: int) -> tuple[float, int, int, dict[str, tuple[float, float]]]:
+        """Evaluates what `restore` has loaded, and also returns the parts of its loss."""
+        notes = Notes()
+        return *evaluation.sums(self._network, self._tables[name], batch_size, key, notes), notes.take()
+
+    def early_metrics(self, name: str, batch_size: int, key: int) -> dict[str, tuple[float, float]]:
+        found = evaluation.early_metrics(self._network, self._tables[name], batch_size, key)
+        return {name: (value, 1) for name, value in found.items()}
 
     def metrics(self, name: str, batch_size: int, key: int) -> dict[str, float]:
         return evaluation.metrics(self._network, self._tables[name], batch_size, key)

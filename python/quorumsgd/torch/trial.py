@@ -1,6 +1,7 @@
 """Tries a model on a few rows before training, and describes it for Trial.java."""
 
 import gc
+import pickle
 import platform
 import resource
 import time
@@ -15,9 +16,10 @@ from torch import Tensor
 from torch.overrides import TorchFunctionMode
 from torch.utils._pytree import tree_leaves
 
-from quorumsgd.torch import evaluation, optimizer, state, traits
+from quorumsgd.torch import evaluation, loss_scale, optimizer, state, traits
 from quorumsgd.torch.definition import Definition, frozen_sha256, require_layout, seed_all, tensors
 from quorumsgd.torch.network import Network, changed_parameter
+from quorumsgd.torch.notes import Notes
 from quorumsgd.torch.rejection import RejectedError
 from quorumsgd.torch.rows import Rows, Table
 from quorumsgd.torch.vectors import Flat
@@ -26,6 +28,8 @@ from quorumsgd.torch.vectors import Flat
 _SMALL_BUFFER = 4096
 # The steps in which the trial watches what the module changes about itself.
 _WATCHED_STEPS = 3
+# What a forked process soon no longer shares with its worker.
+_PROCESS_BYTES = 100 << 20
 
 
 def versions() -> dict[str, str]:
@@ -47,6 +51,7 @@ def run(
     label: str,
     shapes: dict[str, list[int]] | None = None,
     behaviour: int = 2,
+    processes: int = 0,
 ) -> tuple[Network, dict[str, Any]]:
     """Returns the network, with its initial values, and the findings."""
     half = max(1, len(sample) // 2)
@@ -62,13 +67,13 @@ def run(
     unsaved = state.unsaved(module) if behaviour > 1 else {}
     start, buffers = (Flat(joined(module, layout[kind]).to(device)) for kind in ("parameters", "buffers"))
     expected = _outputs(network, batches[1], start, buffers)
-    _gradient(network, network.rows(batches[1], 1), reference.start, reference.buffers)
+    _gradient(network, network.minibatch(batches[1], 1), reference.start, reference.buffers)
     began = time.perf_counter()
-    repeated = [_gradient(network, network.rows(batches[0]), reference.start, reference.buffers) for _ in range(2)]
+    repeated = [_gradient(network, network.minibatch(batches[0]), reference.start, reference.buffers) for _ in range(2)]
     row_seconds = (time.perf_counter() - began) / len(repeated) / batch_size
     reproducible = all(state.same_bits(result, reference.result) for _, result in repeated)
     first = repeated[0][0]
-    if definition.optimizer and behaviour > 1:
+    if definition.optimizer and behaviour > 1 and not getattr(definition.optimizer, "builds_scheduler", False):
         optimizer.require_no_hidden_scheduler(definition)
     stepper = optimizer.Stepper(network, 1000) if definition.optimizer else None
     if stepper:
@@ -79,14 +84,17 @@ def run(
             raise RejectedError(f"tensor {name}", "changed by the optimiser's step", "the loss to update it")
         stepper.load(stepper.save())
     if behaviour > 1:
-        _gradient(network, network.rows(batches[1], 2), _perturbed(reference.start, 2), reference.buffers)
+        _gradient(network, network.minibatch(batches[1], 2), _perturbed(reference.start, 2), reference.buffers)
         changed = state.differing(unsaved, state.unsaved(module))
         reproducible &= not changed or state.same_bits(expected, _outputs(network, batches[1], start, buffers))
     network.load(start, buffers, training=False)
     layout |= _predicted(network, batches[0], label)
-    evaluation.sums(network, sample, batch_size, 0)
-    _try_metrics(network, sample, batch_size)
-    worker_bytes = _peak_bytes()  # Training holds fewer optimisers than the next line.
+    evaluation.sums(network, sample, batch_size, 0, parts := Notes())
+    names, metrics = list(parts.take()), evaluation.early_metrics(network, sample, batch_size, 0)
+    if twice := metrics.keys() & names:
+        raise RejectedError("name of a metric", min(twice), "another one than that of a part of the loss")
+    # Training holds fewer optimisers than the next step.
+    worker_bytes = _peak_bytes() + _preparing_bytes(network, batches[0], processes)
     found = traits.of(network, start.values)
     network.load(start, buffers, training=False)
     return network, {
@@ -105,6 +113,10 @@ def run(
         "unsaved": state.differing(unsaved, state.unsaved(module)) if behaviour > 1 else [],
         "schedulerInterval": definition.scheduler and (definition.scheduler_interval or "step"),
         "hasMetrics": definition.metrics is not None,
+        "prepares": definition.prepare is not None,
+        "hasParts": network.parts is not None,
+        # A function that has failed on the few rows of the trial may return any names later.
+        "metricNames": [*names, *metrics] if metrics or not definition.metrics else None,
         "traits": found,
         "embeddings": _embeddings(module),
     }
@@ -117,14 +129,26 @@ def _embeddings(module: torch.nn.Module) -> list[str]:
     return [name for name, parameter in module.named_parameters() if id(parameter) in tables]
 
 
-def _try_metrics(network: Network, sample: Table, batch_size: int) -> None:
-    """Finds a mistake in the user's function `metrics` before training instead of after it."""
+def _preparing_bytes(network: Network, batch: pa.RecordBatch, processes: int) -> int:
+    """Estimates the preparing processes, each with the copies of a minibatch that are made and sent at one time."""
+    if not network.preparer:
+        return 0
+    values = network.preparer.start(batch, 0, 0, True)().values
     try:
-        evaluation.metrics(network, sample, batch_size, 0)
-    except RejectedError:
-        raise
-    except (ValueError, ArithmeticError, IndexError):  # A metric may need more rows, or all classes.
-        pass
+        size = len(pickle.dumps(values)) + batch.nbytes
+    except Exception as error:
+        raise RejectedError("result of prepare", error, "values that can be pickled") from None
+    return int(processes * (_PROCESS_BYTES + 3 * size) + (processes + 2) * size)
+
+
+def _computes_in_float16(network: Network, batch: pa.RecordBatch, layout: dict[str, Any]) -> bool:
+    start, buffers = (joined(network.module, layout[kind]).to(network.device) for kind in ("parameters", "buffers"))
+    network.load(Flat(start), Flat(buffers), training=True)
+    # torch.func does not allow the hooks.
+    with suppress(RuntimeError), loss_scale.saved_types() as types:
+        network.loss(network.rows(batch.slice(0, network.definition.at_once(batch.num_rows)), training=True))
+    network.reset_buffers()
+    return torch.float16 in types
 
 
 def _perturbed(values: Tensor, seed: int) -> Tensor:
@@ -163,10 +187,12 @@ def _first_module(
     }
     start = joined(module, layout["parameters"])
     layout |= _changing(Network(definition, layout, device), batches, start.to(device))
+    if layout["behaviour"] >= 5 and _computes_in_float16(Network(definition, layout, device), batches[0], layout):
+        layout["scalesLoss"] = True
     layout["frozenSha256"] = frozen_sha256(module, [each["name"] for each in layout["parameters"] + layout["buffers"]])
     buffers = joined(module, layout["buffers"])
     network = Network(definition, layout, device)
-    _, result = _gradient(network, network.rows(batches[0]), start, buffers)
+    _, result = _gradient(network, network.minibatch(batches[0]), start, buffers)
     return layout, _Reference(start, buffers, result)
 
 
@@ -196,7 +222,7 @@ def _trained(definition: Definition) -> list[dict[str, Any]]:
             raise RejectedError(
                 f"parameter {name}",
                 parameter.dtype,
-                "torch.float32 unless it is frozen; use torch.autocast in the loss",
+                "torch.float32 unless it is frozen; torch.autocast in the loss computes in bfloat16 or float16",
             )
     return [{"name": name, "shape": list(parameter.shape)} for name, parameter in trained.items()]
 
@@ -204,7 +230,7 @@ def _trained(definition: Definition) -> list[dict[str, Any]]:
 def _watch(network: Network, batch: pa.RecordBatch, position: Tensor, step: int) -> None:
     """Computes a gradient, and rejects a module that writes to its trained parameters in that."""
     network.bind(Flat(position.clone()))
-    network.backward(network.rows(batch, step), step)
+    network.backward(network.minibatch(batch, step, step), step)
     network.module.zero_grad()
     names = {id(each): name for name, each in network.module.named_parameters()}
     for parameter, before in zip(network.parameters, network.views(Flat(position)), strict=True):
@@ -313,11 +339,11 @@ def _predicted(network: Network, batch: pa.RecordBatch, label: str) -> dict[str,
         with suppress(Exception):
             network.predict(network.rows(batch.select([name for name in rows if name != label])))
             inputs.remove(label)
-    of_loss, targets = network.rows(batch), _Targets()
+    of_loss, targets = network.rows(batch)._ready(), _Targets()
     with torch.no_grad(), targets:
         network.definition.loss(network.module, of_loss)
     classifies = (
-        label in of_loss._converted
+        label in of_loss._read
         and isinstance(scores, Tensor)
         and scores.dtype in (torch.float32, torch.float16, torch.bfloat16)
         and scores.ndim == 2

@@ -74,7 +74,8 @@ def _serve(requests: BinaryIO, answers: BinaryIO) -> None:
         _fork_workers(answers)
     threading.Thread(target=_exit_on_hang_up, args=(requests,), daemon=True).start()
     threads = int(os.environ["OMP_NUM_THREADS"])
-    service = Service(os.environ["QUORUM_DEVICE"], threads, os.environ["QUORUM_DETERMINISM"])
+    processes = int(os.environ.get("QUORUM_PREPARERS", "0")) if sys.platform == "linux" else 0
+    service = Service(os.environ["QUORUM_DEVICE"], threads, os.environ["QUORUM_DETERMINISM"], processes)
     if Channel(requests, answers).serve(service):
         os._exit(_RELEASED)
 

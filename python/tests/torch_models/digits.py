@@ -53,13 +53,15 @@ def optimizer(model):
     return torch.optim.NAdam([{"params": rest}, {"params": head, "lr": 0.02, "weight_decay": 0.01}], lr=0.01)
 
 
-def awkward(width=32, own_optimizer=True, disturbances=None):
+def awkward(width=32, own_optimizer=True, disturbances=None, prepares=False):
     def disturbed_loss(model, rows):
         if disturbances:
             _disturb(Path(disturbances), rows.step)
         return loss(model, rows)
 
     parts = {"model": lambda: Awkward(width), "loss": disturbed_loss, "predict": predict}
+    if prepares:
+        parts["prepare"] = lambda rows: {"pixels": rows["pixels"] + rows.training * torch.randn(rows.size, 64)}
     return parts | {"optimizer": optimizer} if own_optimizer else parts
 
 

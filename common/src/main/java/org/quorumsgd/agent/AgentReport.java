@@ -20,6 +20,7 @@ import org.quorumsgd.vector.HeapVector;
  * @param place where the agent lives
  * @param staleness rounds since this report; above 0 where it stands in for one that is late
  * @param deviceBytes bytes that crossed between host and device for the round; 0 for an agent that computes in host memory
+ * @param notes the model's own numbers over the local steps
  */
 @SuppressWarnings("ArrayRecordComponent") // bare arrays travel fast, and no one compares reports
 public record AgentReport(
@@ -34,9 +35,40 @@ public record AgentReport(
         double seconds,
         Place place,
         int staleness,
-        long deviceBytes)
+        long deviceBytes,
+        NamedMeans notes)
         implements Serializable {
     private static final float[] NOT_COUPLED = {};
+
+    /** Makes a report without notes. */
+    public AgentReport(
+            int agent,
+            float[] position,
+            float[] velocity,
+            float[] statistics,
+            double trainLoss,
+            double gradientNorm,
+            double updateNorm,
+            @Nullable Divergence divergence,
+            double seconds,
+            Place place,
+            int staleness,
+            long deviceBytes) {
+        this(
+                agent,
+                position,
+                velocity,
+                statistics,
+                trainLoss,
+                gradientNorm,
+                updateNorm,
+                divergence,
+                seconds,
+                place,
+                staleness,
+                deviceBytes,
+                NamedMeans.NONE);
+    }
 
     public static AgentReport of(RoundResult result, Coupled coupled, double seconds, Place place) {
         AgentState state = result.state();
@@ -52,7 +84,8 @@ public record AgentReport(
                 seconds,
                 place,
                 0,
-                result.deviceBytes());
+                result.deviceBytes(),
+                result.notes());
     }
 
     /** The report of an agent that has not done anything yet. */
@@ -103,7 +136,8 @@ public record AgentReport(
                 seconds,
                 now,
                 roundsOld,
-                deviceBytes);
+                deviceBytes,
+                notes);
     }
 
     public HeapVector positionVector() {

@@ -204,7 +204,8 @@ public final class AgentRound {
 
         AgentState next = here.leave(done.state());
         RoundResult result = new RoundResult(next, loss, gradientNorm, updateNorm, null, here.crossedBytes());
-        return ErrorFeedback.tell(state, result, plan, signal, rules.compression());
+        return ErrorFeedback.tell(state, result, plan, signal, rules.compression())
+                .with(here.notes());
     }
 
     /** Returns the values in a new vector of the same kind as another. */

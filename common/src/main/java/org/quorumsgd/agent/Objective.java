@@ -43,6 +43,11 @@ public interface Objective extends AutoCloseable {
     /** Evaluates a model on this agent's shard of a split; shards of all agents together are the whole split. */
     EvaluationSums evaluate(Split split, Model model);
 
+    /** Returns the metrics that a model computes for itself from the whole validation split. Only one agent has them. */
+    default NamedMeans ownMetrics(Model model) {
+        return NamedMeans.NONE;
+    }
+
     /** Applies a function to a model's predictions on this agent's shard of a split. Returns nothing if there are no examples to predict. */
     default <R> Optional<R> predicting(Split split, Model model, Function<Predictor, R> work) {
         return Optional.empty();

@@ -58,6 +58,11 @@ public interface Residence {
         return Optional.empty();
     }
 
+    /** Returns the model's own numbers over the steps since this was last asked. */
+    default NamedMeans notes() {
+        return NamedMeans.NONE;
+    }
+
     /** Bytes that have crossed between this memory and the host's for the agent's rounds since this was last asked. */
     long crossedBytes();
 }

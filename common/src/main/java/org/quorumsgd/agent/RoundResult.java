@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param divergence what became non-finite, or null
  * @param deviceBytes bytes that crossed between host and device for the round; 0 for an agent that computes in host memory
  * @param message see {@link ErrorFeedback}; without parts where nothing is compressed, or the round diverged
+ * @param notes the model's own numbers over the local steps
  */
 @SuppressWarnings("ArrayRecordComponent") // bare arrays travel fast
 public record RoundResult(
@@ -22,9 +23,22 @@ public record RoundResult(
         double updateNorm,
         @Nullable Divergence divergence,
         long deviceBytes,
-        byte[][] message)
+        byte[][] message,
+        NamedMeans notes)
         implements Serializable {
     private static final byte[][] NO_MESSAGE = {};
+
+    /** Without notes. */
+    public RoundResult(
+            AgentState state,
+            double trainLoss,
+            double gradientNorm,
+            double updateNorm,
+            @Nullable Divergence divergence,
+            long deviceBytes,
+            byte[][] message) {
+        this(state, trainLoss, gradientNorm, updateNorm, divergence, deviceBytes, message, NamedMeans.NONE);
+    }
 
     /** Without a message. */
     public RoundResult(
@@ -40,5 +54,9 @@ public record RoundResult(
     /** Of an agent that has not done anything yet. */
     public static RoundResult ofStart(AgentState start) {
         return new RoundResult(start, Double.NaN, Double.NaN, Double.NaN, null, 0);
+    }
+
+    RoundResult with(NamedMeans other) {
+        return new RoundResult(state, trainLoss, gradientNorm, updateNorm, divergence, deviceBytes, message, other);
     }
 }

@@ -15,14 +15,16 @@ import org.quorumsgd.metric.NumberSums;
  * {@link #NONE}. Means are weighted, so the sums carry their own denominator and the parameter {@code count} has no effect.
  */
 public final class Scores implements Serializable {
-    public static final Scores NONE = new Scores(null, Double.NaN);
+    public static final Scores NONE = new Scores(null, Double.NaN, NamedMeans.NONE);
 
     private static final long serialVersionUID = 2L;
 
     private final @Nullable MetricSums sums;
     private final double lossWeight;
+    private final NamedMeans own;
 
-    private Scores(@Nullable MetricSums sums, double lossWeight) {
+    private Scores(@Nullable MetricSums sums, double lossWeight, NamedMeans own) {
+        this.own = own;
         this.sums = sums;
         this.lossWeight = lossWeight;
     }
@@ -33,7 +35,16 @@ public final class Scores implements Serializable {
      * @param lossWeight the sum of the weights that the examples have in the loss
      */
     public static Scores of(MetricSums sums, double lossWeight) {
-        return new Scores(sums, lossWeight);
+        return new Scores(sums, lossWeight, NamedMeans.NONE);
+    }
+
+    /** Returns the scores of a model that computes its own. */
+    public static Scores of(NamedMeans own) {
+        return new Scores(null, Double.NaN, own);
+    }
+
+    public NamedMeans own() {
+        return own;
     }
 
     /** Returns the sums of numbers o that are predicted for targets t. */
@@ -57,12 +68,13 @@ public final class Scores implements Serializable {
 
     public Scores plus(Scores other) {
         if (sums == null || other.sums == null) {
-            return sums == null ? other : this;
+            Scores summed = sums == null ? other : this;
+            return new Scores(summed.sums, summed.lossWeight, own.plus(other.own));
         }
         MetricSums both = sums.empty();
         both.add(sums);
         both.add(other.sums);
-        return new Scores(both, lossWeight + other.lossWeight);
+        return new Scores(both, lossWeight + other.lossWeight, own.plus(other.own));
     }
 
     /** Returns the sums themselves, which callers must not change. Their type is internal. */
@@ -113,6 +125,7 @@ public final class Scores implements Serializable {
     public boolean equals(Object other) {
         return other instanceof Scores scores
                 && Objects.equals(sums, scores.sums)
+                && own.equals(scores.own)
                 && Double.compare(lossWeight, scores.lossWeight) == 0;
     }
 

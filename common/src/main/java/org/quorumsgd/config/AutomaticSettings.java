@@ -34,6 +34,11 @@ public class AutomaticSettings {
         return true;
     }
 
+    /** Returns whether a run warns of lost synchrony, and compares its delivered model with the agents' own. */
+    public boolean watchesCoupling() {
+        return true;
+    }
+
     /** Returns whether the fit of a table chooses its number of agents. */
     public boolean choosesAgents() {
         return true;

@@ -18,6 +18,11 @@ final class FormerSettings {
         }
 
         @Override
+        public boolean watchesCoupling() {
+            return false;
+        }
+
+        @Override
         public AutomaticSettings ofCommands() {
             return new V4();
         }

@@ -449,7 +449,7 @@ public final class Keys {
     public static final Key<Integer> PYTHON_THREADS = key("python.threads", integerAtLeast(1), 1)
             .unit("threads")
             .text(
-                    "Threads of PyTorch in each agent's Python worker. Another number rounds differently; set spark.task.cpus to the same number.");
+                    "Threads of PyTorch in each agent's Python worker. Another number rounds differently; give spark.task.cpus at least as many, and each further core prepares minibatches.");
     public static final Key<String> PYTHON_DEVICE = key(
                     "python.device",
                     text("auto, or a device of PyTorch such as cpu or cuda", text -> text.matches("[a-z]+(:\\d+)?")),
@@ -460,6 +460,14 @@ public final class Keys {
             .text(
                     "Whether a model is rejected if the same minibatch gives two different gradients; with false that is only a warning.")
             .free();
+
+    public static final Key<Optional<String>> PYTHON_MAXIMIZE = optionalKey(
+                    "python.maximize", text("a name", name -> !name.isEmpty()))
+            .text(
+                    "The model's own metric, or part of its loss, whose highest validation value selects the model and counts for selection.patience.");
+    public static final Key<Optional<String>> PYTHON_MINIMIZE = optionalKey(
+                    "python.minimize", text("a name", name -> !name.isEmpty()))
+            .text("The same for a metric whose lowest value is the best.");
 
     public static final Key<DataFormat> DATA_FORMAT = choice("data.format", DataFormat.DIGITS)
             .text(

@@ -52,6 +52,10 @@ final class PythonSettings {
         given.putIfAbsent(Keys.DATA_FORMAT, DataFormat.TABLE);
         given.putIfAbsent(Keys.DATA_VALIDATION_FRACTION, VALIDATION_FRACTION);
         given.putIfAbsent(Keys.THEORY_LANCZOS_STEPS, 0);
+        if (value(given, Keys.PYTHON_MAXIMIZE).isPresent()
+                || value(given, Keys.PYTHON_MINIMIZE).isPresent()) {
+            given.putIfAbsent(Keys.SELECTION_KEEP, KeptModel.BEST);
+        }
         if (ownRate.isPresent()
                 && given.getOrDefault(Keys.OPTIMISER_NAME, OptimiserName.PYTHON) == OptimiserName.PYTHON) {
             given.put(Keys.OPTIMISER_NAME, OptimiserName.PYTHON);
@@ -91,8 +95,16 @@ final class PythonSettings {
                     look.is(Keys.OPTIMISER_NAME, OptimiserName.PYTHON),
                     Keys.OPTIMISER_NAME,
                     "another one without model.python");
+            Stream.of(Keys.PYTHON_MAXIMIZE, Keys.PYTHON_MINIMIZE)
+                    .forEach(key -> look.refuse(
+                            look.value(key).isPresent(), key, "none without model.python; see selection.metric"));
             return;
         }
+        look.refuse(
+                look.value(Keys.PYTHON_MAXIMIZE).isPresent()
+                        && look.value(Keys.PYTHON_MINIMIZE).isPresent(),
+                Keys.PYTHON_MINIMIZE,
+                "none with python.maximize");
         look.refuse(
                 !look.is(Keys.MODEL_PRESET, ModelPreset.PYTHON),
                 Keys.MODEL_PRESET,

@@ -21,6 +21,7 @@ public final class ColumnsPrinter {
             RoundsTable.SCHEMA,
             AgentsTable.SCHEMA,
             LayersTable.SCHEMA,
+            MetricsTable.SCHEMA,
             StalenessTable.SCHEMA,
             OrderTable.SCHEMA,
             new BatchTable(List.of()).schema(),

@@ -70,6 +70,7 @@ public final class AlarmRules {
 
     private static final int MOST_ALARMS = 50;
 
+    private final boolean averages;
     private Typical spread = new Typical();
     private final Typical stepLength = new Typical();
     private final Typical loss = new Typical();
@@ -82,6 +83,15 @@ public final class AlarmRules {
     private double shortestRound = Double.POSITIVE_INFINITY;
     private double firstLoss = Double.NaN;
     private double bestLoss = Double.POSITIVE_INFINITY;
+
+    public AlarmRules() {
+        this(false);
+    }
+
+    /** @param averages whether the agents are known to be averaged, which a round without a gain or a pull does not show */
+    public AlarmRules(boolean averages) {
+        this.averages = averages;
+    }
 
     /** All so far, in the order in which they began. */
     public List<Alarm> alarms() {
@@ -113,7 +123,9 @@ public final class AlarmRules {
         // A round in which no two agents are in one group has neither a spread nor a cosine between updates.
         boolean alone = agents == 1 || (row.value("spread") == 0 && Double.isNaN(row.value("update_cosine")));
         boolean coupled = !alone && row.value("coupling_gain") > 0 && !ownTime;
-        String apart = coupled || (!alone && row.value("pull") > 0) ? desynchronized(spreadBound) : "";
+        String apart = coupled || (!alone && !ownTime && (averages || row.value("pull") > 0))
+                ? desynchronized(spreadBound)
+                : "";
         update(Alarm.Kind.DESYNCHRONIZED, row.round(), apart, changes);
         update(Alarm.Kind.COLLAPSED, row.round(), coupled && apart.isEmpty() ? collapsed(row) : "", changes);
         update(Alarm.Kind.DIVERGING, row.round(), diverging(), changes);

@@ -10,11 +10,13 @@ import org.jspecify.annotations.Nullable;
 import org.quorumsgd.page.Alarm;
 import org.quorumsgd.page.AlarmRules;
 import org.quorumsgd.page.KeptRounds;
+import org.quorumsgd.page.OwnSeries;
 import org.quorumsgd.run.AgentsTable;
 import org.quorumsgd.run.Column;
 import org.quorumsgd.run.EvaluationReport;
 import org.quorumsgd.run.Forecast;
 import org.quorumsgd.run.LayersTable;
+import org.quorumsgd.run.MetricsTable;
 import org.quorumsgd.run.OrderTable;
 import org.quorumsgd.run.RoundsTable;
 import org.quorumsgd.run.Row;
@@ -31,6 +33,7 @@ import org.quorumsgd.run.Summary;
  * @param order of the commits, where it was recorded
  * @param staleness of the commits of agents in their own time
  * @param alarms in the order in which they began
+ * @param own the model's own metrics in the kept rounds
  */
 record RunDetails(
         RunFacts facts,
@@ -43,7 +46,8 @@ record RunDetails(
         List<Row> layers,
         OrderDigest order,
         StalenessDigest staleness,
-        List<Alarm> alarms) {
+        List<Alarm> alarms,
+        OwnSeries own) {
     /** At most twice as many points as a chart has pixels on a usual screen; the page stays below 600 KB. */
     static final int KEPT = 1_000;
 
@@ -89,6 +93,13 @@ record RunDetails(
         files.forEach(OrderTable.SCHEMA, order::add);
         StalenessDigest staleness = new StalenessDigest();
         files.forEach(StalenessTable.SCHEMA, staleness::add);
+        Set<Long> shown = rounds.stream().map(TableRound::round).collect(Collectors.toSet());
+        OwnSeries own = new OwnSeries();
+        files.forEach(MetricsTable.SCHEMA, row -> {
+            if (shown.contains(row.whole(MetricsTable.ROUND))) {
+                own.add(row.whole(MetricsTable.ROUND), row.text(MetricsTable.NAME), row.number(MetricsTable.VALUE));
+            }
+        });
         return new RunDetails(
                 facts,
                 forecast,
@@ -100,7 +111,8 @@ record RunDetails(
                 List.copyOf(layers),
                 order,
                 staleness,
-                rules.alarms());
+                rules.alarms(),
+                own);
     }
 
     /** Whether agents went in their own time. */

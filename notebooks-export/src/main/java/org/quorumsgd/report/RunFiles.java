@@ -19,6 +19,7 @@ import org.quorumsgd.run.EvaluationReport;
 import org.quorumsgd.run.Forecast;
 import org.quorumsgd.run.LayersTable;
 import org.quorumsgd.run.Manifest;
+import org.quorumsgd.run.MetricsTable;
 import org.quorumsgd.run.OrderTable;
 import org.quorumsgd.run.RoundsTable;
 import org.quorumsgd.run.Row;
@@ -34,7 +35,12 @@ public final class RunFiles {
 
     /** Of a run that is over; which of them it has depends on what it measures. */
     public static final List<TableSchema> TABLES = List.of(
-            RoundsTable.SCHEMA, AgentsTable.SCHEMA, LayersTable.SCHEMA, OrderTable.SCHEMA, StalenessTable.SCHEMA);
+            RoundsTable.SCHEMA,
+            AgentsTable.SCHEMA,
+            LayersTable.SCHEMA,
+            MetricsTable.SCHEMA,
+            OrderTable.SCHEMA,
+            StalenessTable.SCHEMA);
 
     private static final String SUMMARY = "summary.json";
     private static final String THEORY = "theory.json";

@@ -55,6 +55,7 @@ record RunReport(RunDetails run, String title) implements Report {
         json.put("configuration", ConfigurationText.hocon(run.facts().manifest().configuration()));
         json.put("series", PageJson.columns(run.rounds(), RunDetails.MEASURES));
         json.put("table", PageJson.columns(run.last(), RunDetails.MEASURES));
+        json.put("own", run.own().json());
         json.put("perAgent", perAgent());
         if (!run.staleness().isEmpty()) {
             json.put("staleness", run.staleness().json());

@@ -595,6 +595,16 @@ const Quorum = (() => {
           chosen: chart.marksChoice && run.summary?.delivered?.best ? run.summary.delivered.round : null,
         });
       }
+      const nameOf = line => line.name.replace(/^(train|validation)_/, '');
+      for (const name of new Set((run.own ?? []).map(nameOf))) {
+        const lines = run.own.filter(line => nameOf(line) === name);
+        if (!charts.has(name)) charts.set(name, new Chart(parts.charts, {title: name, unit: 'the model’s own'}, 1));
+        const [x, ...values] = uPlot.join(lines.map(line => within(view, line.round, line.value)));
+        charts.get(name).show(x, lines.map((line, at) => {
+          const isTrain = line.name.startsWith('train_');
+          return {label: isTrain ? 'train, mean of agents' : 'validation', colour: colour(isTrain ? 'c0' : 'c1'), values: values[at]};
+        }), {chosen: run.summary?.delivered?.best ? run.summary.delivered.round : null});
+      }
       for (const chart of OF_EACH_AGENT) {
         const lines = run.perAgent[chart.key];
         if (!(lines?.length > 1)) continue;

@@ -39,7 +39,7 @@ public record BatchPlan(Batch batch, Map<Batch.Run, PlannedRun> runs, List<Batch
             Problems problems = new Problems();
             planned.checkGranted(problems);
             problems.throwIfAny();
-            return Optional.of(planned);
+            return Optional.of(planner.amongOthers(planned));
         };
         return new BatchPlan(batch, each(batch, planning, new Problems()), List.of());
     }
@@ -57,19 +57,17 @@ public record BatchPlan(Batch batch, Map<Batch.Run, PlannedRun> runs, List<Batch
         FormerBehaviour former = isPossible && request.resumes()
                 ? FormerBehaviour.of(batch, planner.hadoop(), request.directory())
                 : FormerBehaviour.NONE;
-        Map<Batch.Run, Configuration> onDevice = new LinkedHashMap<>();
+
         for (Batch.Run run : batch.runs()) { // before any of them reads its data
-            Configuration given = former.appliedTo(run.configuration());
-            onDevice.put(run, isPossible ? planner.onDevice(request(request, run, given)) : given);
+            if (isPossible) {
+                planner.onDevice(request(request, run, former.appliedTo(run.configuration())));
+            }
         }
         List<BatchResult> untrainable = new ArrayList<>();
         Planning planning = run -> {
             try {
                 Configuration given = started(
-                        request.nights(planner.hadoop()),
-                        run.label(),
-                        onDevice.getOrDefault(run, run.configuration()),
-                        console);
+                        request.nights(planner.hadoop()), run.label(), former.appliedTo(run.configuration()), console);
                 if (isPossible) {
                     return Optional.of(planner.amongOthers(planner.plan(request(request, run, given))));
                 }

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.AgentState;
 import org.quorumsgd.agent.EvaluationSums;
 import org.quorumsgd.agent.Model;
+import org.quorumsgd.agent.NamedMeans;
 import org.quorumsgd.agent.Objective;
 import org.quorumsgd.agent.ParameterBlock;
 import org.quorumsgd.agent.Predictor;
@@ -131,6 +132,11 @@ final class PrefetchingObjective implements Objective {
     @Override
     public EvaluationSums evaluate(Split split, Model model) {
         return compute(() -> objective.evaluate(split, model));
+    }
+
+    @Override
+    public NamedMeans ownMetrics(Model model) {
+        return compute(() -> objective.ownMetrics(model));
     }
 
     @Override

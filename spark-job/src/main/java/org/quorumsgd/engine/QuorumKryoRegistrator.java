@@ -11,6 +11,7 @@ import org.quorumsgd.agent.AgentState;
 import org.quorumsgd.agent.Divergence;
 import org.quorumsgd.agent.EvaluationSums;
 import org.quorumsgd.agent.GradientProbe;
+import org.quorumsgd.agent.NamedMeans;
 import org.quorumsgd.agent.Place;
 import org.quorumsgd.agent.Problem;
 import org.quorumsgd.agent.RoundResult;
@@ -69,6 +70,8 @@ public final class QuorumKryoRegistrator implements KryoRegistrator {
         kryo.register(Estimates.Told.class);
         kryo.register(Patch.class);
         kryo.register(PatchedReport.class);
+        kryo.register(NamedMeans.class);
+        kryo.register(String[].class);
     }
 
     private static Serializer<?> recordSerializer(Kryo kryo, Class<?> type) {

@@ -4,9 +4,11 @@ import com.fasterxml.jackson.annotation.JsonAnyGetter;
 import com.fasterxml.jackson.annotation.JsonAnySetter;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import java.io.Serializable;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -43,6 +45,10 @@ public final class RoundCompleted implements SparkListenerEvent, Serializable {
 
     @JsonProperty
     private final List<Layer> layers;
+
+    @JsonProperty
+    @JsonInclude(JsonInclude.Include.NON_EMPTY)
+    private final Map<String, Double> ownMetrics = new LinkedHashMap<>();
 
     private final Map<String, Object> measures = new LinkedHashMap<>();
 
@@ -98,6 +104,16 @@ public final class RoundCompleted implements SparkListenerEvent, Serializable {
     /** A measure of the round; NaN where it was not taken. */
     public double value(Column column) {
         return measures.get(property(column)) instanceof Number number ? number.doubleValue() : Double.NaN;
+    }
+
+    /** Adds the numbers that a PyTorch model computes for itself, named as in {@code metrics.csv}, and returns this event. */
+    public RoundCompleted withOwnMetrics(Map<String, Double> values) {
+        ownMetrics.putAll(values);
+        return this;
+    }
+
+    public Map<String, Double> ownMetrics() {
+        return Collections.unmodifiableMap(ownMetrics);
     }
 
     public List<Agent> agents() {

@@ -31,8 +31,9 @@ public record Draft(String origin, String source, List<ChosenSetting> choices, L
         Configuration configuration = configuration();
         Configuration own = own();
         List<ChosenSetting> kept = choices.stream()
-                .filter(choice ->
-                        Keys.all().stream().noneMatch(key -> key.name().equals(choice.key()) && own.states(key)))
+                .flatMap(choice -> Keys.all().stream()
+                        .filter(key -> key.name().equals(choice.key()) && !own.states(key))
+                        .map(key -> ChosenSetting.of(key, configuration.text(key), choice.reason())))
                 .toList();
         return new Request(configuration, kept, output, id, false, Optional.empty());
     }

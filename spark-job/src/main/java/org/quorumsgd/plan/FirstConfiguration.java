@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.spark.SparkConf;
@@ -58,12 +59,12 @@ public record FirstConfiguration(Draft draft, List<String> remarks, Optional<Ima
         return TableSession.with(session -> {
             FirstLook look = FirstLook.at(
                     session, configuration("data.format = table\n" + data.textWithoutLabel()), data.label());
-            ClusterFacts cluster = ClusterFacts.of(session.sparkContext());
+            Supplier<ClusterFacts> cluster = () -> ClusterFacts.of(session.sparkContext());
             Draft draft = new Draft("the configuration for " + data.name(), source(data, look), choices(look), stated)
                     .loadable();
             Optional<ChosenAgents> agents = agents(planner, draft, look, cluster, processor);
             List<String> remarks = new ArrayList<>(remarks(look));
-            cluster.assumption().ifPresent(remarks::add);
+            cluster.get().assumption().ifPresent(remarks::add);
             agents.filter(any -> !draft.own().states(Keys.AGENTS))
                     .map(ChosenAgents::text)
                     .ifPresent(remarks::add);
@@ -91,11 +92,11 @@ public record FirstConfiguration(Draft draft, List<String> remarks, Optional<Ima
 
     /** Earlier behaviours estimate the table's size. So does a table that cannot be trained as it is, whose file the user may still correct. */
     private static Optional<ChosenAgents> agents(
-            Planner planner, Draft draft, FirstLook look, ClusterFacts cluster, Processor processor) {
+            Planner planner, Draft draft, FirstLook look, Supplier<ClusterFacts> cluster, Processor processor) {
         AutomaticSettings rules = draft.own().automatic().ofCommands();
         long rows = Math.round(look.rows() * (1 - TEST_FRACTION) * (1 - TableChoices.validationFraction(look.rows())));
         Optional<ChosenAgents> estimated = Optional.of(ChosenAgents.forTable(
-                rules, cluster, processor, new ChosenAgents.Table(rows, look.parameters(), 0), Optional.empty()));
+                rules, cluster.get(), processor, new ChosenAgents.Table(rows, look.parameters(), 0), Optional.empty()));
         try {
             return rules.isAlikeEverywhere() ? planner.agents(draft, cluster, processor) : estimated;
         } catch (InvalidInputException e) {

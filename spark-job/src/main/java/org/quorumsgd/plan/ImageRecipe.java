@@ -54,8 +54,7 @@ public record ImageRecipe(ImageSurvey survey, ImageShape shape, ChosenAgents cho
             "optimiser", List.of(Keys.OPTIMISER_NAME, Keys.ALGORITHM, Keys.CLOCK),
             "learning-rate.initial", List.of(Keys.OPTIMISER_NAME),
             "learning-rate.(warm-up|schedule|over)", List.of(Keys.LEARNING_RATE_SCHEDULE, Keys.ROUNDS),
-            "coupling", List.of(Keys.ALGORITHM, Keys.CLOCK, Keys.OPTIMISER_NAME, Keys.LEARNING_RATE_INITIAL),
-            "selection", List.of(Keys.DATA_VALIDATION_FRACTION));
+            "coupling", List.of(Keys.ALGORITHM, Keys.CLOCK, Keys.OPTIMISER_NAME, Keys.LEARNING_RATE_INITIAL));
 
     static ImageRecipe of(ImageSurvey survey, ClusterFacts cluster, AutomaticSettings rules, Processor processor) {
         ChosenAgents agents =
@@ -188,6 +187,10 @@ public record ImageRecipe(ImageSurvey survey, ImageShape shape, ChosenAgents cho
                 || YIELDS_TO.entrySet().stream()
                         .anyMatch(rule -> choice.key().matches(rule.getKey() + ".*")
                                 && rule.getValue().stream().anyMatch(stated::states)));
+        if (stated.states(Keys.DATA_VALIDATION_FRACTION)
+                && (!rules.isAlikeEverywhere() || stated.value(Keys.DATA_VALIDATION_FRACTION) == 0)) {
+            training.removeIf(choice -> choice.key().equals(Keys.SELECTION_KEEP.name()));
+        }
         training.addAll(data());
         return training;
     }

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.spark.SparkConf;
+import org.quorumsgd.config.AgentPlacement;
 import org.quorumsgd.config.ChosenSetting;
 import org.quorumsgd.config.DeadlineAction;
 import org.quorumsgd.config.Keys;
@@ -69,8 +70,12 @@ public record PlannedRun(
         return new PlannedRun(experiment, hadoop, output, id, start, replay, pauseAfter, other, choices);
     }
 
+    /** Returns the choices, and the placement unless it is stated. */
     public List<ChosenSetting> choicesWithPlacement() {
-        return Stream.concat(choices.stream(), Stream.of(placement.setting())).toList();
+        return experiment.configuration().value(Keys.PLACEMENT) == AgentPlacement.AUTO
+                ? Stream.concat(choices.stream(), Stream.of(placement.setting()))
+                        .toList()
+                : choices;
     }
 
     public MemoryPreflight memory() {
@@ -101,7 +106,9 @@ public record PlannedRun(
         List<String> warnings = new ArrayList<>(experiment.workload().warnings());
         warnings.addAll(memory.warnings());
         Decommissioning.warning(SparkSettings.current()).ifPresent(warnings::add);
-        warnings.addAll(GrantedCompute.of(SparkSettings.current()).warnings());
+        if (experiment.configuration().value(Keys.MODEL_PYTHON).isEmpty()) { // whose further cores prepare minibatches
+            warnings.addAll(GrantedCompute.of(SparkSettings.current()).warnings());
+        }
         if (memory.granted().local() && experiment.deadline().action() == DeadlineAction.SPECULATE) {
             warnings.add(
                     Keys.DEADLINE_ACTION.name() + " = speculate acts like wait, because all agents are in one JVM");

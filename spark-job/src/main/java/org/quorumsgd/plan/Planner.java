@@ -110,15 +110,17 @@ public final class Planner {
 
     /** Drafts the fit of a table, whose rows are registered under the name that the request states. */
     public Draft draftTable(FitRequest fit, Dataset<Row> rows) {
-        int most = fit.own().automatic().isAlikeEverywhere() ? TableChoices.LARGE : TableChoices.FEWEST_TO_SPLIT;
-        long count = TableChoices.usesPreset(fit.own())
-                ? TaskErrors.unwrapped(() -> rows.select().takeAsList(most)).size()
-                : TableChoices.FEWEST_TO_SPLIT;
-        Draft draft = TableChoices.of(fit, count);
-        ClusterFacts cluster = ClusterFacts.of(rows.sparkSession().sparkContext());
+        Dataset<Row> counted = rows.select().limit(TableChoices.rowsToCount(fit));
+        Draft draft = TableChoices.of(
+                fit,
+                TableChoices.usesPreset(fit.own())
+                        ? TaskErrors.unwrapped(() -> counted.collectAsList().size())
+                        : TableChoices.FEWEST_TO_SPLIT);
+        Supplier<ClusterFacts> cluster =
+                () -> ClusterFacts.of(rows.sparkSession().sparkContext());
         Optional<ChosenAgents> agents = agents(draft, cluster, processor(fit.ofTable()));
         agents.ifPresent(chosen -> {
-            noteAssumption(fit, cluster);
+            noteAssumption(fit, cluster.get());
             notes.accept(chosen.text());
         });
         return agents.map(draft::with).orElse(draft);
@@ -150,7 +152,7 @@ public final class Planner {
     }
 
     /** Chooses the agents from a table's statistics, unless the user states them, or something that was meant for their default number. */
-    Optional<ChosenAgents> agents(Draft draft, ClusterFacts cluster, Processor processor) {
+    Optional<ChosenAgents> agents(Draft draft, Supplier<ClusterFacts> cluster, Processor processor) {
         Configuration given = draft.configuration();
         if (draft.own().states(Keys.AGENTS)
                 || !given.automatic().choosesAgents()
@@ -160,7 +162,7 @@ public final class Planner {
         Workload table = Workload.prepare(given, hadoop); // the run reuses its statistics pass
         ChosenAgents agents = ChosenAgents.forTable(
                 given.automatic(),
-                cluster,
+                cluster.get(), // executors may have started meanwhile
                 processor,
                 new ChosenAgents.Table(table.examplesPerEpoch(), table.parameters(), table.vocabularyBytes()),
                 Optional.of(given.value(Keys.GROUPS)).filter(groups -> given.states(Keys.GROUPS)));

@@ -39,7 +39,17 @@ final class TableChoices {
                 "A part of the rows selects the model; of a large table, a tenth is enough.");
     }
 
-    /** @param rows those of the table, counted up to {@link #LARGE} */
+    /** Returns up to which number the rows decide anything. */
+    static int rowsToCount(FitRequest fit) {
+        Configuration stated = fit.own();
+        return stated.automatic().isAlikeEverywhere()
+                        && !stated.states(Keys.DATA_VALIDATION_FRACTION)
+                        && !stated.states(Keys.DATA_SPLIT_COLUMN)
+                ? LARGE
+                : FEWEST_TO_SPLIT;
+    }
+
+    /** @param rows those of the table, up to {@link #rowsToCount} */
     static Draft of(FitRequest fit, long rows) {
         Configuration stated = fit.own();
         List<ChosenSetting> choices = new ArrayList<>(List.of(FitRequest.NO_TEST_ROWS));

@@ -9,7 +9,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.stream.IntStream;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.quorumsgd.agent.EvaluationSums;
 import org.quorumsgd.agent.Model;
@@ -123,11 +122,7 @@ public record Delivery(PythonProblem problem) implements Serializable {
         Map<String, Double> metrics = new LinkedHashMap<>();
         if (task == 0 && problem.trial().findings().hasMetrics()) {
             for (Split split : Split.values()) {
-                worker.map(
-                        split.label(),
-                        IntStream.range(0, problem.rows().agents())
-                                .mapToObj(agent -> problem.rows().heldOut(agent, split))
-                                .toList());
+                rows.mapAll(split.label(), split);
                 JsonNode values = rows.ask(JsonNode.class, "metrics", split.label(), 0);
                 values.fieldNames()
                         .forEachRemaining(name -> metrics.put(

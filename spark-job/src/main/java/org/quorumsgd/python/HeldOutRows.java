@@ -1,6 +1,10 @@
 package org.quorumsgd.python;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.stream.IntStream;
 import org.quorumsgd.agent.EvaluationSums;
+import org.quorumsgd.agent.Scores;
+import org.quorumsgd.agent.Split;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.random.Purpose;
 import org.quorumsgd.random.RandomStreams;
@@ -18,8 +22,21 @@ record HeldOutRows(PythonProblem problem, Worker worker) {
 
     /** Evaluates the rows that the worker has mapped under a name, with an agent's random draws. */
     EvaluationSums evaluate(String name, int agent) {
-        double[] sums = ask(double[].class, "evaluate", name, agent);
-        return new EvaluationSums(sums[0], (long) sums[1], (long) sums[2]);
+        JsonNode sums = ask(JsonNode.class, "evaluate", name, agent);
+        return new EvaluationSums(
+                sums.get(0).asDouble(),
+                sums.get(1).asLong(),
+                sums.get(2).asLong(),
+                Scores.of(Messages.means(sums.get(3))));
+    }
+
+    /** Lets the worker map all agents' rows of a split under a name. */
+    void mapAll(String name, Split split) {
+        worker.map(
+                name,
+                IntStream.range(0, problem.rows().agents())
+                        .mapToObj(agent -> problem.rows().heldOut(agent, split))
+                        .toList());
     }
 
     <T> T ask(Class<T> type, String function, String name, int agent) {

@@ -50,6 +50,7 @@ public record Interpreter(
     /** The variable that asks a {@link WorkerProcess} to fork its workers. */
     static final String FORKS = "QUORUM_FORKS";
 
+    private static final String PREPARERS = "QUORUM_PREPARERS";
     private static final String WORKER = "quorumsgd/torch/worker.py";
     private static final Pattern ARCHIVE = Pattern.compile(".*\\.(zip|egg|whl)");
 
@@ -65,6 +66,8 @@ public record Interpreter(
                 .orElse("python3");
         Map<String, String> environment = new TreeMap<>();
         List<String> path = new ArrayList<>();
+        int threads = configuration.value(Keys.PYTHON_THREADS);
+        environment.put(PREPARERS, Integer.toString(Math.max(1, conf.getInt("spark.task.cpus", 1) - threads)));
         if (context.isLocal()) {
             Stream.of(conf.getAllWithPrefix("spark.executorEnv."))
                     .forEach(entry -> environment.put(entry._1(), entry._2()));
@@ -81,7 +84,7 @@ public record Interpreter(
                 executable,
                 environment,
                 path,
-                configuration.value(Keys.PYTHON_THREADS),
+                threads,
                 configuration.value(Keys.PYTHON_DEVICE),
                 !configuration.behaviour().isAtLeast(Behaviour.V2)
                         ? "warn"
@@ -106,6 +109,11 @@ public record Interpreter(
                 Objects.requireNonNullElse(chosen, usual),
                 "warn",
                 driverGpus);
+    }
+
+    /** Returns how many processes run a worker's {@code prepare}: one for each of the task's cores that the worker leaves, and at least one. */
+    int preparers() {
+        return Integer.parseInt(environment.getOrDefault(PREPARERS, "0"));
     }
 
     /** Returns the GPUs that a worker in this JVM may take, the current task's first. */

@@ -1,11 +1,13 @@
 package org.quorumsgd.python;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.Serializable;
 import java.nio.FloatBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -29,6 +31,7 @@ import org.quorumsgd.vector.HeapVector;
  * @param shapes see {@link org.quorumsgd.arrow.ArrowTable#shapes}
  * @param ignoredLabel the {@code ignore_index} of the loss
  * @param directions the buffers that hold unit vectors
+ * @param scalesLoss whether the loss is computed in float16
  */
 public record Layout(
         long seed,
@@ -40,7 +43,8 @@ public record Layout(
         int behaviour,
         @Nullable Map<String, List<Integer>> shapes,
         @Nullable Long ignoredLabel,
-        @Nullable List<Direction> directions)
+        @Nullable List<Direction> directions,
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean scalesLoss)
         implements Serializable {
 
     /**
@@ -49,6 +53,11 @@ public record Layout(
      * @param iterated whether it follows from the parameters alone, as in a power iteration
      */
     public record Direction(String name, List<Integer> axes, boolean iterated) implements Serializable {}
+
+    /** Returns the running statistics of an agent that starts with these buffers. The state of {@code loss_scale.py} follows them, and is not saved. */
+    HeapVector statistics(float[] ofBuffers) {
+        return HeapVector.owning(scalesLoss ? Arrays.copyOf(ofBuffers, ofBuffers.length + 2) : ofBuffers);
+    }
 
     boolean hasDirections() {
         return directions != null && !directions.isEmpty();
@@ -90,7 +99,7 @@ public record Layout(
     void write(OutputStream out, Model model) throws IOException {
         float[] values = FloatBuffer.allocate(length(tensors()))
                 .put(model.parameters().hostValues())
-                .put(model.statistics().hostValues())
+                .put(model.statistics().hostValues(), 0, length(buffers))
                 .array();
         Safetensors.write(out, tensors(), Map.of("format", "pt"), values);
     }
@@ -98,7 +107,8 @@ public record Layout(
     /** @throws InvalidInputException if the file holds other tensors */
     Model read(String file, InputStream in) throws IOException {
         Map<String, float[]> values = Safetensors.read(file, in, tensors());
-        return new Model(joined(parameters, values), joined(buffers, values));
+        return new Model(
+                joined(parameters, values), statistics(joined(buffers, values).hostValues()));
     }
 
     private static HeapVector joined(List<Safetensors.Tensor> tensors, Map<String, float[]> values) {

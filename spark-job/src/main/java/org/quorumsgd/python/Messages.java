@@ -14,9 +14,11 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.quorumsgd.agent.NamedMeans;
 import org.quorumsgd.config.InvalidInputException;
 
 /**
@@ -101,6 +103,16 @@ final class Messages {
             return type.cast(bytes);
         }
         return JSON.treeToValue(answer.get("value"), type);
+    }
+
+    /** Reads the answer of {@code notes.py}. */
+    static NamedMeans means(JsonNode answer) {
+        Map<String, double[]> sums = new HashMap<>();
+        answer.fieldNames()
+                .forEachRemaining(name -> sums.put(name, new double[] {
+                    answer.get(name).get(0).asDouble(), answer.get(name).get(1).asDouble()
+                }));
+        return NamedMeans.of(sums);
     }
 
     private float[] floats(int count) throws IOException {

@@ -1,8 +1,11 @@
 package org.quorumsgd.python;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
+import java.util.function.Function;
 import org.quorumsgd.agent.EvaluationSums;
 import org.quorumsgd.agent.Model;
+import org.quorumsgd.agent.NamedMeans;
 import org.quorumsgd.agent.Objective;
 import org.quorumsgd.agent.ParameterBlock;
 import org.quorumsgd.agent.Residence;
@@ -19,6 +22,7 @@ import org.quorumsgd.vector.Vector;
 /** The loss of a PyTorch model on an agent's rows. Java chooses the minibatches and the random keys, and the worker computes. */
 final class PythonObjective implements Objective {
     private static final String TRAINING = "training";
+    private static final String ALL_VALIDATION = "all validation";
     /** The draws of random layers in a probe; those of the probe's rows are at 0. */
     private static final long PROBE_LAYERS = 1;
 
@@ -29,6 +33,11 @@ final class PythonObjective implements Objective {
     private final RandomStreams streams;
     private final BatchSampler sampler;
     private final int[] probeRows;
+    /** The step that would follow the last one, and the first that the worker does not expect yet. */
+    private long nextStep = -1;
+
+    private long unexpected;
+    private boolean hasAllValidationRows;
 
     PythonObjective(PythonProblem problem, int agent, Worker worker) {
         Configuration configuration = problem.configuration();
@@ -37,7 +46,7 @@ final class PythonObjective implements Objective {
         this.agent = agent;
         this.worker = worker;
         this.residence = new WorkerResidence(
-                worker, problem.usesOwnOptimiser(), problem.trial().findings().traits(), configuration.behaviour());
+                worker, problem.usesOwnOptimiser(), problem.trial().findings(), configuration.behaviour());
         this.streams = new RandomStreams(configuration.value(Keys.SEED));
         problem.trial().model().open(worker);
         worker.send("plan", problem.scheduler().steps(), problem.scheduler().epochSteps());
@@ -60,25 +69,45 @@ final class PythonObjective implements Objective {
 
     @Override
     public double gradient(long step, Vector parameters, Vector statistics, Vector gradient) {
+        if (problem.trial().findings().prepares()) {
+            announceAfter(step);
+        }
         return gradient(
-                sampler.batch(step), step, streams.key(Purpose.LAYERS, agent, step), parameters, statistics, gradient);
+                "gradient",
+                sampler.batch(step),
+                step,
+                streams.key(Purpose.LAYERS, agent, step),
+                parameters,
+                statistics,
+                gradient);
+    }
+
+    /** Minibatches follow from their steps, so the worker can prepare them across the ends of rounds. */
+    private void announceAfter(long step) {
+        unexpected = step == nextStep ? unexpected : step;
+        nextStep = step + 1;
+        for (; unexpected <= nextStep + problem.interpreter().preparers(); unexpected++) {
+            worker.send(
+                    "expect", sampler.batch(unexpected), unexpected, streams.key(Purpose.LAYERS, agent, unexpected));
+        }
     }
 
     @Override
     public double probe(Vector parameters, Vector statistics, Vector gradient) {
         Vector moved = statistics.copy();
-        double loss =
-                gradient(probeRows, 0, streams.key(Purpose.PROBE, agent, PROBE_LAYERS), parameters, moved, gradient);
+        double loss = gradient(
+                "probe", probeRows, 0, streams.key(Purpose.PROBE, agent, PROBE_LAYERS), parameters, moved, gradient);
         moved.free();
         return loss;
     }
 
-    private double gradient(int[] rows, long step, long key, Vector parameters, Vector statistics, Vector gradient) {
+    private double gradient(
+            String function, int[] rows, long step, long key, Vector parameters, Vector statistics, Vector gradient) {
         WorkerVector buffers = statistics instanceof WorkerVector here ? here : residence.copyOf(statistics);
         WorkerVector result = gradient instanceof WorkerVector here ? here : residence.zeros(gradient.length());
         double loss = worker.ask(
                 Double.class,
-                "gradient",
+                function,
                 rows,
                 step,
                 key,
@@ -99,12 +128,30 @@ final class PythonObjective implements Objective {
 
     @Override
     public EvaluationSums evaluate(Split split, Model model) {
+        return withRestored(model, rows -> rows.evaluate(split.label(), agent));
+    }
+
+    @Override
+    public NamedMeans ownMetrics(Model model) {
+        if (agent > 0) {
+            return NamedMeans.NONE;
+        }
+        return withRestored(model, rows -> {
+            if (!hasAllValidationRows) {
+                rows.mapAll(ALL_VALIDATION, Split.VALIDATION);
+                hasAllValidationRows = true;
+            }
+            return Messages.means(rows.ask(JsonNode.class, "early_metrics", ALL_VALIDATION, 0));
+        });
+    }
+
+    private <T> T withRestored(Model model, Function<HeldOutRows, T> work) {
         HeldOutRows rows = new HeldOutRows(problem, worker);
         Object parameters = residence.operand(model.parameters());
         Object buffers = residence.operand(model.statistics());
         synchronized (worker) {
             worker.send("restore", parameters, problem.settles() ? rows.settled(parameters, buffers) : buffers);
-            return rows.evaluate(split.label(), agent);
+            return work.apply(rows);
         }
     }
 

@@ -47,6 +47,9 @@ public record Trial(PythonModel model, Findings findings, List<Model> starts, by
      * @param reproducible whether the same minibatch gave the same results twice
      * @param unsaved the plain attributes and other things that the trial has changed, but that no run saves
      * @param schedulerInterval {@code step} or {@code epoch} if the model has a scheduler
+     * @param prepares whether the model has a function {@code prepare}
+     * @param hasParts whether its loss returns a dict
+     * @param metricNames those of that dict's numbers and of the function {@code metrics}; null if they are not known yet
      * @param embeddings the trained parameters whose rows are looked up
      */
     public record Findings(
@@ -65,9 +68,17 @@ public record Trial(PythonModel model, Findings findings, List<Model> starts, by
             List<String> unsaved,
             @Nullable String schedulerInterval,
             boolean hasMetrics,
+            boolean prepares,
+            boolean hasParts,
+            @Nullable List<String> metricNames,
             OptimiserTraits traits,
             List<String> embeddings)
             implements Serializable {
+        /** Returns whether a round has numbers of the model's own. */
+        public boolean hasNotes() {
+            return prepares || hasParts;
+        }
+
         /** Returns the end of a sentence about hidden state that names where it may be. */
         public String suspects() {
             return unsaved.isEmpty()
@@ -158,7 +169,7 @@ public record Trial(PythonModel model, Findings findings, List<Model> starts, by
             }
             starts.add(new Model(
                     HeapVector.owning(worker.ask(float[].class, "initial", findings.layout.parameters())),
-                    HeapVector.owning(worker.ask(float[].class, "initial", findings.layout.buffers()))));
+                    findings.layout.statistics(worker.ask(float[].class, "initial", findings.layout.buffers()))));
         }
         List<String> localTimes = Stream.of(schema.fields())
                 .filter(field -> field.dataType().equals(DataTypes.TimestampNTZType))

@@ -1,10 +1,12 @@
 package org.quorumsgd.python;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.AgentState;
+import org.quorumsgd.agent.NamedMeans;
 import org.quorumsgd.agent.Residence;
 import org.quorumsgd.agent.StepSums;
 import org.quorumsgd.config.Behaviour;
@@ -19,6 +21,7 @@ final class WorkerResidence implements Residence {
     private final Worker worker;
     private final boolean ownOptimiser;
     private final OptimiserTraits traits;
+    private final boolean hasNotes;
     private final boolean spares;
     private final AtomicLong numbers = new AtomicLong();
     private final AtomicLong crossedBytes = new AtomicLong();
@@ -29,8 +32,9 @@ final class WorkerResidence implements Residence {
     private record Kept(AgentState host, AgentState here) {}
 
     /** @param ownOptimiser whether the model's own optimiser takes the steps */
-    WorkerResidence(Worker worker, boolean ownOptimiser, OptimiserTraits traits, Behaviour behaviour) {
-        this.traits = traits;
+    WorkerResidence(Worker worker, boolean ownOptimiser, Trial.Findings findings, Behaviour behaviour) {
+        this.traits = findings.traits();
+        this.hasNotes = findings.hasNotes();
         this.spares = !ownOptimiser && behaviour.isAtLeast(Behaviour.V2);
         this.worker = worker;
         this.ownOptimiser = ownOptimiser;
@@ -97,6 +101,11 @@ final class WorkerResidence implements Residence {
             stepped = true;
             worker.send("follow", operand(position), traits.copies(), traits.projects());
         }
+    }
+
+    @Override
+    public NamedMeans notes() {
+        return hasNotes ? Messages.means(worker.ask(JsonNode.class, "notes")) : NamedMeans.NONE;
     }
 
     @Override

@@ -18,19 +18,23 @@ final class CouplingWatch {
     /** It must also exceed it by this share of the run's progress, because two tiny losses may differ by any factor. */
     private static final double OF_PROGRESS = 0.02;
 
+    private static final String LOST = "The agents lost synchrony";
+
     private final Experiment experiment;
     private final Configuration configuration;
     private final RunWarnings warnings;
-    private final AlarmRules alarms = new AlarmRules();
+    private final boolean watches;
+    private final AlarmRules alarms;
     private final ExchangeShare exchanges = new ExchangeShare();
     private double firstLoss = Double.NaN;
-    private boolean hasWarnedOfSpread;
     private boolean hasWarnedOfTime;
 
     CouplingWatch(Experiment experiment, RunWarnings warnings) {
         this.experiment = experiment;
         this.configuration = experiment.configuration();
         this.warnings = warnings;
+        this.watches = configuration.automatic().watchesCoupling();
+        this.alarms = new AlarmRules(configuration.value(Keys.ALGORITHM).beginsAtQuorum());
     }
 
     /** Takes a logged round with its row of {@code rounds.csv}. */
@@ -39,10 +43,8 @@ final class CouplingWatch {
             firstLoss = round.record().trainLoss();
         }
         for (Alarm alarm : alarms.completed(AlarmRules.Round.of(row), experiment.agents(), Double.NaN)) {
-            if (alarm.kind() == Alarm.Kind.DESYNCHRONIZED && !hasWarnedOfSpread) {
-                hasWarnedOfSpread = true;
-                warnings.addUnlessNested(
-                        "The agents lost synchrony in round " + alarm.from() + ": " + alarm.text() + ". " + cure());
+            if (alarm.kind() == Alarm.Kind.DESYNCHRONIZED && watches && !warnings.has(LOST)) {
+                warnings.addUnlessNested(LOST + " in round " + alarm.from() + ": " + alarm.text() + ". " + cure());
             }
         }
         long done = round.record().round() + 1L;
@@ -56,7 +58,8 @@ final class CouplingWatch {
 
     /** Compares the delivered model's result on the validation split with that of the agents' last models. */
     void delivered(Exchange exchange, EvaluationSums validation) {
-        if (validation.count() == 0
+        if (!watches
+                || validation.count() == 0
                 || experiment.agents() == 1
                 || configuration.value(Keys.GROUPS) > 1
                 || configuration.value(Keys.ALGORITHM) == Algorithm.NONE) {

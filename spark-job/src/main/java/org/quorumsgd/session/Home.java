@@ -19,7 +19,7 @@ interface Home {
     /** What decides the bits where the agents compute, see {@link org.quorumsgd.driver.Computing}. */
     Map<String, String> computing();
 
-    /** Returns the plan's placement, revised for what is known once the run's directory exists. */
+    /** Returns the plan's placement, revised for what is known once the output directory exists. */
     default ChosenPlacement placement(PlannedRun plan, Path directory) {
         return plan.placement();
     }

@@ -3,6 +3,7 @@ package org.quorumsgd.session;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -56,10 +57,10 @@ record RunEvents(Home home, String runId) {
     }
 
     /** @param row of the round in {@code rounds.csv} */
-    void completed(Row row, RoundRecord record, RoundDetail detail) {
+    void completed(Row row, RoundRecord record, RoundDetail detail, Map<String, Double> own) {
         List<RoundCompleted.Agent> agents =
                 record.reports().stream().map(report -> agent(record, report)).toList();
-        home.post(RoundCompleted.of(runId, row, agents, layers(detail)));
+        home.post(RoundCompleted.of(runId, row, agents, layers(detail)).withOwnMetrics(own));
     }
 
     void warned(String warning) {

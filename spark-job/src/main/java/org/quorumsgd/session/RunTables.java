@@ -25,13 +25,14 @@ import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.run.AgentsTable;
 import org.quorumsgd.run.Column;
 import org.quorumsgd.run.LayersTable;
+import org.quorumsgd.run.MetricsTable;
 import org.quorumsgd.run.OrderTable;
 import org.quorumsgd.run.RoundsTable;
 import org.quorumsgd.run.Row;
 import org.quorumsgd.run.StalenessHistogram;
 
 /**
- * Writes rounds.csv, agents.csv, layers.csv and, where it is recorded, order.csv while the run goes on, and on a clock staleness.csv; their
+ * Writes rounds.csv, agents.csv, layers.csv, a PyTorch model's metrics.csv and, where it is recorded, order.csv while the run goes on, and on a clock staleness.csv; their
  * Parquet twins at its end.
  */
 final class RunTables implements Closeable {
@@ -46,6 +47,7 @@ final class RunTables implements Closeable {
     private final CheckpointedTable layers;
     private final @Nullable CountedStaleness staleness;
     private final @Nullable CheckpointedTable order;
+    private final @Nullable CheckpointedTable metrics;
     private final List<CheckpointedTable> tables;
 
     /** Begins with the rows of the rounds that a run which is resumed has done before. */
@@ -63,6 +65,12 @@ final class RunTables implements Closeable {
         List<CheckpointedTable> all = new ArrayList<>(List.of(rounds, agents, layers));
         if (order != null) {
             all.add(order);
+        }
+        this.metrics = experiment.workload().hasOwnMetrics()
+                ? new CheckpointedTable(directory, checkpoints, MetricsTable.SCHEMA, from)
+                : null;
+        if (metrics != null) {
+            all.add(metrics);
         }
         this.tables = List.copyOf(all);
         this.wallSecondsBefore = rounds.lastKept()
@@ -122,7 +130,7 @@ final class RunTables implements Closeable {
     }
 
     /** Writes a logged round; answers with its row in rounds.csv. */
-    Row append(MeasuredRound round, RoundDetail detail) throws IOException {
+    Row append(MeasuredRound round, RoundDetail detail, Map<String, Double> own) throws IOException {
         Row row = roundRow(round, detail);
         rounds.append(row);
         for (AgentReport report : round.record().reports()) {
@@ -130,6 +138,15 @@ final class RunTables implements Closeable {
         }
         for (int block = 0; block < detail.blocks().size(); block++) {
             layers.append(layerRow(round, detail, block));
+        }
+        if (metrics != null) {
+            for (Map.Entry<String, Double> value : own.entrySet()) {
+                metrics.append(MetricsTable.SCHEMA
+                        .row()
+                        .set(MetricsTable.ROUND, round.record().round() + 1L)
+                        .set(MetricsTable.NAME, value.getKey())
+                        .set(MetricsTable.VALUE, value.getValue().doubleValue()));
+            }
         }
         for (CheckpointedTable table : tables) {
             table.completed(round.record().round() + 1);
@@ -142,12 +159,16 @@ final class RunTables implements Closeable {
         try (rounds;
                 agents;
                 layers;
+                metrics;
                 order) {
             // Each is closed, whatever happens to the others.
         }
         directory.writeParquet(RoundsTable.SCHEMA);
         directory.writeParquet(AgentsTable.SCHEMA);
         directory.writeParquet(LayersTable.SCHEMA);
+        if (metrics != null) {
+            directory.writeParquet(MetricsTable.SCHEMA);
+        }
         if (order != null) {
             directory.writeParquet(OrderTable.SCHEMA);
         }

@@ -2,9 +2,11 @@ package org.quorumsgd.session;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.hadoop.fs.Path;
 import org.quorumsgd.config.PlainLine;
 import org.quorumsgd.config.Secrets;
@@ -23,6 +25,7 @@ final class RunWarnings {
     private final RunConsole console;
     private final boolean nested;
     private final RunDirectory directory;
+    private final List<String> earlier = new ArrayList<>();
     private final Set<String> warnings = new LinkedHashSet<>();
 
     RunWarnings(PlannedRun plan, RunDirectory own, RunConsole console, RunEvents events) throws IOException {
@@ -38,6 +41,16 @@ final class RunWarnings {
     /** Returns whether the run is part of another, whose settings and data have been warned of already. */
     boolean isNested() {
         return nested;
+    }
+
+    /** Takes in the warnings from before a resume. */
+    void resume() throws IOException {
+        earlier.addAll(WarningsFile.read(directory.files()));
+        earlier.forEach(events::warned);
+    }
+
+    boolean has(String beginning) {
+        return Stream.concat(earlier.stream(), warnings.stream()).anyMatch(warning -> warning.startsWith(beginning));
     }
 
     /** Shows advice, which is no warning and is not kept. */

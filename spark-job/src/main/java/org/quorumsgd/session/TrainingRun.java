@@ -86,6 +86,7 @@ final class TrainingRun {
     private final RunWarnings warnings;
     private final int slots;
     private final boolean hasTestData;
+    private final boolean computesMetrics;
     private final long stepsBefore;
     private final double wallSecondsBefore;
     /** What the configuration says of a run that diverges. */
@@ -112,6 +113,7 @@ final class TrainingRun {
             double wallSecondsBefore) {
         this.slots = slots;
         this.hasTestData = experiment.workload().hasTestData();
+        this.computesMetrics = experiment.workload().computesMetrics();
         this.configuration = experiment.configuration();
         this.task = loaded.task();
         this.exchange = exchange;
@@ -226,13 +228,16 @@ final class TrainingRun {
     private void judge() {
         validation = asEvaluation(() -> loop.evaluate(Split.VALIDATION));
         test = rules.keepsBest() || !hasTestData ? EvaluationSums.ZERO : asEvaluation(() -> loop.evaluate(Split.TEST));
-        SelectionMetric metric = configuration.value(Keys.SELECTION_METRIC);
-        double figure = SelectionFigure.of(metric, task, validation);
+        if (computesMetrics) {
+            validation = validation.plus(asEvaluation(() -> OwnMetrics.of(exchange.agents(), loop.reported())));
+        }
+        double figure = SelectionFigure.of(configuration, task, validation);
         if (rules.isActive() && Double.isNaN(figure) && Double.isInfinite(selection.lowestLoss())) {
-            throw new DivergedException("The validation " + metric.label() + " is NaN after round " + loop.rounds()
-                    + ", so no model can be selected. Look for "
-                    + (Double.isNaN(validation.meanLoss()) ? "missing values in" : "a missing class among")
-                    + " the validation rows");
+            throw new DivergedException(
+                    "The validation " + SelectionFigure.name(configuration) + " is NaN after round " + loop.rounds()
+                            + ", so no model can be selected. Look for "
+                            + (Double.isNaN(validation.meanLoss()) ? "missing values in" : "a missing class among")
+                            + " the validation rows");
         }
         selection = rules.next(selection, new Candidate(loop.rounds(), loop.step(), figure, loop.reported()));
         exchange.retain(selection.parameters());
@@ -263,15 +268,14 @@ final class TrainingRun {
                 && rules.keepsBest()
                 && configuration.value(Keys.MODEL_VARIED)
                 && configuration.value(Keys.START_FROM).isEmpty()) {
-            kept = choice.best(model -> SelectionFigure.of(
-                    configuration.value(Keys.SELECTION_METRIC), task, evaluate(Split.VALIDATION, model)));
+            kept = choice.best(model -> SelectionFigure.of(configuration, task, evaluate(Split.VALIDATION, model)));
         }
         return kept.isEmpty() || kept.size() == choice.groups() ? null : kept;
     }
 
     private DeliveredModel delivery(Model model, RunStatus status, @Nullable List<Integer> groups) {
         Optional<Candidate> best = selection.best().stream().findFirst();
-        SelectionMetric metric = configuration.value(Keys.SELECTION_METRIC);
+        String metric = SelectionFigure.name(configuration);
         return new DeliveredModel(
                 best.map(Candidate::round).orElse(loop.rounds()),
                 length.epochs(best.map(Candidate::step).orElse(loop.step())),
@@ -279,7 +283,7 @@ final class TrainingRun {
                 model.parameters().length() / dimension,
                 status == RunStatus.DONE && loop.rounds() < plannedRounds() && !isAtLimit,
                 null,
-                metric == SelectionMetric.LOSS ? null : metric.label(),
+                metric.equals(SelectionMetric.LOSS.label()) ? null : metric,
                 groups,
                 isAtLimit ? loop.rounds() : null);
     }

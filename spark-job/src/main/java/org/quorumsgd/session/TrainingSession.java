@@ -2,6 +2,7 @@ package org.quorumsgd.session;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.quorumsgd.agent.EvaluationSums;
@@ -50,6 +51,9 @@ final class TrainingSession {
     private final Checkpoints checkpoints;
     private final RunRecord record;
     private final PlannedRun plan;
+    /** The plan before its placement was revised. */
+    private final PlannedRun asAnnounced;
+
     private final ResumePoint from;
     private final RunConsole console;
     private final CouplingWatch watch;
@@ -68,7 +72,8 @@ final class TrainingSession {
             RunConsole console)
             throws IOException {
         this.home = home;
-        this.plan = plan.placed(home.placement(plan, directory.path()));
+        this.plan = plan.placed(home.placement(plan, directory.path().getParent()));
+        this.asAnnounced = plan;
         this.experiment = plan.experiment();
         this.configuration = experiment.configuration();
         this.loaded = loaded;
@@ -96,6 +101,7 @@ final class TrainingSession {
         plan.replay().ifPresent(replay -> console.println("Replaying the order of " + replay.run()));
         try {
             if (!warnings.isNested()) {
+                warnings.resume();
                 keepFirstWarnings();
 
                 loaded.task().ifPresent(this::tellPositiveClass);
@@ -126,7 +132,10 @@ final class TrainingSession {
     /** Whoever started the run has shown these. A run that is one task cannot judge the cluster. */
     private void keepFirstWarnings() {
         configuration.warnings().forEach(warnings::keep);
-        (home instanceof DriverHome ? plan.warnings() : experiment.workload().warnings()).forEach(warnings::keep);
+        (home instanceof DriverHome
+                        ? asAnnounced.warnings()
+                        : experiment.workload().warnings())
+                .forEach(warnings::keep);
         Notice.warnings(experiment.workload().enable()).forEach(warnings::keep);
     }
 
@@ -256,6 +265,7 @@ final class TrainingSession {
     /** Tables are complete, Parquet included, when this returns. */
     private TrainingRun.Outcome train(Exchange exchange, Interruption interruption) throws IOException {
         TrainingLoop loop = exchange.loop();
+        OwnMetrics ownMetrics = new OwnMetrics(warnings);
         CheckpointWriter checkpoint = new CheckpointWriter(checkpoints, exchange, configuration, home);
         try (RunTables tables = new RunTables(experiment, directory, checkpoints, from.checkpoint());
                 Progress progress = console.progress(configuration.value(Keys.NAME), experiment.plannedRounds())) {
@@ -275,8 +285,9 @@ final class TrainingSession {
                 tables.completed(round.record(), exchange.commits());
                 RoundDetail detail = round.detail();
                 if (detail != null) {
-                    Row row = tables.append(round, detail);
-                    record.events().completed(row, round.record(), detail);
+                    Map<String, Double> own = ownMetrics.completed(round);
+                    Row row = tables.append(round, detail, own);
+                    record.events().completed(row, round.record(), detail, own);
                     progress.show(round, training.plannedRounds());
                     watch.completed(round, row);
                 }

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -23,6 +24,7 @@ import org.quorumsgd.run.Column;
 import org.quorumsgd.run.DeliveredModel;
 import org.quorumsgd.run.EvaluationReport;
 import org.quorumsgd.run.Manifest;
+import org.quorumsgd.run.MetricsTable;
 import org.quorumsgd.run.RoundsTable;
 import org.quorumsgd.run.Row;
 import org.quorumsgd.run.RunStatus;
@@ -110,14 +112,29 @@ record MlflowRecord(HadoopDirectory directory, Manifest manifest) {
                 directory.has(file) ? TableReader.readAll(file, directory.open(file), RoundsTable.SCHEMA) : List.of();
         int every = 1 + (rows.size() - 1) / MOST_ROUNDS;
         List<Metric> metrics = new ArrayList<>();
+        Map<Long, Long> times = new HashMap<>();
         for (int i = 0; i < rows.size(); i++) {
             Row row = rows.get(i);
             if (i % every == 0 || i == rows.size() - 1 || row.isMeasured(RoundsTable.VALIDATION_LOSS)) {
                 long time = time(row.number(RoundsTable.WALL_SECONDS));
+                times.put(row.whole(RoundsTable.ROUND), time);
                 METRICS.stream()
                         .filter(row::isMeasured)
                         .forEach(column -> metrics.add(
                                 new Metric(column.name(), row.number(column), time, row.whole(RoundsTable.ROUND))));
+            }
+        }
+        String own = MetricsTable.SCHEMA.name() + ".csv";
+        if (directory.has(own)) {
+            for (Row row : TableReader.readAll(own, directory.open(own), MetricsTable.SCHEMA)) {
+                Long time = times.get(row.whole(MetricsTable.ROUND));
+                if (time != null) {
+                    metrics.add(new Metric(
+                            allowed(row.text(MetricsTable.NAME)),
+                            row.number(MetricsTable.VALUE),
+                            time,
+                            row.whole(MetricsTable.ROUND)));
+                }
             }
         }
         if (!rows.isEmpty() && manifest.status() == RunStatus.DONE && directory.has(SUMMARY)) {
@@ -159,9 +176,12 @@ record MlflowRecord(HadoopDirectory directory, Manifest manifest) {
         return values;
     }
 
-    /** MLflow rejects a whole batch if one name has another character. */
+    /** MLflow rejects a whole batch if one name has another character, or is no normal path. */
     private static String allowed(String name) {
-        return name.replace("@", "_at_").replaceAll("[^\\p{L}\\p{N}_.\\- /]", "_");
+        String allowed = name.replace("@", "_at_")
+                .replaceAll("[^\\p{L}\\p{N}_.\\- /]", "_")
+                .replaceAll("/(?=[./]|$)", "_");
+        return allowed.substring(0, Math.min(250, allowed.length()));
     }
 
     /** Names a metric as {@code summary.json} does, such as {@code auc}, {@code r2} and {@code log_loss}. */

@@ -2,6 +2,7 @@ package org.quorumsgd.ui;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.ToDoubleFunction;
 import org.apache.spark.util.kvstore.KVIndex;
@@ -21,6 +22,7 @@ import org.quorumsgd.run.RoundsTable;
  * @param losses on the agents' minibatches, in agent order
  * @param learningRates in agent order
  * @param stalenesses of the agents' last commits, in agent order; none where agents go round together
+ * @param own the model's own metrics
  */
 record RoundRow(
         String runId,
@@ -31,7 +33,8 @@ record RoundRow(
         float[] seconds,
         float[] losses,
         float[] learningRates,
-        float[] stalenesses)
+        float[] stalenesses,
+        Map<String, Double> own)
         implements KeptRounds.Round, AlarmRules.Round {
     static final int UNKNOWN_JOB = -1;
 
@@ -42,6 +45,7 @@ record RoundRow(
         losses = Objects.requireNonNullElse(losses, NONE);
         learningRates = Objects.requireNonNullElse(learningRates, NONE);
         stalenesses = Objects.requireNonNullElse(stalenesses, NONE);
+        own = Objects.requireNonNullElse(own, Map.of());
     }
 
     static RoundRow of(RoundCompleted event, int job, RoundTimes times) {
@@ -57,7 +61,8 @@ record RoundRow(
                 each(agents, RoundCompleted.Agent::learningRate),
                 Double.isNaN(event.value(RoundsTable.MEAN_STALENESS))
                         ? NONE
-                        : each(agents, RoundCompleted.Agent::staleness));
+                        : each(agents, RoundCompleted.Agent::staleness),
+                Map.copyOf(event.ownMetrics()));
     }
 
     static float[] computeSeconds(RoundCompleted event) {

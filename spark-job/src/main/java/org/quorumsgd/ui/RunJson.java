@@ -14,6 +14,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.page.Alarm;
 import org.quorumsgd.page.KeptRounds;
+import org.quorumsgd.page.OwnSeries;
 import org.quorumsgd.run.Column;
 
 /**
@@ -43,7 +44,11 @@ final class RunJson {
         json.put("warnings", reader.warnings(run));
         result.flatMap(ResultRow::readSummary).ifPresent(summary -> json.put("summary", summary.forPage()));
         result.flatMap(ResultRow::readEvaluation).ifPresent(report -> json.put("evaluation", report.forPage()));
-        json.put("series", series(KeptRounds.thin(rows, Measures.ALL.size(), points)));
+        List<RoundRow> shown = KeptRounds.thin(rows, Measures.ALL.size(), points);
+        OwnSeries own = new OwnSeries();
+        shown.forEach(row -> row.own().forEach((name, value) -> own.add(row.round(), name, value)));
+        json.put("series", series(shown));
+        json.put("own", own.json());
         json.put("table", series(rows.subList(Math.max(0, rows.size() - TABLE_ROUNDS), rows.size())));
         json.put("perAgent", agents(run, rows));
         MAPPER.writeValue(out, json);

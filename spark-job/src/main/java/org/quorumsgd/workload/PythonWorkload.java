@@ -18,8 +18,10 @@ import org.quorumsgd.agent.EvaluationSums;
 import org.quorumsgd.arrow.ArrowPartitions;
 import org.quorumsgd.arrow.ArrowTable;
 import org.quorumsgd.config.Algorithm;
+import org.quorumsgd.config.Behaviour;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.config.Key;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.LongRounds;
 import org.quorumsgd.config.Notice;
@@ -133,6 +135,20 @@ record PythonWorkload(
             problems.invalid(
                     configuration, Keys.OPTIMISER_NAME, "another one, because the model provides no optimizer");
         }
+        List<String> names = findings.metricNames();
+        for (Key<Optional<String>> key : List.of(Keys.PYTHON_MAXIMIZE, Keys.PYTHON_MINIMIZE)) {
+            if (names != null
+                    && configuration
+                            .value(key)
+                            .filter(name -> !names.contains(name))
+                            .isPresent()) {
+                problems.invalid(
+                        configuration,
+                        key,
+                        "a name that metrics or loss returns: "
+                                + (names.isEmpty() ? "there is none" : String.join(", ", names)));
+            }
+        }
         double rate = configuration.value(Keys.LEARNING_RATE_INITIAL);
         if (configuration.value(Keys.LEARNING_RATE_FLOOR) > rate) {
             problems.invalid(configuration, Keys.LEARNING_RATE_FLOOR, "at most learning-rate.initial = " + rate);
@@ -229,6 +245,18 @@ record PythonWorkload(
     @Override
     public boolean hasTestData() {
         return table.testRows() > 0;
+    }
+
+    @Override
+    public boolean hasOwnMetrics() {
+        return computesMetrics() || trial.findings().hasNotes();
+    }
+
+    @Override
+    public boolean computesMetrics() {
+        return trial.findings().hasMetrics()
+                && hasValidationData()
+                && configuration.behaviour().isAtLeast(Behaviour.V5);
     }
 
     @Override

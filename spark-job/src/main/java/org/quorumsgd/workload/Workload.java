@@ -166,6 +166,16 @@ public interface Workload {
         return true;
     }
 
+    /** Returns whether the model reports numbers of its own, which the run then keeps in {@code metrics.csv}. */
+    default boolean hasOwnMetrics() {
+        return false;
+    }
+
+    /** Returns whether some of them come from {@link org.quorumsgd.agent.Objective#ownMetrics}. */
+    default boolean computesMetrics() {
+        return false;
+    }
+
     /** Estimates the driver's heap for the categories of a table. */
     default double vocabularyBytes() {
         return 0;

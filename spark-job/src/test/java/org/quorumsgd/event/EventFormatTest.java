@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import org.apache.spark.scheduler.SparkListenerEvent;
 import org.apache.spark.util.JsonProtocol;
 import org.junit.jupiter.api.Test;
@@ -35,6 +36,8 @@ final class EventFormatTest {
                 new RunStarted("r", "a \"name\" <b>", "qsgd", 4, 361_610, 100, "agents = 4\n", 1),
                 new RunForecast("r", 12.5, 1.25, 12.5, 1, Double.NaN, 0.05, 0.16, 0.05, Double.POSITIVE_INFINITY),
                 ROUND,
+                RoundCompleted.of("r", RoundsTable.SCHEMA.row(), List.of(), List.of())
+                        .withOwnMetrics(Map.of("train_<b>", 0.5, "validation_f1", Double.NaN)),
                 new AgentsLate(
                         "r", 3, 61.5, Double.NaN, List.of(new AgentsLate.Agent(1, "h", "2", "computing its round"))),
                 new RunSummarized("r", "{\"status\": \"done\"}\n", "{\"classes\": [\"<b>\"]}"),

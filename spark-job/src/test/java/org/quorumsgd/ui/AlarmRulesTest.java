@@ -307,7 +307,8 @@ final class AlarmRulesTest {
         double[] all = Measures.ALL.stream()
                 .mapToDouble(measure -> values.getOrDefault(measure, Double.NaN))
                 .toArray();
-        return new RoundRow("r", round, 0, all, new float[4], new float[4], new float[4], new float[4], new float[4]);
+        return new RoundRow(
+                "r", round, 0, all, new float[4], new float[4], new float[4], new float[4], new float[4], Map.of());
     }
 
     private static double number(String cell) {

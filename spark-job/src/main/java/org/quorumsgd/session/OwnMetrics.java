@@ -1,0 +1,58 @@
+package org.quorumsgd.session;
+
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import org.quorumsgd.agent.AgentReport;
+import org.quorumsgd.agent.EvaluationSums;
+import org.quorumsgd.agent.Model;
+import org.quorumsgd.agent.ModelQuestion;
+import org.quorumsgd.agent.NamedMeans;
+import org.quorumsgd.agent.Scores;
+import org.quorumsgd.ensemble.Agents;
+
+/** The numbers that a PyTorch model computes for itself: the parts of its loss, its metrics, and how long its steps wait for their data. */
+final class OwnMetrics {
+    /** As {@code notes.py} names it. */
+    private static final String WAITING = "train_waiting_for_data";
+
+    private static final double WARM_UP_SECONDS = 10;
+
+    private final RunWarnings warnings;
+    private double seconds;
+    private double waitedSeconds;
+    private boolean hasWarned;
+
+    OwnMetrics(RunWarnings warnings) {
+        this.warnings = warnings;
+    }
+
+    /** Returns what the model's function {@code metrics} adds to its evaluation on the validation split. */
+    static EvaluationSums of(Agents agents, Model model) {
+        ModelQuestion<NamedMeans> question = objective -> objective.ownMetrics(model);
+        NamedMeans found = agents.ask("evaluation of the model's own metrics", question).stream()
+                .reduce(NamedMeans.NONE, NamedMeans::plus);
+        return new EvaluationSums(0, 0, 0, Scores.of(found));
+    }
+
+    /** Returns a logged round's values by their names in {@code metrics.csv}, and warns once if the steps mostly wait. */
+    Map<String, Double> completed(MeasuredRound round) {
+        Map<String, Double> values = new LinkedHashMap<>();
+        round.record().reports().stream()
+                .map(AgentReport::notes)
+                .reduce(NamedMeans.NONE, NamedMeans::plus)
+                .means()
+                .forEach((name, value) -> values.put("train_" + name, value));
+        round.validation().scores().own().means().forEach((name, value) -> values.put("validation_" + name, value));
+        seconds += round.roundSeconds();
+        waitedSeconds += round.roundSeconds() * values.getOrDefault(WAITING, 0.0);
+        if (!hasWarned && seconds > WARM_UP_SECONDS && waitedSeconds > seconds / 2) {
+            hasWarned = true;
+            warnings.addUnlessNested(String.format(
+                    Locale.ROOT,
+                    "The steps wait for prepare %.0f %% of their time. Each further core in spark.task.cpus adds a process that prepares minibatches",
+                    100 * waitedSeconds / seconds));
+        }
+        return values;
+    }
+}

@@ -104,12 +104,13 @@ def main() -> None:
     parser.add_argument("--seeds", type=int, nargs="+", default=[1, 2])
     parser.add_argument("--only", nargs="+", metavar="FAMILY")
     parser.add_argument("--behaviour", type=int, help="measures the default of an earlier release")
+    parser.add_argument("--delay", type=float, default=0, help="exchange.delay, which the codebook does not allow")
     parser.add_argument("--plot", type=Path, default=Path("coupling.png"))
     options = parser.parse_args()
     torch.set_num_threads(1)
     cloudpickle.register_pickle_by_value(families)
     spark = SparkSession.builder.master("local[2]").config("spark.ui.showConsoleProgress", "false").getOrCreate()
-    settings = {"behaviour": options.behaviour} if options.behaviour else {}
+    settings = {"behaviour": options.behaviour, "exchange_delay": options.delay}
     found = []
     for name, family in families.families(options.data).items():
         for seed in options.seeds if name in (options.only or [name]) else ():

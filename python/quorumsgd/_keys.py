@@ -47,6 +47,7 @@ class Keywords(TypedDict, total=False):
     coupling_beta_limit: float | None
     exchange_precision: str | None
     exchange_top_k: float | None
+    exchange_delay: float | None
     quorum_filter: str | None
     quorum_damping: float | None
     quorum_saturation: float | None
@@ -201,8 +202,9 @@ KEYS = (
     Key("coupling.over-epochs", "coupling_over_epochs", float, None, False, "Epochs until the gain reaches final-gain; required by linear and exponential. Unit: epochs. Allowed: null or a finite number > 0."),
     Key("coupling.velocity-gain", "coupling_velocity_gain", float, 0.0, False, "Gain k2 that pulls an agent's momentum towards the mean momentum; 0 couples only the parameters. Requires an optimiser with momentum. Unit: 1 / learning rate. Allowed: a finite number >= 0."),
     Key("coupling.beta-limit", "coupling_beta_limit", float, None, False, "Keeps beta = learning rate x gain x agents at or below this number; EASGD of many agents is unstable above about 2. Allowed: null or a finite number > 0."),
-    Key("exchange.precision", "exchange_precision", str, "float32", False, "Number format of the updates that agents send: 4, 2 or 1 bytes per parameter. Rounding errors are sent later (error feedback). Allowed: one of float32, bfloat16, int8."),
+    Key("exchange.precision", "exchange_precision", str, "float32", False, "Number format of the updates that agents send: 4, 2 or 1 bytes per parameter. Rounding errors are sent later (error feedback). The quorum variable returns in the same format. Allowed: one of float32, bfloat16, int8."),
     Key("exchange.top-k", "exchange_top_k", float, 1.0, False, "Share of its update that an agent sends per round: the largest entries, at 2 extra bytes each. The rest is sent later. Unit: share of the parameters. Allowed: a finite number > 0 and <= 1."),
+    Key("exchange.delay", "exchange_delay", float, 0.0, False, "Steps that an agent takes after sending its parameters, while a sharded run exchanges them. It adds their progress to the next quorum variable. Large PyTorch models get 0.25 where that costs little. Unit: share of a round's steps. Allowed: a finite number >= 0 and < 0.5."),
     Key("quorum.filter", "quorum_filter", str, "low-pass", False, "Dynamics of easgd's quorum variable: first order (low-pass), second order in time, or with a largest step (saturating). Allowed: one of low-pass, second-order, saturating."),
     Key("quorum.damping", "quorum_damping", float, 1.0, False, "Damping ratio zeta of the second-order filter; 1 is critical damping. Allowed: a finite number > 0."),
     Key("quorum.saturation", "quorum_saturation", float, None, False, "Largest step of the quorum variable per round; required by the saturating filter. Unit: length in parameter space. Allowed: null or a finite number > 0."),

@@ -11,6 +11,7 @@ import pandas as pd
 import pyarrow as pa
 import pytest
 import torch
+import torchmetrics
 import transformers
 from pyspark import cloudpickle
 from sklearn.datasets import load_digits
@@ -87,7 +88,7 @@ def test_language_models_pass_the_trial(pretrained, is_masked):
     def model():
         if is_masked:
             return transformers.AutoModelForMaskedLM.from_pretrained(pretrained)
-        return transformers.GPT2LMHeadModel(transformers.GPT2Config(len(tokenizer), 64, 16, 1, 1))
+        return transformers.GPT2LMHeadModel(transformers.GPT2Config(vocab_size=len(tokenizer), **SIZES))
 
     code = pickling.dumps(from_transformers(model, tokenizer, label=None, collator=collator, precision="bfloat16"))
     sample = table(pa.record_batch({"text": [*LINES.text[:7], None]}))
@@ -161,3 +162,27 @@ def test_a_lightning_module_trains_with_its_scheduler_and_logs(spark, by_value):
 def test_what_a_trainer_would_do_and_quorum_cannot_is_named(members, message, by_value):
     with pytest.raises(RejectedError, match=message):
         tried(**from_lightning(type("Other", (Classifier,), members), batch))
+
+
+def test_a_compiled_module_with_short_signatures_and_torchmetrics_keeps_its_logs(by_value):
+    class Short(lightning.LightningModule):
+        def __init__(self):
+            super().__init__()
+            self.layer, self.accuracy = nn.Linear(64, 10), torchmetrics.Accuracy("multiclass", num_classes=10)
+
+        def forward(self, x, mask):
+            return self.layer(x * mask)
+
+        def training_step(self, batch):
+            self.accuracy.update(scores := self(batch[0], 1), batch[1])
+            self.log("train_accuracy", self.accuracy)
+            return functional.cross_entropy(scores, batch[1])
+
+        def configure_optimizers(self):
+            return torch.optim.Adam(self.parameters())
+
+    _, findings = tried(**from_lightning(lambda: torch.compile(Short(), backend="eager"), batch))
+
+    assert findings["metricNames"] == ["accuracy_per_batch"]
+    assert findings["reproducible"]
+    assert not findings["predicts"]

@@ -109,6 +109,26 @@ def test_steered_rounds_have_one_result_when_sharded_resumed_and_after_a_killed_
     assert weights(home, "disturbed") == weights(home, "steered")
 
 
+@pytest.mark.long
+def test_delayed_rounds_have_one_result_when_agents_are_held_resumed_and_killed_during_an_exchange(home):
+    (home / "delayed.conf").write_text(
+        'model.python = "digits.py:plain", data.path = digits.parquet, agents = 2, batch-size = 32, rounds = 12\n'
+        "algorithm = diloco, coupling.period = 8, exchange.delay = 0.25, checkpoint.every-rounds = 3\n"
+        f'python.arguments = ["disturbances={home}"]'
+    )
+    quorum(home, "train", "delayed.conf", "--run-id", "delayed")
+    for order in ("worker-31", "raise-44", "jvm-70"):
+        (home / order).touch()
+
+    quorum(home, "train", "delayed.conf", "--run-id", "held", "--set=placement=sharded", expected=1)
+    output = quorum(home, "train", "delayed.conf", "--run-id", "held", "--resume", spark=CLUSTER)
+
+    assert (home / "done").read_text().split()[-6::2] == ["worker-31", "raise-44", "jvm-70"]
+    assert "Resuming after round 3" in output
+    assert "sharded" in (home / "runs/held/manifest.json").read_text()
+    assert weights(home, "held") == weights(home, "delayed")
+
+
 def test_score_repeats_the_test_error_and_writes_predictions(home, undisturbed):
     error = json.loads((home / "runs/undisturbed/summary.json").read_text())["test_error"]
     assert f"error              {error:.4f}" in quorum(home, "score", "runs/undisturbed")

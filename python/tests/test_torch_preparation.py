@@ -1,6 +1,7 @@
 """Minibatches that are prepared ahead, a model's own metrics, and mixed precision."""
 
 import json
+import multiprocessing.connection
 import os
 import random
 import signal
@@ -98,6 +99,22 @@ def test_the_number_of_processes_and_the_death_of_one_change_no_bit(tmp_path):
     assert (tmp_path / "died").exists()
 
 
+def test_a_process_that_dies_while_it_sends_its_result_is_replaced(tmp_path):
+    def large(rows):
+        if not (tmp_path / "died").exists():
+            (tmp_path / "died").touch()
+
+            def half(connection, content):
+                os.write(connection.fileno(), len(content).to_bytes(4, "big") + bytes(content[:10]))
+                os._exit(1)
+
+            multiprocessing.connection.Connection._send_bytes = half
+        return {"value": 7}
+
+    assert Preparer(large, {}, 2).start(pa.record_batch({"x": [1]}), 0, 0, True)().values == {"value": 7}
+    assert (tmp_path / "died").exists()
+
+
 def test_an_exception_and_a_process_that_always_dies_are_reported():
     batch = pa.record_batch({"x": [1]})
 
@@ -134,7 +151,7 @@ def test_transform_and_the_served_model_prepare_rows_without_augmenting_them(row
     scored = trained.transform(new).toPandas()
     expected = trained.module()(torch.tensor(np.stack(scored.pixels)).float() / 16)
 
-    torch.testing.assert_close(torch.tensor(np.stack(scored.prediction)), expected)
+    torch.testing.assert_close(torch.tensor(np.stack(scored.prediction)).float(), expected)
     served = mlflow.pyfunc.load_model(str(runs / "own")).predict(scored[["pixels"]])
     torch.testing.assert_close(torch.tensor(np.stack(served.prediction)), expected)
 
@@ -152,6 +169,7 @@ def test_a_killed_preparing_process_changes_no_result_and_mlflow_has_the_curves(
     assert len(mlflow.MlflowClient().get_metric_history(run.info.run_id, "train_fit")) == len(fitted.history)
 
 
+@pytest.mark.long
 @pytest.mark.long
 def test_slow_preparation_and_an_unknown_metric_are_named(rows):
     def slow(batch):

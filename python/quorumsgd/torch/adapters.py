@@ -4,6 +4,7 @@ A saved model holds the nested functions below by value, so they use nothing of 
 """
 
 import contextlib
+import inspect
 import re
 import types
 import warnings
@@ -101,6 +102,7 @@ def from_lightning(
     model: Callable[[], Any],
     batch: Callable[[Rows], Any],
     *,
+    predict: Callable[[Any, Rows], Any] | None = None,
     precision: str = "float32",
     skip: Collection[str] = (),
 ) -> dict[str, Any]:
@@ -113,11 +115,20 @@ def from_lightning(
     model : () -> LightningModule
     batch : (rows) -> batch
         Makes what `training_step` gets, as a DataLoader would. It runs ahead in other processes.
+    predict : (module, rows) -> tensor, optional
+        By default `predict_step`, or else a `forward` of one argument with the batch's first element.
     precision : "float32", "bfloat16" or "float16"
     skip : names
         The module's hooks that may be left out. Any other hook of training is rejected, because it would not be called.
     """
-    autocast, sample = _autocast(precision), model()
+
+    def plain(module: Any) -> Any:
+        return getattr(module, "_orig_mod", module)  # what torch.compile has wrapped
+
+    def call(step: Callable[..., Any], given: Any, index: int) -> Any:
+        return step(*(given, index)[: len(inspect.signature(step).parameters)])
+
+    autocast, sample = _autocast(precision), plain(model())
     own = {name for kind in type(sample).__mro__ if not _is_library(kind) for name in vars(kind)}
     if not getattr(sample, "automatic_optimization", True):
         raise RejectedError("LightningModule", "manual optimization", "automatic_optimization = True")
@@ -134,6 +145,7 @@ def from_lightning(
 
     @contextlib.contextmanager
     def attached(module: Any, **attributes: Any) -> Iterator[None]:
+        module = plain(module)
         before = {name: vars(module)[name] for name in attributes.keys() & vars(module)}
         vars(module).update(attributes)
         try:
@@ -145,7 +157,7 @@ def from_lightning(
 
     def configured(module: Any, **length: int) -> tuple[Any, dict[str, Any] | None]:
         with attached(module, _trainer=Trainer(**length)):
-            found = module.configure_optimizers()
+            found = plain(module).configure_optimizers()
         if isinstance(found, list | tuple) and len(found) == 2 and isinstance(found[0], list):
             optimizers, schedulers = found
         else:
@@ -160,6 +172,8 @@ def from_lightning(
 
     any_length = {"estimated_stepping_batches": 1000, "max_epochs": 1000}
     schedule = configured(sample, **any_length)[1]
+    if not schedule:
+        configured(sample)  # The optimiser itself is built before the run's length is known.
     interval = schedule and schedule.get("interval", "epoch")
     if schedule and (schedule.get("frequency", 1) != 1 or "Plateau" in type(schedule["scheduler"]).__name__):
         raise RejectedError(
@@ -195,16 +209,23 @@ def from_lightning(
     def loss(module: Any, rows: Rows) -> dict[str, Any]:
         logged: dict[str, Any] = {}
 
-        def log(name: str, value: Any, *_: Any, **__: Any) -> None:
+        def log(name: str, value: Any, *_: Any, reduce_fx: Any = "mean", **__: Any) -> None:
+            if reduce_fx not in ("mean", torch.mean):
+                raise RejectedError(f"reduce_fx of {name}", reduce_fx, "mean; the function metrics can compute others")
             name = re.sub(r"^(train|training|val|valid|validation)[_/]", "", name)
-            logged["logged_error" if name == "error" else name] = getattr(value, "_forward_cache", value)
+            if hasattr(
+                value, "compute"
+            ):  # The mean of a torchmetrics object over minibatches is not its epoch's value.
+                name, metric, value = f"{name}_per_batch", value, value.compute()
+                metric.reset()
+            logged["logged_error" if name == "error" else name] = value
 
-        def log_dict(values: Mapping[str, Any], *_: Any, **__: Any) -> None:
+        def log_dict(values: Mapping[str, Any], *_: Any, **options: Any) -> None:
             for name, value in values.items():
-                log(name, value)
+                log(name, value, **options)
 
-        def loss_of(step: Callable[[Any, int], Any]) -> Any:
-            result = step(rows["batch"], rows.step)
+        def loss_of(step: Callable[..., Any]) -> Any:
+            result = call(step, rows["batch"], rows.step)
             result = result.get("loss") if isinstance(result, Mapping) else result
             return result if isinstance(result, torch.Tensor) and result.numel() == 1 else None
 
@@ -217,19 +238,21 @@ def from_lightning(
             found = loss_of(module.training_step) if found is None else found
         return logged | validated | {"loss": found}
 
-    def predict(module: Any, rows: Rows) -> Any:
+    def forward(module: Any, rows: Rows) -> Any:
         given = rows["batch"]
         with autocast(rows):
             if "predict_step" in own:
-                return module.predict_step(given, 0)
+                return call(module.predict_step, given, 0)
             return module(given[0] if isinstance(given, list | tuple) else given)
 
+    required = [each for each in inspect.signature(sample.forward).parameters.values() if each.default is each.empty]
+    is_simple = "forward" in own and len(required) == 1 and required[0].kind is not required[0].VAR_KEYWORD
     vars(optimizer)["builds_scheduler"] = bool(schedule)
     return {
         "model": model,
         "prepare": lambda rows: {"batch": batch(rows)},
         "loss": loss,
-        "predict": predict if own & {"forward", "predict_step"} else None,
+        "predict": predict or (forward if "predict_step" in own or is_simple else None),
         "optimizer": optimizer,
         "scheduler": scheduler if schedule else None,
         "scheduler_interval": interval,

@@ -2,6 +2,8 @@
 
 import itertools
 import math
+import sys
+import traceback
 from collections.abc import Iterator, Mapping
 
 import torch
@@ -27,10 +29,10 @@ def sums(
     with network.unchanged():
         for batch in _Minibatches(network, table, batch_size, key):
             loss, count = network.loss(batch).item(), batch.size
-            (notes or Notes()).add(network.parts or {}, count)
             if math.isnan(loss):
                 loss = network.defined_loss(batch._fresh())
                 count = count if loss else 0
+            parts = network.parts or {}
             if network.label is not None:
                 rows = batch._fresh()
                 scores = network.predict(rows)
@@ -39,6 +41,8 @@ def sums(
                 known |= network.behaviour == 1
                 errors += int(((scores.argmax(1) != labels) & known).sum())
                 count = int(known.sum())
+            if notes and count:
+                notes.add(parts, count)
             total += loss * count if count else 0
             counted += count
     return total, -1 if network.label is None and len(table) else errors, counted
@@ -64,6 +68,7 @@ def early_metrics(network: Network, table: Table, batch_size: int, key: int) -> 
     except RejectedError:
         raise
     except (ValueError, ArithmeticError, IndexError):
+        print("metrics has no result at this evaluation:", traceback.format_exc(), sep="\n", file=sys.stderr)
         return {}
 
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from pyspark.ml import Model
@@ -37,6 +38,8 @@ class QuorumTorchModel(TorchStage, Model, RunResults):
         return restore(self._required_file)
 
     def run_file(self, name: str) -> bytes | None:
+        if copy := self._run.localCopy(name):
+            return Path(copy).read_bytes()
         content = self._run.file(name)
         return None if content is None else bytes(content)
 

@@ -1,5 +1,6 @@
 """Runs the user's `prepare` in other processes, ahead of the steps that need its results."""
 
+import concurrent.futures
 import multiprocessing
 import os
 import pickle
@@ -8,9 +9,10 @@ import threading
 import time
 from collections import deque
 from collections.abc import Callable, Iterable, Iterator, Mapping
-from concurrent.futures import Future, ProcessPoolExecutor
+from concurrent.futures import Future, ProcessPoolExecutor, wait
 from concurrent.futures.process import BrokenProcessPool
 from contextlib import contextmanager, suppress
+from multiprocessing.process import BaseProcess
 from typing import Any, NamedTuple, TypeVar
 
 import numpy as np
@@ -25,7 +27,7 @@ T = TypeVar("T")
 
 _ATTEMPTS = 3
 # Separates the draws of `prepare` from those of the loss, which has the same key.
-_SALT = 0x5DEECE66D1234567
+_SALT = 1
 # In a preparing process, the preparer that has forked it.
 _inherited: "Preparer"
 
@@ -35,6 +37,11 @@ class _Task(NamedTuple):
     step: int
     key: int
     training: bool
+
+
+class _Started(NamedTuple):
+    result: Future[bytes | None]
+    processes: list[BaseProcess]
 
 
 class Preparer:
@@ -47,6 +54,7 @@ class Preparer:
     def __init__(self, function: Callable[[Rows], Any], shapes: Mapping[str, Any] | None, processes: int) -> None:
         self._function, self._shapes, self._processes = function, shapes, processes
         self._pool: ProcessPoolExecutor | None = None
+        self._running: list[BaseProcess] = []
         self.waited_seconds = 0.0
 
     def start(self, batch: pa.RecordBatch, step: int, key: int, training: bool) -> Callable[[], Prepared]:
@@ -78,17 +86,26 @@ class Preparer:
                 yield waiting.popleft()
         yield from waiting
 
-    def _submit(self, task: _Task) -> Future[bytes | None]:
-        if self._pool:
+    def _submit(self, task: _Task) -> _Started:
+        if self._pool and all(each.is_alive() for each in self._running):
             with suppress(BrokenProcessPool):
-                return self._pool.submit(_in_process, task)
+                return _Started(self._pool.submit(_in_process, task), self._running)
+        for each in self._running:
+            each.kill()
+        others = multiprocessing.active_children()
         self._pool = ProcessPoolExecutor(self._processes, multiprocessing.get_context("fork"), _begin_process, (self,))
-        return self._pool.submit(_in_process, task)
+        result = self._pool.submit(_in_process, task)
+        self._running = [each for each in multiprocessing.active_children() if each not in others]
+        return _Started(result, self._running)
 
-    def _await(self, task: _Task, started: Future[bytes | None]) -> bytes | None:
+    def _await(self, task: _Task, started: _Started) -> bytes | None:
         for attempt in range(_ATTEMPTS):
-            with suppress(BrokenProcessPool):
-                return (self._submit(task) if attempt else started).result()
+            result, processes = self._submit(task) if attempt else started
+            # The pool does not notice a process that dies while it sends a result.
+            while not wait([result], timeout=1).done and all(each.is_alive() for each in processes):
+                pass
+            with suppress(BrokenProcessPool, concurrent.futures.TimeoutError):
+                return result.result(timeout=0)
         raise RuntimeError(f"The process that prepares step {task.step} died {_ATTEMPTS} times; it may lack memory")
 
     def _here(self, task: _Task) -> Prepared:
@@ -98,7 +115,7 @@ class Preparer:
     def _compute(self, task: _Task) -> Prepared:
         rows = Rows(pa.ipc.open_stream(task.stream).read_next_batch(), "cpu", task.step, self._shapes)
         rows.training = task.training
-        seed_all(task.key ^ _SALT, rows.device)
+        seed_all(hash((task.key, _SALT)), rows.device)  # The hash spreads neighbouring keys over all bits.
         values = self._function(rows)
         if not isinstance(values, Mapping) or not all(isinstance(name, str) for name in values):
             raise RejectedError("result of prepare", type(values).__name__, "a dict from names to tensors or values")

@@ -1,5 +1,6 @@
 """Minibatches as the user's functions see them, and the Arrow streams that they come from."""
 
+import copy
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from types import MappingProxyType
 from typing import Any, NamedTuple
@@ -7,7 +8,7 @@ from typing import Any, NamedTuple
 import numpy as np
 import pyarrow as pa
 import torch
-from torch.utils._pytree import tree_map_only
+from torch.utils._pytree import tree_map
 
 from quorumsgd.torch import columns
 
@@ -65,13 +66,15 @@ class Rows(Mapping[str, Any]):
             self._read |= read
             self._required |= required
             self._names = [*self._names, *(name for name in values if name not in self._names)]
-            self._converted |= tree_map_only(torch.Tensor, self._on_device, values)
+            self._converted |= tree_map(self._on_device, values)
         return self
 
-    def _on_device(self, tensor: torch.Tensor) -> torch.Tensor:
+    def _on_device(self, value: Any) -> Any:
+        if not isinstance(value, torch.Tensor):  # such as a tokenizer's BatchEncoding, which moves in place
+            return copy.deepcopy(value).to(self.device) if hasattr(value, "to") else value
         if self.device.type == "cuda":  # A copy from pinned memory does not wait for earlier steps.
-            return tensor.pin_memory().to(self.device, non_blocking=True)
-        return tensor.to(self.device, copy=True)
+            return value.pin_memory().to(self.device, non_blocking=True)
+        return value.to(self.device, copy=True)
 
     def _fresh(self) -> "Rows":
         """Returns the same rows without what a function may have changed in them."""

@@ -73,8 +73,11 @@ class Vectors:
         return self._dot(self.values(y), self.values(x)).item()
 
     def squared_distance(self, y: int, x: Operand) -> float:
-        difference = self.values(y) - self.values(x)
-        return self._dot(difference, difference).item()
+        total = torch.zeros((), dtype=torch.float64, device=self.device)
+        for one, other in zip(self.values(y).split(self._block), self.values(x).split(self._block), strict=True):
+            block = (one - other).double()
+            total += torch.dot(block, block)
+        return total.item()
 
     def same_bits(self, y: int, x: Operand) -> bool:
         return torch.equal(self.values(y).view(torch.int32), self.values(x).view(torch.int32))

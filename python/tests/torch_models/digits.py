@@ -65,6 +65,14 @@ def awkward(width=32, own_optimizer=True, disturbances=None, prepares=False):
     return parts | {"optimizer": optimizer} if own_optimizer else parts
 
 
+def plain(disturbances=None):
+    """Has no buffers but those of batch normalisation."""
+    return awkward(disturbances=disturbances, prepares=True) | {
+        "model": lambda: nn.Sequential(nn.Linear(64, 32), nn.BatchNorm1d(32), nn.ReLU(), nn.Linear(32, 10)),
+        "optimizer": lambda model: torch.optim.AdamW(model.parameters(), 0.01),
+    }
+
+
 def _disturb(directory, step):
     """Does what a file named ACTION-STEP asks for, once, and records that and its process in the file `done`."""
     for order in directory.glob(f"*-{step}"):

@@ -24,7 +24,10 @@ import org.quorumsgd.vector.Vector;
  *   then tau - 1 steps of the optimiser alone
  * </pre>
  *
- * Order of operations as in Zhang et al. 2015, Alg. 1 and 2: gradient and pull see the same old x; velocities couple as in
+ * With a delay, the agent sends x before its last steps. Its report and its running statistics are those of that moment, and the next round
+ * adds the later progress to q ({@link ErrorFeedback}).
+ *
+ * <p>Order of operations as in Zhang et al. 2015, Alg. 1 and 2: gradient and pull see the same old x; velocities couple as in
  * Boffi &amp; Slotine 2020, eqs. 33-34. A pure function of its arguments.
  */
 public final class AgentRound {
@@ -38,6 +41,40 @@ public final class AgentRound {
      */
     public static RoundResult run(
             AgentState state, RoundPlan plan, CommonSignal sent, AgentRules rules, Objective objective) {
+        if (plan.delay() == 0) {
+            return undelayed(state, plan, sent, rules, objective, Leaving.ALL);
+        }
+        RoundResult result =
+                afterSending(untilSent(state, plan, sent, rules, objective), plan, rules, objective, Leaving.ALL);
+        return result.divergence() == null ? result : result.endingAt(state, 0);
+    }
+
+    /** Runs the round until its report is complete. Only the position is sure to leave the objective's memory. */
+    public static RoundResult untilSent(
+            AgentState state, RoundPlan plan, CommonSignal sent, AgentRules rules, Objective objective) {
+        return undelayed(state, plan.untilSent(), sent, rules, objective, Leaving.POSITION);
+    }
+
+    /** Takes the steps that follow {@link #untilSent}, if there are any. They need nothing of the other agents. */
+    public static RoundResult afterSending(
+            RoundResult told, RoundPlan plan, AgentRules rules, Objective objective, Leaving leaving) {
+        if (plan.delay() == 0 || told.divergence() != null) {
+            return told;
+        }
+        AgentState sent = told.state();
+        AgentRules silent = new AgentRules(rules.optimiser(), rules.learningRate(), rules.clip(), rules.decay());
+        RoundResult rest =
+                undelayed(sent, plan.afterSending(), CommonSignal.of(HeapVector.zeros(0)), silent, objective, leaving);
+        return rest.divergence() == null ? told.endingAt(rest.state().knownAs(sent), rest.deviceBytes()) : rest;
+    }
+
+    private static RoundResult undelayed(
+            AgentState state,
+            RoundPlan plan,
+            CommonSignal sent,
+            AgentRules rules,
+            Objective objective,
+            Leaving leaving) {
         CommonSignal signal = sent.ofAgent(state.agent(), state.position().length());
         Residence here = objective.residence();
         AgentState at = here.arrive(state);
@@ -47,7 +84,7 @@ public final class AgentRound {
                 PartialRound done = steps(
                         state, PartialRound.before(at), plan.localSteps(), plan, signal, rules, objective, here, sums);
                 if (done.divergence() != null || Double.isFinite(done.lossSum() + done.gradientNormSum())) {
-                    return conclude(state, at.position(), done, plan, signal, rules, objective, here);
+                    return conclude(state, at.position(), done, plan, signal, rules, objective, here, leaving);
                 }
                 here.leave(done.state()); // so that its vectors are freed
             }
@@ -56,10 +93,10 @@ public final class AgentRound {
         }
         PartialRound done =
                 steps(state, PartialRound.before(at), plan.localSteps(), plan, signal, rules, objective, here, null);
-        return conclude(state, at.position(), done, plan, signal, rules, objective, here);
+        return conclude(state, at.position(), done, plan, signal, rules, objective, here, leaving);
     }
 
-    /** Takes the first steps of a round, which another JVM may {@link #finish}. The objective must compute in host memory. */
+    /** Takes the first steps of a round, which another JVM may {@link #finish}. The objective must compute in host memory, and the round have no delay. */
     public static PartialRound begin(
             AgentState state, int steps, RoundPlan plan, CommonSignal sent, AgentRules rules, Objective objective) {
         CommonSignal signal = sent.ofAgent(state.agent(), state.position().length());
@@ -78,7 +115,7 @@ public final class AgentRound {
         PartialRound done = begun.divergence() == null
                 ? steps(state, begun, plan.localSteps(), plan, signal, rules, objective, Residence.HOST, null)
                 : begun;
-        return conclude(state, state.position(), done, plan, signal, rules, objective, Residence.HOST);
+        return conclude(state, state.position(), done, plan, signal, rules, objective, Residence.HOST, Leaving.ALL);
     }
 
     /**
@@ -99,15 +136,13 @@ public final class AgentRound {
         int first = (int) (at.step() - state.step());
         boolean fromQuorum = plan.fromQuorum() && first == 0;
         Vector position = fromQuorum
-                ? copyLike(at.position(), signal.position())
+                ? ErrorFeedback.atQuorum(state, at.position(), signal.position(), here)
                 : at.position().copy();
-        if (fromQuorum) {
-            ErrorFeedback.carry(state, position);
-        }
         Moments moments = Moments.of(at, plan, rules.optimiser(), objective);
         Vector velocity = moments.velocity();
         RoundPlan.Steered steered = fromQuorum ? plan.steered() : null;
-        Vector statistics = steered == null ? at.statistics().copy() : copyLike(at.statistics(), steered.statistics());
+        Vector statistics =
+                steered == null ? at.statistics().copy() : here.copyLike(at.statistics(), steered.statistics());
         if (steered != null) {
             here.follow(position);
         }
@@ -115,6 +150,7 @@ public final class AgentRound {
         Vector gradient = SpareGradient.take(position, objective.blocks());
         double lossSum = from.lossSum();
         double gradientNormSum = from.gradientNormSum();
+        here.beginSteps();
         for (int local = first; local < until; local++) {
             long step = state.step() + local;
             Vector point = rules.optimiser().gradientPoint(position, velocity);
@@ -164,6 +200,7 @@ public final class AgentRound {
             lossSum += totals.loss();
             gradientNormSum += totals.gradientNorm();
         }
+        here.endSteps();
         return new PartialRound(
                 moments.finish(state.agent(), state.step() + until, position, statistics),
                 lossSum,
@@ -180,7 +217,8 @@ public final class AgentRound {
             CommonSignal signal,
             AgentRules rules,
             Objective objective,
-            Residence here) {
+            Residence here,
+            Leaving leaving) {
         if (done.divergence() != null) {
             return new RoundResult(
                     state, done.lossSum(), done.gradientNormSum(), Double.NaN, done.divergence(), here.crossedBytes());
@@ -188,9 +226,13 @@ public final class AgentRound {
         Vector position = done.state().position();
         double loss = done.lossSum() / plan.localSteps();
         double gradientNorm = done.gradientNormSum() / plan.localSteps();
-        double updateNorm = Math.sqrt(position.squaredDistance(start));
-        // Sums on the heap cannot overflow, so a finite distance saves the pass for the norm.
-        boolean surelyFinite = position instanceof HeapVector && Double.isFinite(updateNorm);
+        boolean wasDelayed = plan.fromQuorum()
+                && rules.compression().isNone()
+                && state.estimate().length() > 0;
+        double updateNorm = Math.sqrt(position.squaredDistance(wasDelayed ? state.estimate() : start));
+        // Sums in double precision cannot overflow, so a finite distance saves the pass for the norm.
+        boolean surelyFinite =
+                (position instanceof HeapVector || here.sumsInDoublePrecision()) && Double.isFinite(updateNorm);
         Divergence divergence = firstNonFinite(
                 state.step() + plan.localSteps() - 1,
                 "parameter norm",
@@ -202,20 +244,10 @@ public final class AgentRound {
             return new RoundResult(state, loss, gradientNorm, Double.NaN, where, here.crossedBytes());
         }
 
-        AgentState next = here.leave(done.state());
+        AgentState next = here.leave(done.state(), leaving);
         RoundResult result = new RoundResult(next, loss, gradientNorm, updateNorm, null, here.crossedBytes());
         return ErrorFeedback.tell(state, result, plan, signal, rules.compression())
                 .with(here.notes());
-    }
-
-    /** Returns the values in a new vector of the same kind as another. */
-    private static Vector copyLike(Vector kind, Vector values) {
-        if (kind instanceof HeapVector && values instanceof HeapVector) {
-            return values.copy();
-        }
-        Vector copy = kind.copy();
-        copy.assign(values);
-        return copy;
     }
 
     private static void exchangeAndStep(

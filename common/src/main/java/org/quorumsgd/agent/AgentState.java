@@ -13,7 +13,7 @@ import org.quorumsgd.vector.Vector;
  * @param velocity v^i, shape (n,); zeros without momentum
  * @param squares mean of squared gradients, shape (n,); of length 0 before the first step of an optimiser that keeps one, and for others
  * @param statistics running statistics of the model, shape (m,): state of the model, which no coupling pulls
- * @param estimate xhat^i, what its compressed messages have told of x^i, shape (n,), in host memory; of length 0 before the first of them
+ * @param estimate xhat^i, what its compressed or delayed messages have told of x^i, shape (n,), in host memory; of length 0 if that is x^i itself
  * @param optimiserState what an optimiser outside the JVM remembers, in its own encoding and in host memory; otherwise of length 0
  */
 public record AgentState(
@@ -51,6 +51,12 @@ public record AgentState(
     /** Where the others take it to be. */
     public Vector knownPosition() {
         return estimate.length() == 0 ? position : estimate;
+    }
+
+    /** Returns this state as that of an agent whose last message was of an earlier one. */
+    AgentState knownAs(AgentState sent) {
+        return new AgentState(
+                agent, step, position, velocity, squares, sent.statistics, sent.knownPosition(), optimiserState);
     }
 
     AgentState estimatedAt(Vector told) {

@@ -15,6 +15,8 @@ import org.quorumsgd.vector.Vector;
  * An agent that steps on from where it stands has b = xhat, and x' - b is D + e as it is. The pull is part of D and acts on x, so it takes
  * the share alpha off the agents' mean e; acting on xhat it would lose nothing, but be unstable for large alpha.
  *
+ * <p>A delayed agent takes steps after its message, which are part of e too (the merge of CoCoD-SGD, Shen et al. 2019).
+ *
  * <p>One that begins at the quorum has b = q and begins at q + e (error reset, Xie et al. 2020): from q it would go the untold way once
  * more in every round, and overshoot when all of that is told.
  */
@@ -30,13 +32,19 @@ public final class ErrorFeedback {
         return plan.fromQuorum() ? signal.position() : known;
     }
 
-    /** Adds e to the position of an agent that has gone to the quorum. */
-    static void carry(AgentState before, Vector position) {
-        if (before.estimate().length() > 0) {
-            Vector error = before.position().copy();
-            error.axpy(-1f, before.estimate());
-            position.axpy(1f, error);
+    /**
+     * Returns q + e in a new vector.
+     *
+     * @param position the agent's, in the memory where it computes
+     */
+    static Vector atQuorum(AgentState before, Vector position, Vector quorum, Residence here) {
+        if (before.estimate().length() == 0) {
+            return here.copyLike(position, quorum);
         }
+        Vector sum = position.copy();
+        sum.axpy(-1f, before.estimate());
+        sum.axpy(1f, quorum);
+        return sum;
     }
 
     /** The result with its message; the norm of its update is |xhat' - xhat|, as all measures are of estimates. */

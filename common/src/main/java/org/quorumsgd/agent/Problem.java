@@ -21,4 +21,9 @@ public interface Problem extends Serializable {
 
     /** Loads an agent's data and model; may be expensive. */
     Objective open(int agent);
+
+    /** Returns whether an agent's state can stay in another process or on a device between rounds, and is costly to take out. */
+    default boolean movesAgents() {
+        return false;
+    }
 }

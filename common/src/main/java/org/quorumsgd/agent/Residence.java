@@ -2,6 +2,7 @@ package org.quorumsgd.agent;
 
 import java.util.List;
 import java.util.Optional;
+import org.quorumsgd.vector.HeapVector;
 import org.quorumsgd.vector.Vector;
 
 /**
@@ -39,6 +40,37 @@ public interface Residence {
      * @param next with vectors of this memory, which are the residence's from now on
      */
     AgentState leave(AgentState next);
+
+    /** Does the same, but may keep some vectors here alone. Such a state is valid until the next one arrives or leaves. */
+    default AgentState leave(AgentState next, Leaving what) {
+        return leave(next);
+    }
+
+    /** Returns values in a new vector of this memory, of which {@code kind} is one. */
+    default Vector copyLike(Vector kind, Vector values) {
+        if (kind instanceof HeapVector && values instanceof HeapVector) {
+            return values.copy();
+        }
+        Vector copy = kind.copy();
+        copy.assign(values);
+        return copy;
+    }
+
+    /** Returns whether its vectors compute norms and distances in double precision. */
+    default boolean sumsInDoublePrecision() {
+        return false;
+    }
+
+    /** Marks the end of the moves that follow {@link #arrive}. */
+    default void beginSteps() {}
+
+    /** Marks the beginning of the moves that end with {@link #leave}. */
+    default void endSteps() {}
+
+    /** Returns the time that those moves took since this was last asked, or 0 if it is not measured. */
+    default double movingSeconds() {
+        return 0;
+    }
 
     /** Updates vectors for a gradient. A residence that knows parameters without a gradient may leave those as they are. */
     default void update(Vector gradient, List<Vector> updated, Runnable update) {

@@ -16,6 +16,7 @@ import org.quorumsgd.vector.Vector;
  * @param learningRateFactors what each agent's learning rate is multiplied by, in agent order; empty: 1 for all
  * @param fromQuorum whether an agent goes to the quorum before its first gradient, a whole pull that no learning rate scales
  * @param steered what a steered run adds; null in others
+ * @param delay how many of the local steps follow the sending of the position
  */
 public record RoundPlan(
         int round,
@@ -24,7 +25,8 @@ public record RoundPlan(
         double velocityStrength,
         List<Double> learningRateFactors,
         boolean fromQuorum,
-        @Nullable Steered steered)
+        @Nullable Steered steered,
+        int delay)
         implements Serializable {
     /**
      * In a steered round, an agent also takes the others' running statistics, and its optimiser {@link Residence#follow follows} the exchange.
@@ -49,7 +51,7 @@ public record RoundPlan(
             double velocityStrength,
             List<Double> learningRateFactors,
             boolean fromQuorum) {
-        this(round, localSteps, strength, velocityStrength, learningRateFactors, fromQuorum, null);
+        this(round, localSteps, strength, velocityStrength, learningRateFactors, fromQuorum, null, 0);
     }
 
     /** A round in which agents step from where they stand. */
@@ -61,6 +63,15 @@ public record RoundPlan(
     /** A round that couples positions only, at one learning rate for all. */
     public static RoundPlan of(int round, int localSteps, double strength) {
         return new RoundPlan(round, localSteps, strength, 0, List.of());
+    }
+
+    RoundPlan untilSent() {
+        return new RoundPlan(
+                round, localSteps - delay, strength, velocityStrength, learningRateFactors, fromQuorum, steered, 0);
+    }
+
+    RoundPlan afterSending() {
+        return new RoundPlan(round, delay, 0, 0, learningRateFactors, false, steered, 0);
     }
 
     GradientClip clip(GradientClip own) {

@@ -56,6 +56,12 @@ public record RoundResult(
         return new RoundResult(start, Double.NaN, Double.NaN, Double.NaN, null, 0);
     }
 
+    /** Returns this result for an agent that has gone on after its message, and has moved so many more bytes. */
+    RoundResult endingAt(AgentState end, long moreBytes) {
+        return new RoundResult(
+                end, trainLoss, gradientNorm, updateNorm, divergence, deviceBytes + moreBytes, message, notes);
+    }
+
     RoundResult with(NamedMeans other) {
         return new RoundResult(state, trainLoss, gradientNorm, updateNorm, divergence, deviceBytes, message, other);
     }

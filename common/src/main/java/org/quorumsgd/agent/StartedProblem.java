@@ -41,4 +41,9 @@ public record StartedProblem(Problem problem, Starts starts) implements Problem 
     public Objective open(int agent) {
         return problem.open(agent);
     }
+
+    @Override
+    public boolean movesAgents() {
+        return problem.movesAgents();
+    }
 }

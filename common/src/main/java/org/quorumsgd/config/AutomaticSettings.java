@@ -64,6 +64,20 @@ public class AutomaticSettings {
         return true;
     }
 
+    /** Returns whether it also does so on GPUs, for delayed exchanges, and for agents that Spark could not cache. */
+    public boolean shardsLargeModels() {
+        return true;
+    }
+
+    /** Returns whether compression also rounds the moves of the quorum variable. */
+    public boolean compressesBothWays() {
+        return true;
+    }
+
+    boolean delaysExchanges() {
+        return true;
+    }
+
     boolean steersPython() {
         return true;
     }
@@ -104,7 +118,7 @@ public class AutomaticSettings {
                 stated,
                 given,
                 key -> coupled.containsKey(key)
-                        ? rounds.reason(before.value(Keys.AGENTS))
+                        ? rounds.reason(key, before.value(Keys.AGENTS))
                         : isPython ? PythonSettings.REASON : "The agents keep their optimiser.");
     }
 }

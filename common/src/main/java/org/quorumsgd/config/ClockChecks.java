@@ -15,6 +15,7 @@ final class ClockChecks {
             Keys.COUPLING_BETA_LIMIT,
             Keys.EXCHANGE_PRECISION,
             Keys.EXCHANGE_TOP_K,
+            Keys.EXCHANGE_DELAY,
             Keys.QUORUM_FILTER,
             Keys.GRADIENT_PREFETCH,
             Keys.EVALUATION_EACH_AGENT,

@@ -31,6 +31,7 @@ final class CrossChecks {
             CrossChecks::onlyTheTablePresetHasEffortAndVariants,
             CrossChecks::deliveredGroupsExist,
             CrossChecks::periodRulesNeedWholeExchanges,
+            CrossChecks::delaysNeedWholeExchanges,
             look -> look.refuse(
                     look.value(Keys.LEARNING_RATE_FLOOR) > look.value(Keys.LEARNING_RATE_INITIAL)
                             && look.value(Keys.MODEL_PYTHON).isEmpty(), // whose rate is known only after its trial
@@ -239,6 +240,21 @@ final class CrossChecks {
                     look.value(Keys.COUPLING_VELOCITY_GAIN) != 0,
                     Keys.COUPLING_VELOCITY_GAIN,
                     "0" + with + "which compress only the parameters, not the momentum");
+        }
+    }
+
+    private static void delaysNeedWholeExchanges(Inspection look) {
+        if (look.value(Keys.EXCHANGE_DELAY) > 0) {
+            String with = " with exchange.delay";
+            look.refuse(
+                    !look.value(Keys.ALGORITHM).beginsAtQuorum(),
+                    Keys.ALGORITHM,
+                    "local-sgd, lookahead, slowmo, bmuf or diloco" + with);
+            look.refuse(!look.is(Keys.COUPLING_EVERY_ROUNDS, 1), Keys.COUPLING_EVERY_ROUNDS, "1" + with);
+            look.refuse(
+                    look.is(Keys.DEADLINE_ACTION, DeadlineAction.QUORUM_FRACTION),
+                    Keys.DEADLINE_ACTION,
+                    "wait or speculate" + with);
         }
     }
 

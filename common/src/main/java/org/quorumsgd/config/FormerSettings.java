@@ -13,6 +13,21 @@ final class FormerSettings {
         }
 
         @Override
+        boolean delaysExchanges() {
+            return false;
+        }
+
+        @Override
+        public boolean shardsLargeModels() {
+            return false;
+        }
+
+        @Override
+        public boolean compressesBothWays() {
+            return false;
+        }
+
+        @Override
         public boolean isAlikeEverywhere() {
             return false;
         }

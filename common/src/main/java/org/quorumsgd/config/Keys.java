@@ -148,11 +148,16 @@ public final class Keys {
     public static final Key<ExchangePrecision> EXCHANGE_PRECISION = choice(
                     "exchange.precision", ExchangePrecision.FLOAT32)
             .text(
-                    "Number format of the updates that agents send: 4, 2 or 1 bytes per parameter. Rounding errors are sent later (error feedback).");
+                    "Number format of the updates that agents send: 4, 2 or 1 bytes per parameter. Rounding errors are sent later (error feedback). The quorum variable returns in the same format.");
     public static final Key<Double> EXCHANGE_TOP_K = key("exchange.top-k", ValueType.share(), 1.0)
             .unit("share of the parameters")
             .text(
                     "Share of its update that an agent sends per round: the largest entries, at 2 extra bytes each. The rest is sent later.");
+
+    public static final Key<Double> EXCHANGE_DELAY = key("exchange.delay", ValueType.numberFromTo(0, 0.5), 0.0)
+            .unit("share of a round's steps")
+            .text(
+                    "Steps that an agent takes after sending its parameters, while a sharded run exchanges them. It adds their progress to the next quorum variable. Large PyTorch models get 0.25 where that costs little.");
 
     public static final Key<FilterName> QUORUM_FILTER = choice("quorum.filter", FilterName.LOW_PASS)
             .text(

@@ -12,8 +12,9 @@ import java.util.Map;
  * @param examples those of one epoch
  * @param hasBatchNorm whether the model has running statistics, which would not suit a moving average of its parameters
  * @param hasAdaptiveOptimiser whether the model's own optimiser, if it has one, takes steps whose length does not follow the gradient's
+ * @param suitsDelay whether the model is large enough for its exchanges to take time, and of a kind that hardly suffers from a delay
  */
-public record LongRounds(long examples, boolean hasBatchNorm, boolean hasAdaptiveOptimiser) {
+public record LongRounds(long examples, boolean hasBatchNorm, boolean hasAdaptiveOptimiser, boolean suitsDelay) {
     private static final int SHORTEST = 20;
     private static final int LONGEST = 500;
 
@@ -28,9 +29,11 @@ public record LongRounds(long examples, boolean hasBatchNorm, boolean hasAdaptiv
 
     private static final double LARGEST_MOMENTUM = 0.75;
 
+    private static final double DELAY = 0.25;
+
     /** Makes the coupling of a model whose optimiser is adaptive or not its own. */
     public LongRounds(long examples, boolean hasBatchNorm) {
-        this(examples, hasBatchNorm, true);
+        this(examples, hasBatchNorm, true, false);
     }
 
     /** Returns whether a key says how agents are coupled, or counts in rounds that must then keep their length. */
@@ -40,7 +43,10 @@ public record LongRounds(long examples, boolean hasBatchNorm, boolean hasAdaptiv
                         .contains(key);
     }
 
-    String reason(int agents) {
+    String reason(Key<?> key, int agents) {
+        if (key.equals(Keys.EXCHANGE_DELAY)) {
+            return "The agents of so large a model keep computing while it is exchanged.";
+        }
         return String.format(
                 Locale.ROOT, "Rare exchanges, for %d agents and %,d examples in an epoch.", agents, examples);
     }
@@ -52,6 +58,22 @@ public record LongRounds(long examples, boolean hasBatchNorm, boolean hasAdaptiv
 
     /** Returns the stated values and the chosen ones. */
     Map<Key<?>, Object> choose(Map<Key<?>, Object> stated, AutomaticSettings rules) {
+        Map<Key<?>, Object> given = coupling(stated, rules);
+        if (suitsDelay && isAdaptive(stated) && rules.delaysExchanges() && allowsDelay(given)) {
+            given.putIfAbsent(Keys.EXCHANGE_DELAY, DELAY);
+        }
+        return given;
+    }
+
+    private static boolean allowsDelay(Map<Key<?>, Object> given) {
+        return value(given, Keys.ALGORITHM).beginsAtQuorum()
+                && value(given, Keys.AGENTS) > 1
+                && value(given, Keys.CLOCK) == ClockName.NONE
+                && value(given, Keys.COUPLING_EVERY_ROUNDS) == 1
+                && value(given, Keys.DEADLINE_ACTION) != DeadlineAction.QUORUM_FRACTION;
+    }
+
+    private Map<Key<?>, Object> coupling(Map<Key<?>, Object> stated, AutomaticSettings rules) {
         Map<Key<?>, Object> given = new HashMap<>(stated);
         int agents = value(stated, Keys.AGENTS);
         double ofEpoch = (double) examples / agents / value(stated, Keys.BATCH_SIZE);

@@ -146,6 +146,7 @@ public record Replica(
                 report.seconds(),
                 report.place(),
                 0,
-                0);
+                0,
+                report.notes());
     }
 }

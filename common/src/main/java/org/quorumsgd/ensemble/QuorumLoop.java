@@ -172,7 +172,8 @@ public final class QuorumLoop implements TrainingLoop {
                 exchange ? commonRate * rules.velocityGain() : 0,
                 factors,
                 exchange && rules.dynamics().agentsBeginAtQuorum(),
-                steered());
+                steered(),
+                rules.delay().of(step(), localSteps()));
         CommonSignal signal = new CommonSignal(quorum(), common.velocity());
         reports = List.of();
         List<AgentReport> next = ensemble.round(plan, signal);
@@ -207,7 +208,8 @@ public final class QuorumLoop implements TrainingLoop {
                         rules.reporting(),
                         state.averaged(),
                         nextStep,
-                        rules.merging())
+                        rules.merging(),
+                        agentRules.compression().back())
                 .take(ensemble.store(), vectors(members.get(group)), ofGroups.get(group)));
         if (!taken.stream().allMatch(group -> Double.isFinite(group.quorumNorm()))) {
             reports = List.of();

@@ -6,6 +6,7 @@ import org.quorumsgd.coupling.Coupled;
 import org.quorumsgd.coupling.Gains;
 import org.quorumsgd.quorum.Merging;
 import org.quorumsgd.quorum.QuorumDynamics;
+import org.quorumsgd.schedule.Delay;
 import org.quorumsgd.schedule.Pacing;
 import org.quorumsgd.schedule.Steering;
 
@@ -20,7 +21,7 @@ import org.quorumsgd.schedule.Steering;
  * @param pacing sets each round's length and pull; null for a fixed period
  * @param steering sets each round's length, momentum and clipping in place of the pacing; null unless the run is steered
  * @param merging says where a steered run takes no plain mean of the agents
- *
+ * @param delay of the exchanges, which needs agents that begin every round at the quorum variable
  */
 public record QuorumRules(
         Gains gains,
@@ -33,7 +34,8 @@ public record QuorumRules(
         Groups groups,
         @Nullable Pacing pacing,
         @Nullable Steering steering,
-        Merging merging) {
+        Merging merging,
+        Delay delay) {
     /** Makes the rules of a run that is not steered. */
     public QuorumRules(
             Gains gains,
@@ -56,13 +58,42 @@ public record QuorumRules(
                 groups,
                 pacing,
                 null,
-                Merging.MEAN);
+                Merging.MEAN,
+                Delay.NONE);
     }
 
     /** Returns the rules of a steered run, whose agents must begin each round at the quorum variable and be one group. */
     public QuorumRules steeredBy(Steering rule, Merging how) {
         return new QuorumRules(
-                gains, velocityGain, betaLimit, dynamics, learningRates, judging, reporting, groups, null, rule, how);
+                gains,
+                velocityGain,
+                betaLimit,
+                dynamics,
+                learningRates,
+                judging,
+                reporting,
+                groups,
+                null,
+                rule,
+                how,
+                delay);
+    }
+
+    /** Returns these rules with another delay. */
+    public QuorumRules delayedBy(Delay other) {
+        return new QuorumRules(
+                gains,
+                velocityGain,
+                betaLimit,
+                dynamics,
+                learningRates,
+                judging,
+                reporting,
+                groups,
+                pacing,
+                steering,
+                merging,
+                other);
     }
 
     /** Makes the rules for a fixed period. */

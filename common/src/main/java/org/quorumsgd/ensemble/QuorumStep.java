@@ -3,12 +3,14 @@ package org.quorumsgd.ensemble;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.quorumsgd.compress.Compression;
 import org.quorumsgd.measure.CentreAndSpread;
 import org.quorumsgd.measure.Synchronization;
 import org.quorumsgd.quorum.Merging;
 import org.quorumsgd.quorum.QuorumDynamics;
 import org.quorumsgd.quorum.QuorumState;
 import org.quorumsgd.vector.ExactSum;
+import org.quorumsgd.vector.HeapVector;
 import org.quorumsgd.vector.SliceFunction;
 import org.quorumsgd.vector.Slices;
 import org.quorumsgd.vector.Vector;
@@ -22,6 +24,7 @@ import org.quorumsgd.vector.VectorStore;
  * @param beta see {@link QuorumDynamics#next}
  * @param averaged how many values the average holds so far
  * @param step local step with which the round ends
+ * @param back that of the way to the agents, to which the quorum variable's moves are rounded
  */
 @SuppressWarnings("ArrayRecordComponent") // no one compares steps
 record QuorumStep(
@@ -32,7 +35,8 @@ record QuorumStep(
         Reporting reporting,
         long averaged,
         long step,
-        Merging merging)
+        Merging merging,
+        Compression back)
         implements SliceFunction {
 
     /** @param centreMove |xbar' - xbar| */
@@ -65,6 +69,11 @@ record QuorumStep(
                         centre == means.centre() ? means.weightedCentre() : centre,
                         beta,
                         agentsLearningRate);
+        if (dynamics != null && !back.isNone()) {
+            float[] rounded = back.rounded(
+                    quorum.quorum().hostValues(), before.quorum().quorum().hostValues());
+            quorum = new QuorumState(HeapVector.owning(rounded), quorum.rate(), quorum.squares());
+        }
         Vector source = reporting.sourceOf(quorum.quorum(), centre);
         Reporting.Average average = reporting.next(new Reporting.Average(before.average(), averaged), source, step);
 

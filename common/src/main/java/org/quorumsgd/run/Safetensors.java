@@ -57,13 +57,22 @@ public final class Safetensors {
      */
     public static void write(OutputStream out, List<Tensor> tensors, Map<String, String> metadata, float[] vector)
             throws IOException {
-        byte[] json = Json.compact(header(tensors, metadata, vector.length));
+        write(out, tensors, metadata, List.of(vector));
+    }
+
+    /** Does the same for a vector in several parts. */
+    public static void write(OutputStream out, List<Tensor> tensors, Map<String, String> metadata, List<float[]> parts)
+            throws IOException {
+        byte[] json = Json.compact(header(
+                tensors, metadata, parts.stream().mapToLong(part -> part.length).sum()));
         byte[] header = Arrays.copyOf(json, (json.length + ALIGNMENT - 1) / ALIGNMENT * ALIGNMENT);
         Arrays.fill(header, json.length, header.length, (byte) ' ');
         ByteBuffer length = ByteBuffer.allocate(Long.BYTES).order(ByteOrder.LITTLE_ENDIAN);
         out.write(length.putLong(header.length).array());
         out.write(header);
-        Npy.append(out, vector);
+        for (float[] part : parts) {
+            Npy.append(out, part);
+        }
     }
 
     /**
@@ -133,7 +142,7 @@ public final class Safetensors {
         return Json.read(file, in.readNBytes((int) length), ObjectNode.class);
     }
 
-    private static Map<String, Object> header(List<Tensor> tensors, Map<String, String> metadata, int length) {
+    private static Map<String, Object> header(List<Tensor> tensors, Map<String, String> metadata, long length) {
         Map<String, Object> header = new LinkedHashMap<>();
         header.put(METADATA, metadata);
         long begin = 0;
@@ -148,7 +157,7 @@ public final class Safetensors {
             }
             begin = end;
         }
-        if (begin != (long) Float.BYTES * length) {
+        if (begin != Float.BYTES * length) {
             throw new IllegalArgumentException("Invalid tensors: " + begin / Float.BYTES + " numbers (expected "
                     + length + ", the vector's length)");
         }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorumsgd.compress.Compression;
@@ -40,6 +41,29 @@ final class ErrorFeedbackTest {
                 .containsExactly(HeapVector.of(4, 0), HeapVector.of(4, 6), HeapVector.of(12, 6), HeapVector.of(12, 12));
         assertThat(slope.askedAt).as("with what is not told yet").endsWith(HeapVector.of(12, 9));
         assertThat(state.position()).isEqualTo(HeapVector.of(16, 12));
+    }
+
+    /** Each step moves by (4, 3). The agent sends after three of four steps, and the others have moved the quorum variable to (100, 0). */
+    @Test
+    void aDelayedAgentAddsItsLaterStepsToTheQuorumVariable() {
+        AgentRules rules = new AgentRules(new Sgd(), new ConstantSchedule(1));
+        AgentState start = new AgentState(0, 0, HeapVector.zeros(2), HeapVector.zeros(2), HeapVector.zeros(0));
+        Slope slope = new Slope(new ArrayList<>());
+        RoundPlan delayed = new RoundPlan(0, 4, 0, 0, List.of(), true, null, 1);
+
+        RoundResult first = AgentRound.run(start, delayed, CommonSignal.of(HeapVector.zeros(2)), rules, slope);
+        RoundResult last = AgentRound.run(
+                first.state(),
+                new RoundPlan(1, 1, 0, 0, List.of(), true),
+                CommonSignal.of(HeapVector.of(100, 0)),
+                rules,
+                slope);
+
+        assertThat(first.state().step()).isEqualTo(4);
+        assertThat(first.state().knownPosition()).isEqualTo(HeapVector.of(12, 9));
+        assertThat(first.updateNorm()).isEqualTo(15);
+        assertThat(slope.askedAt).endsWith(HeapVector.of(12, 9), HeapVector.of(104, 3));
+        assertThat(last.state().knownPosition()).isEqualTo(HeapVector.of(108, 6));
     }
 
     private record Slope(List<Vector> askedAt) implements Objective {

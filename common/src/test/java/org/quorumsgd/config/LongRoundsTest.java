@@ -54,7 +54,7 @@ final class LongRoundsTest {
         assertThat(chosen(PYTHON + "optimiser.name = sgd", 50_000).value(Keys.OUTER_MOMENTUM))
                 .isZero();
         assertThat(load(PYTHON)
-                        .with(new LongRounds(50_000, false, false), OptionalDouble.of(0.1))
+                        .with(new LongRounds(50_000, false, false, false), OptionalDouble.of(0.1))
                         .value(Keys.OUTER_MOMENTUM))
                 .isZero();
     }

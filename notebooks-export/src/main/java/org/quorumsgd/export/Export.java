@@ -15,6 +15,7 @@ import org.quorumsgd.report.GroupNames;
 import org.quorumsgd.report.OwnFiles;
 import org.quorumsgd.report.RunFiles;
 import org.quorumsgd.run.Column;
+import org.quorumsgd.run.MetricsTable;
 import org.quorumsgd.run.Row;
 import org.quorumsgd.run.TableSchema;
 import org.quorumsgd.run.TableWriter;
@@ -66,6 +67,19 @@ public final class Export {
         return names;
     }
 
+    /** Only some PyTorch models have metrics of their own. */
+    private List<TableSchema> tables() throws IOException {
+        boolean hasMetrics = false;
+        for (ExportedRun run : runs) {
+            hasMetrics |= run.facts().directory().has(MetricsTable.SCHEMA.name() + ".csv");
+        }
+        List<TableSchema> tables = new ArrayList<>(RunFiles.TABLES);
+        if (!hasMetrics) {
+            tables.remove(MetricsTable.SCHEMA);
+        }
+        return tables;
+    }
+
     public List<String> names() {
         return runs.stream().map(ExportedRun::name).toList();
     }
@@ -90,7 +104,7 @@ public final class Export {
         }
         EarlierExport earlier = new EarlierExport(to);
         earlier.check(new SummaryTable(runs).schema(), problems);
-        for (TableSchema table : RunFiles.TABLES) {
+        for (TableSchema table : tables()) {
             earlier.check(ofAllRuns(table), problems);
         }
     }
@@ -119,7 +133,7 @@ public final class Export {
                 sink.append(row);
             }
         });
-        for (TableSchema table : RunFiles.TABLES) {
+        for (TableSchema table : tables()) {
             TableSchema ofAllRuns = ofAllRuns(table);
             write(to, table.name(), ofAllRuns, sink -> writeRows(table, ofAllRuns, sink));
         }

@@ -12,7 +12,7 @@ import org.quorumsgd.agent.Problem;
 
 /**
  * The loaded objectives (data and model) of the agents that live in this JVM, so that an agent loads once and not in every
- * round. They carry no state of a run but a gradient begun early, which is checked before it is used: a missing one is opened anew and gives the same bits. A task takes its objective
+ * round. Except for a {@link HeldAgent}, they carry no state of a run but a gradient begun early, which is checked before it is used: a missing one is opened anew and gives the same bits. A task takes its objective
  * out while it works, so a second attempt of the same agent in the same JVM opens its own.
  */
 public final class ExecutorObjectives {

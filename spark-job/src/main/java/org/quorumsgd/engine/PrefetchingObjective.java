@@ -20,6 +20,7 @@ import org.quorumsgd.agent.Objective;
 import org.quorumsgd.agent.ParameterBlock;
 import org.quorumsgd.agent.Predictor;
 import org.quorumsgd.agent.Residence;
+import org.quorumsgd.agent.RoundResult;
 import org.quorumsgd.agent.SparseGradient;
 import org.quorumsgd.agent.Split;
 import org.quorumsgd.optimise.Optimiser;
@@ -39,6 +40,7 @@ final class PrefetchingObjective implements Objective {
     private final Executor threads;
     private CompletableFuture<?> busy = CompletableFuture.completedFuture(null);
     private @Nullable Prefetched prefetched;
+    private @Nullable CompletableFuture<Computed<RoundResult>> held;
     private volatile @Nullable Thread holder;
     private volatile boolean closed;
     private long waitedNanos;
@@ -75,14 +77,26 @@ final class PrefetchingObjective implements Objective {
      * steps end at their next gradient.
      */
     <T> T onOneThread(Supplier<T> steps) {
-        return compute(() -> {
-            holder = Thread.currentThread();
-            try {
-                return steps.get();
-            } finally {
-                holder = null;
-            }
-        });
+        return compute(() -> asHolder(steps));
+    }
+
+    private <T> T asHolder(Supplier<T> steps) {
+        holder = Thread.currentThread();
+        try {
+            return steps.get();
+        } finally {
+            holder = null;
+        }
+    }
+
+    /** Begins the rest of a round in the same way, without waiting for it. Other work follows it. */
+    void hold(Supplier<RoundResult> rest) {
+        held = begin(() -> asHolder(rest), System::nanoTime);
+    }
+
+    /** Waits for the result of {@link #hold}, whose time counts as work of the current round. */
+    Optional<RoundResult> held() {
+        return Optional.ofNullable(held).map(rest -> await(rest, System.nanoTime()));
     }
 
     /** Work from here on is this round's; what questions between the rounds took is not. */
@@ -93,10 +107,13 @@ final class PrefetchingObjective implements Objective {
 
     /**
      * Seconds of work since the round began, on whatever thread: what a caller's clock shows without the time it waited here, and
-     * the time spent computing for it.
+     * the time spent computing for it. Moving vectors to and from a worker is no work.
      */
     double workSeconds(long callerNanos) {
-        return (callerNanos - waitedNanos + computedNanos) * 1e-9;
+        return Math.max(
+                0,
+                (callerNanos - waitedNanos + computedNanos) * 1e-9
+                        - objective.residence().movingSeconds());
     }
 
     @Override

@@ -15,6 +15,7 @@ import org.quorumsgd.agent.CommonSignal;
 import org.quorumsgd.agent.Problem;
 import org.quorumsgd.agent.RoundPlan;
 import org.quorumsgd.agent.RoundResult;
+import org.quorumsgd.compress.Compression;
 import org.quorumsgd.config.DeadlineAction;
 import org.quorumsgd.coupling.Coupled;
 import org.quorumsgd.ensemble.Ensemble;
@@ -161,8 +162,10 @@ public final class SparkEnsemble implements Ensemble {
     }
 
     private SentSignal send(RoundPlan plan, CommonSignal signal) {
-        return partial == null && plan.fromQuorum() && !context.isLocal()
-                ? new SentSignal(quorum.send(context, signal.position()), SentVector.send(context, signal.velocity()))
+        Compression back = rules.compression().back();
+        return partial == null && (plan.fromQuorum() || !back.isNone()) && !context.isLocal()
+                ? new SentSignal(
+                        quorum.send(context, signal.position(), back), SentVector.send(context, signal.velocity()))
                 : SentSignal.send(context, signal);
     }
 

@@ -11,6 +11,7 @@ import org.quorumsgd.config.ClockName;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
+import org.quorumsgd.config.OptimiserName;
 import org.quorumsgd.config.PlainLine;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.decentralized.DecentralizedRules;
@@ -19,6 +20,7 @@ import org.quorumsgd.engine.DeadlineRule;
 import org.quorumsgd.engine.NextGradient;
 import org.quorumsgd.ensemble.QuorumRules;
 import org.quorumsgd.run.Manifest;
+import org.quorumsgd.schedule.Delay;
 import org.quorumsgd.schedule.Schedule;
 import org.quorumsgd.selection.SelectionRules;
 import org.quorumsgd.workload.RunLength;
@@ -85,8 +87,9 @@ public record Experiment(
     }
 
     public QuorumRules quorumRules() {
-        QuorumRules rules =
-                Rules.quorumRules(configuration, length(), agentRules().learningRate());
+        QuorumRules rules = Rules.quorumRules(
+                        configuration, length(), agentRules().learningRate())
+                .delayedBy(new Delay(configuration.value(Keys.EXCHANGE_DELAY), length().plannedSteps(configuration)));
         return length().steering(configuration)
                 .map(rule -> rules.steeredBy(rule, workload.merging()))
                 .orElse(rules);
@@ -206,5 +209,19 @@ public record Experiment(
     /** Whether each agent has a mean of squared gradients. */
     public boolean keepsSquares() {
         return agentRules().optimiser().keepsSquares();
+    }
+
+    /** Returns whether agents take steps after sending their positions. */
+    public boolean delays() {
+        return configuration.value(Keys.EXCHANGE_DELAY) > 0;
+    }
+
+    /** Returns the bytes of all that an agent carries from round to round, and writes into a checkpoint. */
+    public double stateBytes() {
+        int vectors = 1
+                + (configuration.value(Keys.OPTIMISER_NAME) == OptimiserName.PYTHON ? 0 : 1)
+                + (keepsSquares() ? 1 : 0)
+                + (compresses() || delays() ? 1 : 0);
+        return Float.BYTES * ((double) vectors * workload.parameters() + workload.optimiserFloats());
     }
 }

@@ -74,7 +74,10 @@ final class Rules {
                 configuration.value(Keys.OPTIMISER_NAME) == OptimiserName.ADAMW
                         ? new WeightDecay(configuration.value(Keys.OPTIMISER_WEIGHT_DECAY))
                         : WeightDecay.NONE,
-                new Compression(quantizer(configuration), configuration.value(Keys.EXCHANGE_TOP_K)));
+                new Compression(
+                        quantizer(configuration),
+                        configuration.value(Keys.EXCHANGE_TOP_K),
+                        configuration.automatic().compressesBothWays()));
     }
 
     private static Quantizer quantizer(Configuration configuration) {

@@ -80,6 +80,11 @@ public final class HadoopDirectory implements Directory {
         return AtomicFile.open(fileSystem, inside(file));
     }
 
+    /** Returns the bytes of a file. */
+    public long length(String file) throws IOException {
+        return fileSystem.getFileStatus(inside(file)).getLen();
+    }
+
     @Override
     public List<Directory> subdirectories() throws IOException {
         return Arrays.stream(fileSystem.listStatus(path))

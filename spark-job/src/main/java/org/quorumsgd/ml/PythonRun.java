@@ -1,6 +1,7 @@
 package org.quorumsgd.ml;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,11 +22,14 @@ public final class PythonRun {
     private final TrainedModule trained;
     private final Optional<TableReading> reading;
     private final Map<String, byte[]> files;
+    private final LargeFiles large;
 
-    private PythonRun(TrainedModule trained, Optional<TableReading> reading, Map<String, byte[]> files) {
+    private PythonRun(
+            TrainedModule trained, Optional<TableReading> reading, Map<String, byte[]> files, LargeFiles large) {
         this.trained = trained;
         this.reading = reading;
         this.files = files;
+        this.large = large;
     }
 
     /** Reads a run directory, or the run of a saved model. */
@@ -36,7 +40,8 @@ public final class PythonRun {
     static PythonRun read(String path, Configuration hadoop) throws IOException {
         SavedRun evaluated = SavedRun.open(path, hadoop, List.of());
         SavedRun saved = evaluated.finalRun(List.of());
-        return new PythonRun(TrainedModule.read(saved), saved.reading(), TrainedRun.filesOf(evaluated));
+        LargeFiles large = new LargeFiles();
+        return new PythonRun(TrainedModule.read(saved), saved.reading(), TrainedRun.filesOf(evaluated, large), large);
     }
 
     /** Returns whether a directory holds a saved stage rather than a run. */
@@ -46,12 +51,24 @@ public final class PythonRun {
 
     /** Writes the run into the directory of a saved model. */
     public void write(String stage) throws IOException {
-        TrainedRun.write(files, new Path(stage, SavedRun.IN_STAGE).toString(), hadoop());
+        String directory = new Path(stage, SavedRun.IN_STAGE).toString();
+        large.write(directory, hadoop());
+        TrainedRun.write(files, directory, hadoop());
     }
 
     /** Returns a file of the run, or null. */
     public byte @Nullable [] file(String name) {
-        return files.get(name);
+        try {
+            String copy = localCopy(name);
+            return copy == null ? files.get(name) : java.nio.file.Files.readAllBytes(java.nio.file.Path.of(copy));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Returns where a large file of the run lies on the driver's disk, or null for any other. */
+    public @Nullable String localCopy(String name) {
+        return large.find(name).map(Object::toString).orElse(null);
     }
 
     /** Appends the predictions with the default device and threads. */

@@ -74,17 +74,19 @@ record TrainedRun(
                 saved.reading().orElse(null),
                 saved.configuration().value(Keys.DATA_IMAGE_COLUMN),
                 saved.preparation() == null ? saved.images() : null,
-                filesOf(evaluated));
+                filesOf(evaluated, null));
     }
 
     /**
      * Reads the files of a run. After a final training on all rows they are those of its model, with the figures of the first one. The models
      * that came before it are kept in folders, for a warm start.
+     *
+     * @param large takes the large files of the delivered model, which are then left out
      */
-    static Map<String, byte[]> filesOf(SavedRun run) throws IOException {
+    static Map<String, byte[]> filesOf(SavedRun run, @Nullable LargeFiles large) throws IOException {
         SavedRun last = run.finalRun(List.of());
         SavedRun first = run.firstRun(List.of());
-        Map<String, byte[]> files = filesIn(last, name -> true);
+        Map<String, byte[]> files = filesIn(last, name -> true, large);
         if (!first.directory().path().equals(last.directory().path())) {
             files.putAll(filesIn(run, FIGURES::contains));
             filesIn(first, TO_CONTINUE)
@@ -99,11 +101,18 @@ record TrainedRun(
     }
 
     private static Map<String, byte[]> filesIn(SavedRun saved, Predicate<String> wanted) throws IOException {
+        return filesIn(saved, wanted, null);
+    }
+
+    private static Map<String, byte[]> filesIn(SavedRun saved, Predicate<String> wanted, @Nullable LargeFiles large)
+            throws IOException {
         Path path = new Path(saved.directory().path());
         FileSystem system = path.getFileSystem(saved.hadoop());
         Map<String, byte[]> files = new TreeMap<>();
         for (FileStatus file : system.listStatus(path)) {
-            if (file.isFile() && wanted.test(file.getPath().getName())) {
+            if (file.isFile()
+                    && wanted.test(file.getPath().getName())
+                    && (large == null || !large.take(system, file))) {
                 try (InputStream in = system.open(file.getPath())) {
                     files.put(file.getPath().getName(), in.readAllBytes());
                 }

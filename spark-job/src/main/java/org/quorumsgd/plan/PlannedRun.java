@@ -89,6 +89,7 @@ public record PlannedRun(
             GrantedCompute.of(SparkSettings.current()).check(problems);
         }
         placement.check(problems);
+        FreeSpace.of(experiment, hadoop, output).check(problems);
     }
 
     /** What a run says before it begins: warnings of its configuration, data and cluster, and what computes here. */
@@ -105,6 +106,7 @@ public record PlannedRun(
         MemoryPreflight memory = memory();
         List<String> warnings = new ArrayList<>(experiment.workload().warnings());
         warnings.addAll(memory.warnings());
+        FreeSpace.of(experiment, hadoop, output).warning().ifPresent(warnings::add);
         Decommissioning.warning(SparkSettings.current()).ifPresent(warnings::add);
         if (experiment.configuration().value(Keys.MODEL_PYTHON).isEmpty()) { // whose further cores prepare minibatches
             warnings.addAll(GrantedCompute.of(SparkSettings.current()).warnings());

@@ -68,12 +68,15 @@ public record ChosenPlacement(Place place, String reason, boolean possible) impl
         if (fitting.place != Place.TASKS || !mayShardForSpeed(experiment.configuration(), conf)) {
             return fitting;
         }
-        RoundCost cost = RoundCost.of(experiment);
+        if (experiment.delays()) {
+            return new ChosenPlacement(Place.SHARDS, "only there do agents compute during an exchange", true);
+        }
+        RoundCost cost = RoundCost.of(experiment, conf);
         return cost.favoursShards() ? new ChosenPlacement(Place.SHARDS, cost.text(), true) : fitting;
     }
 
     /**
-     * Returns whether auto may shard a run that fits into the driver. The costs were measured on fixed executors without GPUs. Shards need a shared
+     * Returns whether auto may shard a run that fits into the driver. The costs were measured on fixed executors. Shards need a shared
      * output directory, which only a run on a table is sure to have.
      */
     private static boolean mayShardForSpeed(Configuration configuration, SparkConf conf) {
@@ -83,17 +86,18 @@ public record ChosenPlacement(Place place, String reason, boolean possible) impl
     /** Returns whether auto changes to {@link #SHARING_SLOTS} when slots are missing. */
     public static boolean mayShareSlots(Experiment experiment, SparkConf conf) {
         return mayShardForSpeed(experiment.configuration(), conf)
+                && GrantedCompute.of(conf).gpus() == 0
                 && experiment.length().localSteps() > 1;
     }
 
     /** Shards a run without a table if that is faster, and the executors turn out to share its directory. */
     public ChosenPlacement revised(Experiment experiment, SparkConf conf, BooleanSupplier isShared) {
-        RoundCost cost = RoundCost.of(experiment);
+        RoundCost cost = RoundCost.of(experiment, conf);
         return place == Place.TASKS
                         && experiment.configuration().automatic().shardsImages()
                         && experiment.configuration().value(Keys.PROBLEM) == ProblemName.IMAGES
                         && allowsShards(experiment.configuration(), conf)
-                        && cost.favoursShards()
+                        && (cost.favoursShards() || experiment.delays())
                         && isShared.getAsBoolean()
                 ? new ChosenPlacement(Place.SHARDS, cost.text(), true)
                 : this;
@@ -105,7 +109,8 @@ public record ChosenPlacement(Place place, String reason, boolean possible) impl
                 && obstacleToShards(configuration).isEmpty()
                 && !conf.get("spark.master", "local[*]").startsWith("local[")
                 && !conf.getBoolean("spark.dynamicAllocation.enabled", false)
-                && GrantedCompute.of(conf).gpus() == 0;
+                && (GrantedCompute.of(conf).gpus() == 0
+                        || configuration.automatic().shardsLargeModels());
     }
 
     private static ChosenPlacement byMemory(Experiment experiment, SparkConf conf) {
@@ -121,6 +126,9 @@ public record ChosenPlacement(Place place, String reason, boolean possible) impl
         if (margin * MemoryPreflight.wholeVectorBytes(experiment)
                 > Runtime.getRuntime().maxMemory()) {
             return new ChosenPlacement(Place.SHARDS, "the driver has too little memory for them", true);
+        }
+        if (!MemoryPreflight.cachesAgents(experiment, conf)) {
+            return new ChosenPlacement(Place.SHARDS, "Spark has too little memory to cache them", true);
         }
         long bytes = (long) Float.BYTES * experiment.workload().parameters() * experiment.agents();
         long limit = conf.getSizeAsBytes("spark.driver.maxResultSize", "0");

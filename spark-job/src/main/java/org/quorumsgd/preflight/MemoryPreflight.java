@@ -26,6 +26,7 @@ import org.quorumsgd.workload.MemoryEstimate;
  *
  * @param driverVectors vectors that the driver holds at once
  * @param vocabularyBytes the driver's heap for a table's categories; a generous estimate, which therefore only leads to warnings
+ * @param cacheBytes the heap that an executor needs so that Spark can cache its agents; 0 where it need not
  */
 public record MemoryPreflight(
         int agents,
@@ -33,7 +34,8 @@ public record MemoryPreflight(
         long driverVectors,
         double vocabularyBytes,
         MemoryEstimate agent,
-        GrantedMemory granted) {
+        GrantedMemory granted,
+        double cacheBytes) {
     /** Spark reserves this much of a heap for itself. */
     private static final double SPARK_BYTES = 300 << 20;
 
@@ -51,6 +53,20 @@ public record MemoryPreflight(
     /** Those that it holds for each agent. */
     public static final double VECTORS_OF_A_REPORT = 2.2;
 
+    /** Spark reserves 1.5 times an agent's new state while it holds the old one. */
+    private static final double CACHED_STATES = 2.5;
+
+    /** Makes the check of a run whose agents are not cached. */
+    public MemoryPreflight(
+            int agents,
+            double vectorBytes,
+            long driverVectors,
+            double vocabularyBytes,
+            MemoryEstimate agent,
+            GrantedMemory granted) {
+        this(agents, vectorBytes, driverVectors, vocabularyBytes, agent, granted, 0);
+    }
+
     public static MemoryPreflight of(Experiment experiment, ChosenPlacement placement) {
         return of(
                 experiment,
@@ -63,7 +79,8 @@ public record MemoryPreflight(
             Experiment experiment, ChosenPlacement placement, SparkConf conf, double driverHeapBytes) {
         GrantedMemory granted = GrantedMemory.of(conf, driverHeapBytes, experiment.agents());
         return switch (placement.place()) {
-            case DRIVER, TASKS -> of(experiment, granted);
+            case DRIVER -> of(experiment, granted);
+            case TASKS -> of(experiment, granted).caching(experiment, conf);
             case ONE_TASK -> of(experiment, granted.together(experiment.agents()));
             case SHARDS ->
                 sharded(
@@ -73,6 +90,25 @@ public record MemoryPreflight(
                                 ? SparkContext$.MODULE$.numDriverCores(conf.get("spark.master", "local[*]"))
                                 : GrantedCompute.tasksAtATime(conf));
         };
+    }
+
+    /** Agents that Spark cannot cache would repeat their rounds since the last cut of the lineage, in every round. */
+    private MemoryPreflight caching(Experiment experiment, SparkConf conf) {
+        if (granted.local()
+                || experiment.isAsynchronous()
+                || !experiment.configuration().automatic().shardsLargeModels()) {
+            return this;
+        }
+        double states = (granted.agents() * 2 + CACHED_STATES - 2) * experiment.stateBytes();
+        double heap = SPARK_BYTES + states / conf.getDouble("spark.memory.fraction", 0.6);
+        return new MemoryPreflight(agents, vectorBytes, driverVectors, vocabularyBytes, agent, granted, heap);
+    }
+
+    /** Returns whether Spark can cache the agents of a run that is spread. */
+    static boolean cachesAgents(Experiment experiment, SparkConf conf) {
+        MemoryPreflight spread =
+                of(experiment, GrantedMemory.of(conf, 0, experiment.agents())).caching(experiment, conf);
+        return spread.cacheBytes <= spread.granted.heapBytes();
     }
 
     /** The driver holds no vector, and only agents that are at work have theirs on the heap. */
@@ -99,12 +135,14 @@ public record MemoryPreflight(
                 granted);
     }
 
-    /** At work an agent also has on the heap Adam's old and new squares; one that compresses, its two estimates and a message. */
+    /** At work an agent also has on the heap Adam's old and new squares; one that compresses or delays, its two estimates and a message. */
     public static MemoryEstimate ofAnAgent(Experiment experiment) {
         MemoryEstimate agent = experiment.workload().agentMemory();
         double oldAndNew = 2.0 * Float.BYTES * experiment.workload().parameters();
         double more = (experiment.keepsSquares() ? oldAndNew : 0)
-                + (experiment.compresses() ? oldAndNew + experiment.bytesOfAnAgent() : 0);
+                + (experiment.compresses()
+                        ? oldAndNew + experiment.bytesOfAnAgent()
+                        : experiment.delays() ? oldAndNew : 0);
         return new MemoryEstimate(
                 agent.heapBytes() + more,
                 agent.restingBytes(),
@@ -164,7 +202,7 @@ public record MemoryPreflight(
     }
 
     private double heapWanted() {
-        return heapBytes() + (granted.local() ? vocabularyBytes : 0) + SPARK_BYTES;
+        return Math.max(cacheBytes, heapBytes() + (granted.local() ? vocabularyBytes : 0) + SPARK_BYTES);
     }
 
     private double nativeBytes() {
@@ -190,7 +228,7 @@ public record MemoryPreflight(
         if (!granted.local() && driverBytes() > granted.driverHeapBytes()) {
             problems.add(sentence(GrantedMemory.DRIVER, granted.driverHeapBytes(), driverWanted(), "driver"));
         }
-        if (heapBytes() > granted.heapBytes()) {
+        if (Math.max(heapBytes(), cacheBytes) > granted.heapBytes()) {
             problems.add(sentence(granted.heapSetting(), granted.heapBytes(), heapWanted(), "heap"));
         }
         boolean rowsOverflow = countedRowBytes() > 0

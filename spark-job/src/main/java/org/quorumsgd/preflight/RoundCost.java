@@ -1,5 +1,7 @@
 package org.quorumsgd.preflight;
 
+import org.apache.spark.SparkConf;
+import org.quorumsgd.config.Keys;
 import org.quorumsgd.experiment.Experiment;
 import org.quorumsgd.workload.Workload;
 
@@ -20,11 +22,19 @@ record RoundCost(double driverSeconds, double computeSeconds) {
 
     private static final double LEAST_SHARE = 0.1;
 
-    static RoundCost of(Experiment experiment) {
+    /** A guess at how many cores a GPU replaces. The time of a PyTorch model was measured on its device. */
+    private static final double CORES_OF_A_GPU = 100;
+
+    static RoundCost of(Experiment experiment, SparkConf conf) {
         int agents = experiment.agents();
+        boolean isGuessed = GrantedCompute.of(conf).gpus() > 0
+                && experiment.configuration().value(Keys.MODEL_PYTHON).isEmpty();
         return new RoundCost(
                 JOB_SECONDS + agents * (TASK_SECONDS + BYTE_SECONDS * experiment.bytesOfAnAgent()),
-                experiment.multiplyAddsOfRound() / agents / Workload.MULTIPLY_ADDS_PER_SECOND);
+                experiment.multiplyAddsOfRound()
+                        / agents
+                        / Workload.MULTIPLY_ADDS_PER_SECOND
+                        / (isGuessed ? CORES_OF_A_GPU : 1));
     }
 
     boolean favoursShards() {

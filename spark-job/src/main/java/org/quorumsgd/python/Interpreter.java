@@ -150,6 +150,7 @@ public record Interpreter(
         Stream.of("OMP_NUM_THREADS", "MKL_NUM_THREADS", "OPENBLAS_NUM_THREADS")
                 .forEach(name -> variables.put(name, Integer.toString(threads)));
         SparkDefaults.KEEPS_MEMORY.forEach(variables::putIfAbsent);
+        variables.putIfAbsent("THP_MEM_ALLOC_ENABLE", "1"); // large tensors get huge pages, and far fewer page faults
         variables.put("PYTHONHASHSEED", "0");
         variables.put("PYTHONUNBUFFERED", "1");
         variables.putIfAbsent("CUBLAS_WORKSPACE_CONFIG", ":4096:8");

@@ -59,6 +59,14 @@ public record Layout(
         return HeapVector.owning(scalesLoss ? Arrays.copyOf(ofBuffers, ofBuffers.length + 2) : ofBuffers);
     }
 
+    /** Returns the buffers that are not those of batch normalisation, and so may count or remember single steps. */
+    public List<String> ownBuffers() {
+        return buffers.stream()
+                .map(Safetensors.Tensor::name)
+                .filter(name -> !name.matches(".*(running_mean|running_var|num_batches_tracked)"))
+                .toList();
+    }
+
     boolean hasDirections() {
         return directions != null && !directions.isEmpty();
     }
@@ -97,11 +105,12 @@ public record Layout(
 
     /** Writes parameters and buffers as safetensors, under their names in the module. */
     void write(OutputStream out, Model model) throws IOException {
-        float[] values = FloatBuffer.allocate(length(tensors()))
-                .put(model.parameters().hostValues())
-                .put(model.statistics().hostValues(), 0, length(buffers))
-                .array();
-        Safetensors.write(out, tensors(), Map.of("format", "pt"), values);
+        float[] ofBuffers = Arrays.copyOf(model.statistics().hostValues(), length(buffers));
+        Safetensors.write(
+                out,
+                tensors(),
+                Map.of("format", "pt"),
+                List.of(model.parameters().hostValues(), ofBuffers));
     }
 
     /** @throws InvalidInputException if the file holds other tensors */

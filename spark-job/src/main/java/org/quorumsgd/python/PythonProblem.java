@@ -46,6 +46,17 @@ public record PythonProblem(
         return rows.agents() > 1 && trial.model().layout().hasDirections();
     }
 
+    /** Returns this problem without the initial values, for a task that starts no agent. */
+    PythonProblem withoutStarts() {
+        Trial light = new Trial(trial.model(), trial.findings(), List.of(), trial.sample());
+        return new PythonProblem(configuration, interpreter, light, scheduler, rows);
+    }
+
+    @Override
+    public boolean movesAgents() {
+        return true;
+    }
+
     boolean usesOwnOptimiser() {
         return configuration.value(Keys.OPTIMISER_NAME) == OptimiserName.PYTHON;
     }

@@ -4,8 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.AgentState;
+import org.quorumsgd.agent.Leaving;
 import org.quorumsgd.agent.NamedMeans;
 import org.quorumsgd.agent.Residence;
 import org.quorumsgd.agent.StepSums;
@@ -14,10 +16,13 @@ import org.quorumsgd.vector.HeapVector;
 import org.quorumsgd.vector.Vector;
 
 /**
- * An agent's vectors and the state of its optimiser on a worker's device. The result of a round stays there beside the copy that leaves. A
+ * An agent's vectors and the state of its optimiser on a worker's device. The result of a round stays there beside what of it leaves. A
  * round that starts from any other state, for example after a failure, uploads that one.
  */
 final class WorkerResidence implements Residence {
+    /** The moves of a smaller model take less time than measuring them would. */
+    private static final int TIMED_PARAMETERS = 1_000_000;
+
     private final Worker worker;
     private final boolean ownOptimiser;
     private final OptimiserTraits traits;
@@ -25,16 +30,25 @@ final class WorkerResidence implements Residence {
     private final boolean spares;
     private final AtomicLong numbers = new AtomicLong();
     private final AtomicLong crossedBytes = new AtomicLong();
+    private final boolean isTimed;
+    private final AtomicLong movingNanos = new AtomicLong();
+    private long movingSince;
     private @Nullable Kept kept;
+
+    /** The last position that left alone. A delayed agent needs it again after its next state has been kept. */
+    private @Nullable Sent sent;
     /** Whether the optimiser has moved on from the kept state, which it does in place. */
     private boolean stepped;
 
-    private record Kept(AgentState host, AgentState here) {}
+    private record Kept(AgentState host, AgentState here, Leaving left) {}
+
+    private record Sent(Vector host, WorkerVector here) {}
 
     /** @param ownOptimiser whether the model's own optimiser takes the steps */
     WorkerResidence(Worker worker, boolean ownOptimiser, Trial.Findings findings, Behaviour behaviour) {
         this.traits = findings.traits();
         this.hasNotes = findings.hasNotes();
+        this.isTimed = findings.layout().dimension() >= TIMED_PARAMETERS;
         this.spares = !ownOptimiser && behaviour.isAtLeast(Behaviour.V2);
         this.worker = worker;
         this.ownOptimiser = ownOptimiser;
@@ -42,8 +56,14 @@ final class WorkerResidence implements Residence {
 
     @Override
     public AgentState arrive(AgentState state) {
+        movingSince = System.nanoTime();
         if (kept != null && !stepped && isSame(kept.host, state)) {
-            return kept.here;
+            AgentState known = kept.here;
+            if (kept.host.statistics() != state.statistics()) { // after delayed steps
+                known.statistics().assign(state.statistics());
+                kept = new Kept(state, known, kept.left);
+            }
+            return known;
         }
         AgentState here = new AgentState(
                 state.agent(),
@@ -55,26 +75,85 @@ final class WorkerResidence implements Residence {
         if (ownOptimiser) {
             worker.send("load_optimizer", operand(state.optimiserState()));
         }
-        keep(state, here);
+        keep(state, here, Leaving.ALL);
         return here;
     }
 
     @Override
     public AgentState leave(AgentState next) {
-        boolean sameVelocity = kept != null && next.velocity() == kept.here.velocity();
+        return leave(next, Leaving.ALL);
+    }
+
+    @Override
+    public AgentState leave(AgentState next, Leaving what) {
+        UnaryOperator<Vector> rest = what == Leaving.ALL ? WorkerResidence::onHost : UnaryOperator.identity();
+        Vector position = what == Leaving.NOTHING ? staying(next.position()) : onHost(next.position());
         AgentState left = new AgentState(
                 next.agent(),
                 next.step(),
-                onHost(next.position()),
-                kept != null && sameVelocity ? kept.host.velocity() : onHost(next.velocity()),
-                onHost(next.squares()),
+                position,
+                kept != null
+                                && kept.left == Leaving.ALL
+                                && what == Leaving.ALL
+                                && next.velocity() == kept.here.velocity()
+                        ? kept.host.velocity()
+                        : rest.apply(staying(next.velocity())),
+                rest.apply(staying(next.squares())),
                 onHost(next.statistics()),
                 HeapVector.zeros(0),
                 ownOptimiser
-                        ? HeapVector.owning(crossed(worker.ask(float[].class, "save_optimizer")))
+                        ? rest.apply(new WorkerValues(() -> crossed(worker.ask(float[].class, "save_optimizer"))))
                         : HeapVector.zeros(0));
-        keep(left, next);
+        keep(left, next, what);
+        if (what == Leaving.POSITION) {
+            if (sent != null) {
+                sent.here.free();
+            }
+            sent = new Sent(position, (WorkerVector) next.position());
+        }
+        countMoves();
         return left;
+    }
+
+    private static Vector staying(Vector vector) {
+        return new WorkerValues((WorkerVector) vector);
+    }
+
+    @Override
+    public Vector copyLike(Vector kind, Vector values) {
+        return copyOf(values);
+    }
+
+    @Override
+    public boolean sumsInDoublePrecision() {
+        return true;
+    }
+
+    @Override
+    public void beginSteps() {
+        awaitWorker();
+        countMoves();
+    }
+
+    @Override
+    public void endSteps() {
+        awaitWorker();
+        movingSince = System.nanoTime();
+    }
+
+    private void awaitWorker() {
+        if (isTimed) {
+            worker.ask(String.class, "device_type");
+        }
+    }
+
+    private void countMoves() {
+        movingNanos.addAndGet(isTimed ? System.nanoTime() - movingSince : 0);
+    }
+
+    @Override
+    public double movingSeconds() {
+        return movingNanos.getAndSet(0) * 1e-9;
     }
 
     /** As in {@code torch.optim}, a parameter that the loss has not used keeps its values and its memory. */
@@ -110,7 +189,8 @@ final class WorkerResidence implements Residence {
 
     @Override
     public Optional<StepSums> beginSums() {
-        return WorkerSums.begin(worker);
+        // A round with sums may have to be repeated, which needs its first state in host memory.
+        return kept != null && kept.left != Leaving.ALL ? Optional.empty() : WorkerSums.begin(worker);
     }
 
     /** Lets the model's own optimiser take one step. */
@@ -119,13 +199,13 @@ final class WorkerResidence implements Residence {
         worker.send("step", position.number(), operand(gradient), learningRate);
     }
 
-    private void keep(AgentState host, AgentState here) {
+    private void keep(AgentState host, AgentState here, Leaving left) {
         if (kept != null) {
             vectors(kept.here).stream()
-                    .filter(old -> !vectors(here).contains(old))
+                    .filter(old -> !vectors(here).contains(old) && (sent == null || old != sent.here))
                     .forEach(Vector::free);
         }
-        kept = new Kept(host, here);
+        kept = new Kept(host, here, left);
         stepped = false;
     }
 
@@ -134,7 +214,6 @@ final class WorkerResidence implements Residence {
                 && one.position() == other.position()
                 && one.velocity() == other.velocity()
                 && one.squares() == other.squares()
-                && one.statistics() == other.statistics()
                 && one.optimiserState() == other.optimiserState();
     }
 
@@ -162,7 +241,10 @@ final class WorkerResidence implements Residence {
 
     /** Returns what stands for a vector in a call: its number if it is in this worker, and otherwise its values. */
     Object operand(Vector vector) {
-        return vector instanceof WorkerVector here && here.home() == this
+        Vector known = sent != null && vector == sent.host
+                ? sent.here
+                : vector instanceof WorkerValues values ? values.vector() : vector;
+        return known instanceof WorkerVector here && here.home() == this
                 ? (Object) here.number()
                 : crossed(vector.hostValues());
     }

@@ -197,6 +197,9 @@ final class TrainingRun {
                 || gradients != null
                 || !record.agentValidation().isEmpty()
                 || (record.round() + 1) % logEveryRounds == 0;
+        long detailBegin = System.nanoTime();
+        RoundDetail detail = logged ? exchange.detail(record, blocks) : null;
+        seconds += secondsSince(detailBegin); // the agents wait for that too
         MeasuredRound round = new MeasuredRound(
                 record,
                 length.epochs(record.step()),
@@ -208,7 +211,7 @@ final class TrainingRun {
                 pull,
                 judged ? validation : EvaluationSums.ZERO,
                 judged ? test : EvaluationSums.ZERO,
-                logged ? exchange.detail(record, blocks) : null,
+                detail,
                 gradients);
         roundSeconds += seconds;
         overheadSeconds += round.overheadSeconds();

@@ -7,38 +7,40 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.apache.spark.storage.RDDBlockId;
+import org.quorumsgd.compress.Change;
+import org.quorumsgd.compress.Compression;
 import org.quorumsgd.vector.HeapVector;
-import org.quorumsgd.vector.Patch;
 import org.quorumsgd.vector.Slices;
 import org.quorumsgd.vector.Vector;
-import org.quorumsgd.vector.Window;
 
 /**
- * The slices of the quorum variable that have changed little since the last round, as patches. An executor that still has the earlier value fetches those.
+ * The slices of the quorum variable that have changed little since the last round, or by a rounded move, each as a {@link Change}. An executor that still has the earlier value fetches those.
  *
  * @param base the {@link ShardedVector#id} of the earlier value
  * @param group that of the patches' blocks
  * @param holders the holder of each slice's patch, if it has one
  */
-record QuorumChanges(String base, int group, Map<Integer, SliceBlocks.Holder> holders) implements Serializable {
+record QuorumChanges(String base, int group, Map<Integer, SliceBlocks.Holder> holders, Compression compression)
+        implements Serializable {
 
     /** Lets the executors compare their slices, and leaves the patches with them. */
-    static QuorumChanges between(ShardedVector before, ShardedVector now, int group, ShardTasks workers) {
+    static QuorumChanges between(
+            ShardedVector before, ShardedVector now, int group, ShardTasks workers, Compression compression) {
         int tasks = workers.tasksFor(now.length());
         List<ShardTasks.Done<int[]>> done = workers.run(
                 "changes of the quorum",
                 tasks,
                 task -> IntStream.range(0, Slices.count(now.length()))
-                        .filter(slice -> slice % tasks == task && leavePatch(before, now, group, slice))
+                        .filter(slice -> slice % tasks == task && leavePatch(before, now, group, slice, compression))
                         .toArray());
         Map<Integer, SliceBlocks.Holder> holders = new HashMap<>();
         done.forEach(each -> IntStream.of(each.answer()).forEach(slice -> holders.put(slice, each.holder())));
-        return new QuorumChanges(before.id(), group, holders);
+        return new QuorumChanges(before.id(), group, holders, compression);
     }
 
-    private static boolean leavePatch(ShardedVector before, ShardedVector now, int group, int slice) {
-        float[] values = now.slice(slice);
-        Optional<Patch> patch = Patch.between(Window.of(before.slice(slice)), Window.of(values), values.length);
+    private static boolean leavePatch(
+            ShardedVector before, ShardedVector now, int group, int slice, Compression compression) {
+        Optional<Change> patch = Change.between(before.slice(slice), now.slice(slice), compression);
         patch.ifPresent(found -> SliceBlocks.write(new RDDBlockId(group, slice), found.bytes()));
         return patch.isPresent();
     }
@@ -59,6 +61,11 @@ record QuorumChanges(String base, int group, Map<Integer, SliceBlocks.Holder> ho
                 : new SliceBlocks.Wanted(
                         holder,
                         new RDDBlockId(group, slice),
-                        data -> new Patch(SliceBlocks.bytesOf(data)).applyTo(values, slice * Slices.LENGTH));
+                        data -> new Change(SliceBlocks.bytesOf(data))
+                                .applyTo(
+                                        values,
+                                        slice * Slices.LENGTH,
+                                        Slices.length(values.length, slice),
+                                        compression));
     }
 }

@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.spark.SparkConf;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.api.java.function.Function;
 import org.apache.spark.broadcast.Broadcast;
@@ -110,11 +111,25 @@ final class ShardTasks {
                 context.sc().conf(), Runtime.getRuntime().availableProcessors());
     }
 
-    /** Remembers where the agents are, and lets them move to executors with fewer. */
-    void seen(List<AgentReport> reports) {
+    /** Returns whether each agent has a slot of its own, and Spark has no reason to run its task elsewhere. */
+    boolean isSettled() {
+        SparkConf conf = context.sc().conf();
+        return context.sc().executorAllocationManager().isEmpty()
+                && !mayRepeatElsewhere(conf)
+                && teams().size() == agents;
+    }
+
+    static boolean mayRepeatElsewhere(SparkConf conf) {
+        return conf.getBoolean("spark.speculation", false) || conf.getBoolean("spark.excludeOnFailure.enabled", false);
+    }
+
+    /** Remembers where the agents are. Movable ones may go to executors with fewer. */
+    void seen(List<AgentReport> reports, boolean areMovable) {
         watch.seen(reports);
         placement.seen(reports);
-        placement.level();
+        if (areMovable) {
+            placement.level();
+        }
     }
 
     /** A number for blocks that are freed together; Spark takes them for those of an RDD. */

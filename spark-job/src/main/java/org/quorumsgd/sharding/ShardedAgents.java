@@ -3,7 +3,6 @@ package org.quorumsgd.sharding;
 import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.List;
-import org.apache.spark.SparkConf;
 import org.apache.spark.SparkEnv;
 import org.apache.spark.TaskContext;
 import org.apache.spark.broadcast.Broadcast;
@@ -14,6 +13,7 @@ import org.quorumsgd.agent.AgentRound;
 import org.quorumsgd.agent.AgentRules;
 import org.quorumsgd.agent.AgentState;
 import org.quorumsgd.agent.CommonSignal;
+import org.quorumsgd.agent.ModelQuestion;
 import org.quorumsgd.agent.PartialRound;
 import org.quorumsgd.agent.Problem;
 import org.quorumsgd.agent.Residence;
@@ -23,7 +23,9 @@ import org.quorumsgd.coupling.Coupled;
 import org.quorumsgd.engine.ExecutorObjectives;
 import org.quorumsgd.engine.ExecutorObjectives.Timed;
 import org.quorumsgd.engine.ExecutorObjectives.Turn;
+import org.quorumsgd.engine.HeldAgent;
 import org.quorumsgd.engine.PlacedResult;
+import org.quorumsgd.vector.HeapVector;
 import org.quorumsgd.vector.Vector;
 
 /**
@@ -38,13 +40,16 @@ record ShardedAgents(String runId, Broadcast<Problem> problem, AgentRules rules,
     /** Those and the optimiser's own state. */
     static final int VECTORS = OF_EQUAL_LENGTH + 1;
 
+    static final int AS_IT_WAS = -1;
+
     /**
      * An agent's report, without long vectors.
      *
-     * @param renewed for each of these, its length if it lies in the task's group now; 0 if it is as it was
+     * @param renewed for each of these, its length if it lies in the task's group now, {@link #AS_IT_WAS}, or 0 if no group has it
      * @param resident which of the renewed ones are a {@link ResidentVector}
      * @param patched see {@link SlicePatches}; may be empty if there are none
      * @param divisible whether its rounds are known to allow a {@link HeadStart}
+     * @param held whether it is a {@link HeldAgent} now, of which a group has only the known position
      */
     @SuppressWarnings("ArrayRecordComponent") // no one compares them
     record Left(
@@ -53,7 +58,8 @@ record ShardedAgents(String runId, Broadcast<Problem> problem, AgentRules rules,
             List<Integer> renewed,
             List<Integer> resident,
             boolean[] patched,
-            boolean divisible)
+            boolean divisible,
+            boolean held)
             implements Serializable {}
 
     static List<Vector> vectors(AgentState state) {
@@ -74,7 +80,7 @@ record ShardedAgents(String runId, Broadcast<Problem> problem, AgentRules rules,
         RoundInHand.forget(runId); // of an earlier application, whose groups had the same numbers
 
         return leave(
-                new Computed(RoundResult.ofStart(problem.value().start(agent)), false),
+                new Computed(RoundResult.ofStart(problem.value().start(agent)), false, false),
                 Double.NaN,
                 groups,
                 new boolean[0]);
@@ -86,6 +92,7 @@ record ShardedAgents(String runId, Broadcast<Problem> problem, AgentRules rules,
      * @param groups those of the new states
      * @param messages the group of compressed messages or patches
      * @param headStarts the group of those
+     * @param holds whether the agents are held after it
      */
     record Round(
             RoundPlan plan,
@@ -93,13 +100,15 @@ record ShardedAgents(String runId, Broadcast<Problem> problem, AgentRules rules,
             @Nullable QuorumChanges changes,
             List<Integer> groups,
             int messages,
-            int headStarts)
+            int headStarts,
+            boolean holds)
             implements Serializable {}
 
     /** @param headStart one that the agent gives or takes */
-    record Assignment(AgentState stored, @Nullable HeadStart headStart) implements Serializable {}
+    record Assignment(
+            AgentState stored, boolean held, @Nullable HeadStart headStart) implements Serializable {}
 
-    private record Computed(RoundResult result, boolean inHostMemory) {}
+    private record Computed(RoundResult result, boolean inHostMemory, boolean held) {}
 
     /** @param turn how long the agent keeps a compute thread */
     Left round(Assignment assignment, Round round, Turn turn) {
@@ -111,6 +120,9 @@ record ShardedAgents(String runId, Broadcast<Problem> problem, AgentRules rules,
             CommonSignal received = felt
                     ? new CommonSignal(inHand.quorum(round.signal.position(), round.changes), round.signal.velocity())
                     : round.signal;
+            if (assignment.held || round.holds) {
+                return conclude(stored, advanceHeld(assignment, round, received), round, received);
+            }
             Timed<PartialRound> begun = null;
             if (headStart != null && headStart.helper() == stored.agent()) {
                 headStart.give(round.headStarts, () -> firstHalf(headStart.waiting(), round.plan, received));
@@ -148,18 +160,42 @@ record ShardedAgents(String runId, Broadcast<Problem> problem, AgentRules rules,
                         begun == null
                                 ? AgentRound.run(state, plan, received, rules, objective)
                                 : AgentRound.finish(state, begun.value(), plan, received, rules, objective),
-                        objective.residence() == Residence.HOST));
+                        objective.residence() == Residence.HOST,
+                        false));
+        double seconds = done.seconds() + (begun == null ? 0 : begun.seconds());
+        Left left = conclude(stored, new Timed<>(done.value(), seconds), round, received);
+        SpareArrays.FLOATS.giveBack(position);
+        return left;
+    }
+
+    private Timed<Computed> advanceHeld(Assignment assignment, Round round, CommonSignal received) {
+        AgentState stored = assignment.stored;
+        ExecutorObjectives.forgetTheMoved(runId, stored.agent(), round.plan.round());
+        AgentState from = assignment.held
+                ? null
+                : fetch(stored, new float[stored.position().length()]);
+        Timed<RoundResult> done = new HeldAgent(runId, problem.value(), stored.agent())
+                .round(from, round.plan, received, rules, round.holds)
+                .orElseThrow(() -> lost(stored));
+        return new Timed<>(new Computed(done.value(), false, round.holds), done.seconds());
+    }
+
+    private static ShardsLostException lost(AgentState held) {
+        return new ShardsLostException("The state of agent " + held.agent() + " is lost with its worker or executor");
+    }
+
+    private Left conclude(AgentState stored, Timed<Computed> done, Round round, CommonSignal received) {
+        int agent = stored.agent();
         RoundResult result = done.value().result;
-        ShardedMessages.leave(round.messages, agent, position.length, result.message());
-        boolean[] patched = plan.fromQuorum() && rules.compression().isNone()
+        ShardedMessages.leave(round.messages, agent, stored.position().length(), result.message());
+        boolean[] patched = round.plan.fromQuorum() && rules.compression().isNone()
                 ? SlicePatches.leave(
                         round.messages,
                         agent,
                         received.position(),
-                        result.state().position())
+                        result.state().knownPosition())
                 : new boolean[0];
-        Left left = leave(done.value(), done.seconds() + (begun == null ? 0 : begun.seconds()), round.groups, patched);
-        SpareArrays.FLOATS.giveBack(position);
+        Left left = leave(done.value(), done.seconds(), round.groups, patched);
         removeReplaced(stored, left);
         return left;
     }
@@ -179,21 +215,23 @@ record ShardedAgents(String runId, Broadcast<Problem> problem, AgentRules rules,
 
     /** Their room is the next agent's, unless compressed messages will be added to them or Spark is apt to repeat the task elsewhere. */
     private void removeReplaced(AgentState before, Left left) {
-        SparkConf conf = SparkEnv.get().conf();
         if (!rules.compression().isNone()
-                || conf.getBoolean("spark.speculation", false)
-                || conf.getBoolean("spark.excludeOnFailure.enabled", false)) {
+                || ShardTasks.mayRepeatElsewhere(SparkEnv.get().conf())) {
             return;
         }
         for (int i = 0; i < VECTORS; i++) {
-            if (left.renewed.get(i) > 0 && vectors(before).get(i) instanceof HeldVector replaced) {
+            if (left.renewed.get(i) != AS_IT_WAS && vectors(before).get(i) instanceof HeldVector replaced) {
                 replaced.removeIfHere();
             }
         }
     }
 
-    <R> R answer(AgentState state, AgentQuestion<R> question) {
-        return ExecutorObjectives.answer(runId, problem.value(), state, question);
+    <R> R answer(AgentState state, boolean held, AgentQuestion<R> question) {
+        return held && !(question instanceof ModelQuestion)
+                ? new HeldAgent(runId, problem.value(), state.agent())
+                        .answer(question)
+                        .orElseThrow(() -> lost(state))
+                : ExecutorObjectives.answer(runId, problem.value(), state, question);
     }
 
     private Left leave(Computed computed, double seconds, List<Integer> groups, boolean[] patched) {
@@ -201,7 +239,10 @@ record ShardedAgents(String runId, Broadcast<Problem> problem, AgentRules rules,
         AgentState state = result.state();
         List<Integer> renewed = new ArrayList<>();
         List<Integer> resident = new ArrayList<>();
-        for (Vector vector : vectors(state)) {
+        for (Vector own : vectors(state)) {
+            Vector vector = !computed.held || own instanceof ShardedVector
+                    ? own
+                    : renewed.isEmpty() ? state.knownPosition() : HeapVector.zeros(0);
             boolean isNew = vector.length() > 0 && !(vector instanceof ShardedVector);
             int group = group(groups, renewed.size(), state.agent());
             // Coupled velocities are read slice by slice.
@@ -210,7 +251,7 @@ record ShardedAgents(String runId, Broadcast<Problem> problem, AgentRules rules,
             } else if (isNew) {
                 ShardedVector.leave(group, state.agent(), vector);
             }
-            renewed.add(isNew ? vector.length() : 0);
+            renewed.add(vector instanceof ShardedVector ? AS_IT_WAS : vector.length());
         }
         AgentReport report = PlacedResult.here(result, seconds, problem.value()).report(Coupled.POSITION);
         return new Left(
@@ -219,6 +260,7 @@ record ShardedAgents(String runId, Broadcast<Problem> problem, AgentRules rules,
                 renewed,
                 resident,
                 patched,
-                computed.inHostMemory && TaskContext.get().resourcesJMap().isEmpty());
+                computed.inHostMemory && TaskContext.get().resourcesJMap().isEmpty(),
+                computed.held);
     }
 }

@@ -39,6 +39,10 @@ public final class ShardedEnsemble implements Ensemble {
     private static final Logger LOG = LoggerFactory.getLogger(ShardedEnsemble.class);
     private static final Vector NONE = HeapVector.zeros(0);
 
+    /** From so many parameters on, a round gains more by holding an agent on its device than a restart after a worker's death costs. */
+    private static final int HELD_PARAMETERS = 1_000_000;
+
+    private final boolean isWorthHolding;
     private final int count;
     private final int dimension;
     private final Coupled coupled;
@@ -53,6 +57,9 @@ public final class ShardedEnsemble implements Ensemble {
     private List<Vector> known = List.of();
 
     private List<ShardTasks.Done<ShardedAgents.Left>> last = List.of();
+
+    /** The last round's quorum variable if its moves are rounded; the next one travels as a change of it. */
+    private Vector lastSent = NONE;
 
     /** The round from which the changes of the quorum variable are looked at again. */
     private long nextLook;
@@ -70,6 +77,7 @@ public final class ShardedEnsemble implements Ensemble {
         this.count = agents;
         this.dimension = problem.dimension();
         this.coupled = coupled;
+        this.isWorthHolding = problem.movesAgents() && dimension >= HELD_PARAMETERS;
         this.workers = new ShardTasks(context, labels, agents, deadline, heap);
         this.store = new ShardedStore(workers);
         this.agents = new ShardedAgents(labels.runId(), context.broadcast(problem), rules, coupled);
@@ -96,22 +104,26 @@ public final class ShardedEnsemble implements Ensemble {
     @Override
     public List<AgentReport> round(RoundPlan plan, CommonSignal signal) {
         QuorumChanges changes = changesOf(signal.position(), plan.round());
+        lastSent = agents.rules().compression().back().isNone() ? NONE : signal.position();
         freePatches();
         ShardedAgents sent = agents;
         List<Integer> groups = store.newGroups(ShardedAgents.groups(count));
         int messages = store.newGroups(1).get(0);
-        Map<Integer, HeadStart> headStarts = headStarts(plan);
+        boolean held = isHeld();
+        boolean holds = (isWorthHolding || plan.delay() > 0) && coupled == Coupled.POSITION && workers.isSettled();
+        Map<Integer, HeadStart> headStarts = held || holds || plan.delay() > 0 ? Map.of() : headStarts(plan);
         ShardedAgents.Round round = new ShardedAgents.Round(
                 plan,
                 signal,
                 changes,
                 groups,
                 messages,
-                headStarts.isEmpty() ? 0 : store.newGroups(1).get(0));
+                headStarts.isEmpty() ? 0 : store.newGroups(1).get(0),
+                holds);
         List<ShardTasks.Done<ShardedAgents.Left>> done = workers.round(
                 plan.round(),
                 states.stream()
-                        .map(state -> new ShardedAgents.Assignment(state, headStarts.get(state.agent())))
+                        .map(state -> new ShardedAgents.Assignment(state, held, headStarts.get(state.agent())))
                         .toList(),
                 (assignment, turn) -> sent.round(assignment, round, turn));
         Compression compression = agents.rules().compression();
@@ -137,6 +149,10 @@ public final class ShardedEnsemble implements Ensemble {
                 store.newGroups(1).get(0),
                 workers.tasksFor(dimension));
         return moved(groups, done, told.receive(workers));
+    }
+
+    private boolean isHeld() {
+        return last.get(0).answer().held();
     }
 
     /** Returns the head start that each agent gives or takes. */
@@ -165,12 +181,18 @@ public final class ShardedEnsemble implements Ensemble {
 
     /** The quorum variable can have changed little only if the agents have. Their patches keep its earlier value in the store. */
     private @Nullable QuorumChanges changesOf(Vector quorum, int round) {
-        ShardedVector before = known.get(0) instanceof ShardedVector position ? position.baseOfPatches() : null;
+        ShardedVector before = lastSent instanceof ShardedVector sent
+                ? sent
+                : known.get(0) instanceof ShardedVector position ? position.baseOfPatches() : null;
         if (round < nextLook || before == null || !(quorum instanceof ShardedVector now)) {
             return null;
         }
-        QuorumChanges changes =
-                QuorumChanges.between(before, now, store.newGroups(1).get(0), workers);
+        QuorumChanges changes = QuorumChanges.between(
+                before,
+                now,
+                store.newGroups(1).get(0),
+                workers,
+                agents.rules().compression().back());
         if (2 * changes.holders().size() < Slices.count(dimension)) {
             nextLook = 2L * round; // dense changes tend to stay so
         }
@@ -187,6 +209,7 @@ public final class ShardedEnsemble implements Ensemble {
 
     private List<Vector> vectorsOfAgents() {
         List<Vector> all = new ArrayList<>(known);
+        all.add(lastSent);
         states.forEach(state -> all.addAll(ShardedAgents.vectors(state)));
         return all;
     }
@@ -213,7 +236,7 @@ public final class ShardedEnsemble implements Ensemble {
         store.forgetUnused(groups, vectors);
         List<AgentReport> reports =
                 done.stream().map(each -> each.answer().report()).toList();
-        workers.seen(reports);
+        workers.seen(reports, !isHeld());
         return reports;
     }
 
@@ -225,7 +248,9 @@ public final class ShardedEnsemble implements Ensemble {
                         : ShardedAgents.vectors(states.get(agent)));
         for (int i = 0; i < vectors.size(); i++) {
             int length = left.renewed().get(i);
-            if (length > 0) {
+            if (length == 0) {
+                vectors.set(i, NONE);
+            } else if (length != ShardedAgents.AS_IT_WAS) {
                 int group = ShardedAgents.group(groups, i, agent);
                 vectors.set(
                         i,
@@ -252,7 +277,8 @@ public final class ShardedEnsemble implements Ensemble {
 
     private <R> List<ShardTasks.Done<R>> answers(String what, AgentQuestion<R> question) {
         ShardedAgents sent = agents;
-        return workers.run(what, states, state -> sent.answer(state, question));
+        boolean held = isHeld();
+        return workers.run(what, states, state -> sent.answer(state, held, question));
     }
 
     @Override

@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
@@ -17,13 +19,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
+import org.quorumsgd.files.HadoopDirectory;
 
 /** The calls of MLflow's REST API 2.0 that log a run. A server that is busy or stumbles is asked again. */
 final class MlflowServer {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final Set<Integer> FOR_NOW = Set.of(429, 500, 502, 503, 504);
     private static final int ATTEMPTS = 4;
+    private static final int SLOWEST_BYTES_PER_SECOND = 1_000_000;
     private static final ObjectMapper JSON = new ObjectMapper();
 
     /** Some servers answer the offer of HTTP/2 by dropping the body. */
@@ -119,15 +124,36 @@ final class MlflowServer {
     }
 
     /**
-     * Gives the run a file.
+     * Streams a file to the run, with a time limit that follows its size.
      *
      * @param folder where the server keeps those of the run, below its own artifacts
      */
-    void upload(String folder, String file, byte[] content) throws IOException {
-        send(
-                request("mlflow-artifacts/artifacts/" + folder + "/" + file)
-                        .PUT(HttpRequest.BodyPublishers.ofByteArray(content)),
-                false);
+    void upload(String folder, String name, HadoopDirectory directory, String file) throws IOException {
+        long bytes = directory.length(file);
+        List<InputStream> opened = new CopyOnWriteArrayList<>(); // one for each attempt
+        HttpRequest.BodyPublisher content = HttpRequest.BodyPublishers.ofInputStream(() -> {
+            try {
+                InputStream in = directory.open(file);
+                opened.add(in);
+                return in;
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
+        try {
+            send(
+                    request("mlflow-artifacts/artifacts/" + folder + "/" + name)
+                            .timeout(PATIENCE.plusSeconds(bytes / SLOWEST_BYTES_PER_SECOND))
+                            .PUT(
+                                    bytes == 0
+                                            ? HttpRequest.BodyPublishers.noBody()
+                                            : HttpRequest.BodyPublishers.fromPublisher(content, bytes)),
+                    false);
+        } finally {
+            for (InputStream in : opened) {
+                in.close();
+            }
+        }
     }
 
     /** Returns the aliases of a version of a registered model. */

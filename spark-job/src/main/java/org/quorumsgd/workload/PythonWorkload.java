@@ -73,6 +73,8 @@ record PythonWorkload(
     /** The vectors in a worker beside those of the trial: the old position, velocity and squares twice, and the quorum variable. */
     private static final int WORKER_VECTORS = 6;
 
+    private static final int DELAYED_PARAMETERS = 1_000_000;
+
     private static final String HIDDEN_STATE = "the same minibatch gave two different gradients or predictions";
 
     /** Counts the table's rows and tries the model, each once for all runs of a command. */
@@ -97,7 +99,8 @@ record PythonWorkload(
                             table.trainingRows(),
                             trial.findings().layout().buffers().stream()
                                     .anyMatch(buffer -> buffer.name().endsWith("running_var")),
-                            trial.findings().traits().adaptive()),
+                            trial.findings().traits().adaptive(),
+                            suitsDelay(trial.findings())),
                     trial.findings().optimiser() == null
                             ? OptionalDouble.empty()
                             : OptionalDouble.of(trial.findings().learningRate()));
@@ -123,6 +126,19 @@ record PythonWorkload(
         });
     }
 
+    /** A delay costs more than 1 % with batch normalisation, with bounds, and in a model that is mostly embeddings (docs/algorithms.md). */
+    private static boolean suitsDelay(Trial.Findings findings) {
+        Layout layout = findings.layout();
+        long embedded = layout.parameters().stream()
+                .filter(tensor -> findings.embeddings().contains(tensor.name()))
+                .mapToLong(Safetensors.Tensor::length)
+                .sum();
+        return layout.dimension() >= DELAYED_PARAMETERS
+                && embedded < 0.75 * layout.dimension()
+                && layout.buffers().isEmpty()
+                && !findings.traits().projects();
+    }
+
     private static void check(Configuration configuration, ArrowTable table, Trial.Findings findings) {
         Problems problems = new Problems();
         if (!findings.reproducible() && configuration.value(Keys.PYTHON_REPRODUCIBLE)) {
@@ -134,6 +150,13 @@ record PythonWorkload(
         if (findings.optimiser() == null && configuration.value(Keys.OPTIMISER_NAME) == OptimiserName.PYTHON) {
             problems.invalid(
                     configuration, Keys.OPTIMISER_NAME, "another one, because the model provides no optimizer");
+        }
+        if (configuration.value(Keys.EXCHANGE_DELAY) > 0
+                && !findings.layout().ownBuffers().isEmpty()) {
+            problems.invalid(
+                    configuration,
+                    Keys.EXCHANGE_DELAY,
+                    "0, because the buffer " + findings.layout().ownBuffers().get(0) + " would miss the delayed steps");
         }
         List<String> names = findings.metricNames();
         for (Key<Optional<String>> key : List.of(Keys.PYTHON_MAXIMIZE, Keys.PYTHON_MINIMIZE)) {
@@ -306,10 +329,15 @@ record PythonWorkload(
         return configuration.value(Keys.OPTIMISER_NAME) == OptimiserName.PYTHON;
     }
 
+    @Override
+    public long optimiserFloats() {
+        return usesOwnOptimiser() ? trial.findings().optimiserFloats() : 0;
+    }
+
     /** The worker's memory was measured in the trial. The heap holds the optimiser's old and new state. */
     @Override
     public MemoryEstimate agentMemory() {
-        double state = usesOwnOptimiser() ? 2.0 * Float.BYTES * trial.findings().optimiserFloats() : 0;
+        double state = 2.0 * Float.BYTES * optimiserFloats();
         double vectors = device().equals("cpu") ? (double) WORKER_VECTORS * Float.BYTES * parameters() : 0;
         return MemoryEstimate.of(parameters(), state, 0)
                 .withRows(
@@ -351,7 +379,7 @@ record PythonWorkload(
     public List<Notice> deliver(LoadedWorkload loaded, RunDirectory directory, EvaluationSums validation)
             throws IOException {
         JavaSparkContext context = JavaSparkContext.fromSparkContext(SparkContext.getOrCreate());
-        return new Delivery((PythonProblem) loaded.problem()).complete(context, directory, validation);
+        return Delivery.of((PythonProblem) loaded.problem()).complete(context, directory, validation);
     }
 
     /** Runs that have their scratch directory in common share the rows in it. */

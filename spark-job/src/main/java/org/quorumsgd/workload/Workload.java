@@ -114,6 +114,11 @@ public interface Workload {
     /** What an agent takes where it lives. */
     MemoryEstimate agentMemory();
 
+    /** Returns the length of the state of the model's own optimiser. */
+    default long optimiserFloats() {
+        return 0;
+    }
+
     /** Multiplications with an addition each on one example's way through the model; NaN where nobody knows. */
     double multiplyAdds();
 

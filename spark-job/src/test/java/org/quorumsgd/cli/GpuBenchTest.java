@@ -69,7 +69,8 @@ final class GpuBenchTest {
         Ended refused = run(SCRIPT, "run", directory.resolve("out").toString());
         assertThat(refused.code()).isEqualTo(2);
         assertThat(refused.out()).startsWith("Invalid directory: ").endsWith("unpack has put together)\n");
-        assertThat(run(SCRIPT)).isEqualTo(new Ended(2, "Invalid command: none (expected pack, unpack or run)\n"));
+        assertThat(run(SCRIPT))
+                .isEqualTo(new Ended(2, "Invalid command: none (expected pack, unpack, run or stall)\n"));
     }
 
     @Test

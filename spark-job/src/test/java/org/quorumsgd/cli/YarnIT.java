@@ -309,6 +309,7 @@ final class YarnIT {
         List<String> options = new ArrayList<>(SECURE);
         options.addAll(List.of("--properties-file", properties("gpu")));
         options.addAll(List.of("--conf", "spark.yarn.dist.files=" + script));
+        options.addAll(List.of("--conf", "spark.executor.cores=1", "--conf", "spark.task.cpus=1"));
         // There is no GPU behind the address.
         options.addAll(List.of("--conf", "spark.quorum.gpu.required=false", "--conf", "spark.yarn.dist.archives="));
         return options;

@@ -1,10 +1,11 @@
 package org.quorumsgd.preflight;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
-import java.util.Map;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import org.apache.spark.SparkConf;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -131,9 +132,31 @@ final class ChosenPlacementTest {
         assertThat(List.of("agents = 2", "coupling.period = 50000", "placement = spread", "behaviour = 2"))
                 .map(settings -> place.apply(settings, conf("yarn")))
                 .containsOnly(ChosenPlacement.Place.TASKS);
-        Map.of("spark.dynamicAllocation.enabled", "true", "spark.executor.resource.gpu.amount", "1")
-                .forEach((key, value) -> assertThat(place.apply("", conf("yarn").set(key, value)))
-                        .isEqualTo(ChosenPlacement.Place.TASKS));
+        assertThat(place.apply("", conf("yarn").set("spark.dynamicAllocation.enabled", "true")))
+                .isEqualTo(ChosenPlacement.Place.TASKS);
+        SparkConf gpus = conf("yarn").set("spark.executor.resource.gpu.amount", "1");
+        assertThat(place.apply("", gpus)).isEqualTo(ChosenPlacement.Place.SHARDS);
+        assertThat(place.apply("behaviour = 4", gpus)).isEqualTo(ChosenPlacement.Place.TASKS);
+    }
+
+    /** The state has 64 MB. Spark needs room for 2.5 of them in 0.6 of the heap, beside its own 300 MiB. */
+    @Test
+    void agentsThatSparkCannotCacheAreShardedOrRefused() {
+        SparkConf small = conf("spark://master:7077").set("spark.executor.memory", "540m");
+        Function<String, Experiment> prepare = settings -> Experiment.prepare(
+                ConfigurationLoader.fromText(
+                        "problem = quadratic, agents = 2, quadratic.dimension = 8000000, rounds = 1\n" + settings,
+                        "test",
+                        List.of()),
+                new org.apache.hadoop.conf.Configuration());
+        Experiment spread = prepare.apply("placement = spread");
+        Problems problems = new Problems();
+
+        MemoryPreflight.of(spread, ChosenPlacement.of(spread, small), small, 4e9)
+                .check(problems);
+
+        assertThatThrownBy(problems::throwIfAny).hasMessageStartingWith("Invalid spark.executor.memory: 540");
+        assertThat(ChosenPlacement.of(prepare.apply(""), small).text()).contains("too little memory to cache");
     }
 
     @ParameterizedTest

@@ -3,6 +3,7 @@ package org.quorumsgd.sharding;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -24,8 +25,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.quorumsgd.agent.AgentQuestion;
 import org.quorumsgd.agent.AgentRound;
 import org.quorumsgd.agent.AgentRules;
 import org.quorumsgd.agent.CommonSignal;
@@ -34,6 +37,7 @@ import org.quorumsgd.agent.ParameterBlock;
 import org.quorumsgd.agent.Problem;
 import org.quorumsgd.agent.RoundPlan;
 import org.quorumsgd.agent.Split;
+import org.quorumsgd.compress.Compression;
 import org.quorumsgd.coupling.EqualGains;
 import org.quorumsgd.engine.DeadlineRule;
 import org.quorumsgd.engine.ExecutorObjectives.Turn;
@@ -58,6 +62,7 @@ import org.quorumsgd.quorum.LowPassFilter;
 import org.quorumsgd.quorum.OuterAdam;
 import org.quorumsgd.random.RandomStreams;
 import org.quorumsgd.schedule.ConstantSchedule;
+import org.quorumsgd.schedule.Delay;
 import org.quorumsgd.session.RoundDetail;
 import org.quorumsgd.vector.HeapVector;
 import org.quorumsgd.vector.SliceFunction;
@@ -142,6 +147,59 @@ final class ShardedEnsembleTest {
     @MethodSource("org.quorumsgd.engine.SparkEnsembleTest#elasticAndOuter")
     void compressedMessagesMatchTheReference(QuorumRules rules) {
         assertSameBits(SparkEnsembleTest.COMPRESSING, rules);
+    }
+
+    /** Two agents are held on their slots, and five are not. The last round has no delay. */
+    @ParameterizedTest
+    @CsvSource({"2, false", "2, true", "5, false"})
+    void delayedRoundsMatchTheReference(int count, boolean compresses) {
+        AgentRules agents = compresses
+                ? SparkEnsembleTest.COMPRESSING
+                : new AgentRules(new Adam(0.9, 0.999, 1e-8), NESTEROV.learningRate());
+        QuorumRules rules = UsedRows.DILOCO.delayedBy(new Delay(0.5, 8));
+        Ensemble local = new LocalEnsemble(PROBLEM, count, agents, rules.coupled());
+        QuorumLoop oracle = new QuorumLoop(local, agents, rules, 2);
+        AgentQuestion<String> whole = (state, objective) -> state.step() + " "
+                + Stream.of(state.position(), state.knownPosition(), state.velocity(), state.squares())
+                        .map(each -> Arrays.hashCode(each.hostValues()))
+                        .toList();
+        try (Ensemble sharded = sharded(count, agents, rules)) {
+            QuorumLoop loop = new QuorumLoop(sharded, agents, rules, 2);
+            for (int round = 0; round < 4; round++) {
+                assertThat(loop.advance())
+                        .usingRecursiveComparison()
+                        .comparingOnlyFields("trainLoss", "gradientNorm", "updateCosine")
+                        .isEqualTo(oracle.advance());
+                assertThat(loop.quorum().sameBits(oracle.quorum())).isTrue();
+                assertThat(sharded.ask("state", whole)).isEqualTo(local.ask("state", whole));
+            }
+        }
+    }
+
+    /** The delayed step waits until the round has ended on the driver, which it could not if it were part of the round. */
+    @Test
+    void theExchangeDoesNotWaitForDelayedSteps() {
+        STEPS.clear();
+        QuorumRules rules = UsedRows.DILOCO.delayedBy(new Delay(0.5, 4));
+        try (Ensemble sharded = sharded(waitingForTheExchange(), 2, UsedRows.ADAM, rules, LEAVES_ROOM)) {
+            QuorumLoop loop = new QuorumLoop(sharded, UsedRows.ADAM, rules, 2);
+            loop.advance();
+            STEPS.put("exchanged", 1);
+            loop.advance();
+        }
+        assertThat(STEPS).containsEntry("delayed", 2);
+    }
+
+    private static Problem waitingForTheExchange() {
+        return new WatchedProblem(UsedRows.problem(1000), (objective, agent) -> new ForwardingObjective(objective) {
+            @Override
+            public double gradient(long step, Vector parameters, Vector statistics, Vector gradient) {
+                if (step == 1 && pause(() -> STEPS.containsKey("exchanged"), 30_000)) {
+                    STEPS.merge("delayed", 1, Integer::sum);
+                }
+                return super.gradient(step, parameters, statistics, gradient);
+            }
+        });
     }
 
     @Test
@@ -283,8 +341,8 @@ final class ShardedEnsembleTest {
                     .isTrue();
 
             ShardedVector now = ShardedVector.leave(groups.get(0), 0, after);
-            QuorumChanges changes =
-                    QuorumChanges.between(ShardedVector.leave(groups.get(0), 1, before), now, groups.get(1), workers);
+            QuorumChanges changes = QuorumChanges.between(
+                    ShardedVector.leave(groups.get(0), 1, before), now, groups.get(1), workers, Compression.NONE);
             SliceBlocks.remove(ShardedVector.block(groups.get(0), 0, after.length(), 1));
             assertThat(changes.holders()).containsOnlyKeys(0, 1);
             assertThat(changes.fetch(now, before).sameBits(after)).isTrue();

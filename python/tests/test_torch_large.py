@@ -1,0 +1,71 @@
+"""Models whose size matters: held in their workers, exchanged with a delay, and too large for a closure."""
+
+import subprocess
+import sys
+
+import pytest
+import torch
+from torch import nn
+
+from quorumsgd import InvalidInputError, QuorumTorch, QuorumTorchModel
+
+
+def wide(layers, optimizer):
+    def predict(model, rows):
+        return model(rows["x"][:, None].expand(-1, 1000))[:, 0]
+
+    return {
+        "model": lambda: nn.Sequential(*(nn.Linear(1000, 1000, bias=False) for _ in range(layers))),
+        "loss": lambda model, rows: (predict(model, rows) - rows["x"]).square().mean(),
+        "predict": predict,
+        "optimizer": lambda model: optimizer(model.parameters(), 1e-4),
+        "progress": False,
+    }
+
+
+def numbers(spark):
+    return spark.range(400).selectExpr("id / 400 AS x")
+
+
+def test_a_large_model_is_delayed_by_default_and_held_with_the_same_result(spark, tmp_path):
+    settings = wide(5, torch.optim.AdamW) | {"agents": 2, "algorithm": "diloco", "coupling_period": 4, "rounds": 4}
+
+    packed, held = (QuorumTorch(**settings, placement=each).fit(numbers(spark)) for each in ("packed", "sharded"))
+    held.save(str(tmp_path / "saved"))
+
+    assert held.configuration["exchange"]["delay"] == 0.25
+    assert QuorumTorchModel.load(str(tmp_path / "saved")).run_file("model.safetensors") == packed.run_file(
+        "model.safetensors"
+    )
+    assert held.history.update_cosine.equals(packed.history.update_cosine)
+
+
+def test_a_buffer_that_would_miss_the_delayed_steps_is_named(spark):
+    def model():
+        module = nn.Linear(1, 1)
+        module.register_buffer("seen", torch.zeros(()))
+        return module
+
+    def loss(module, rows):
+        module.seen += module.training
+        return module(rows["x"][:, None]).square().mean()
+
+    with pytest.raises(InvalidInputError, match="exchange.delay: 0.25 .expected 0, because the buffer seen would miss"):
+        QuorumTorch(model=model, loss=loss, agents=2, exchange_delay=0.25).fit(numbers(spark))
+
+
+@pytest.mark.long
+def test_280_million_parameters_are_trained_delivered_and_scored():
+    """It needs 20 GB of memory."""
+    assert subprocess.run([sys.executable, __file__], check=False).returncode == 0
+
+
+if __name__ == "__main__":
+    from pyspark.sql import SparkSession
+
+    memory = {"spark.executor.memory": "9g", "spark.driver.memory": "6g", "spark.ui.showConsoleProgress": "false"}
+    with SparkSession.builder.master("local-cluster[1,1,9216]").config(map=memory).getOrCreate() as session:
+        table = numbers(session).limit(40)
+        trained = QuorumTorch(**wide(280, torch.optim.SGD), agents=1, batch_size=16, epochs=1).fit(table)
+        assert trained.transform(table).where("NOT isnan(prediction)").count() == 40
+        assert sum(each.numel() for each in trained.module().parameters()) == 280_000_000

@@ -1,0 +1,54 @@
+package org.quorumsgd.engine;
+
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.quorumsgd.agent.AgentQuestion;
+import org.quorumsgd.agent.AgentRound;
+import org.quorumsgd.agent.AgentRules;
+import org.quorumsgd.agent.AgentState;
+import org.quorumsgd.agent.CommonSignal;
+import org.quorumsgd.agent.Leaving;
+import org.quorumsgd.agent.Problem;
+import org.quorumsgd.agent.RoundPlan;
+import org.quorumsgd.agent.RoundResult;
+
+/**
+ * An agent that stays with its objective between rounds, so that only its position leaves the device. It reports as soon as that is sent, and takes
+ * its delayed steps during the exchange. Its state is lost with the objective; the methods then return nothing.
+ */
+public record HeldAgent(String runId, Problem problem, int agent) {
+    /**
+     * Runs a round.
+     *
+     * @param from the state before it, unless the agent is held already
+     * @param stays whether it is held afterwards; the result's state is then that of the moment of sending
+     */
+    public Optional<ExecutorObjectives.Timed<RoundResult>> round(
+            @Nullable AgentState from, RoundPlan plan, CommonSignal signal, AgentRules rules, boolean stays) {
+        return ExecutorObjectives.use(runId, agent, problem, objective -> {
+            objective.beginRound();
+            long begin = System.nanoTime();
+            return (from == null ? objective.held() : Optional.of(RoundResult.ofStart(from))).map(before -> {
+                RoundResult result = before.divergence() != null
+                        ? before
+                        : objective.onOneThread(() -> stays
+                                ? AgentRound.untilSent(before.state(), plan, signal, rules, objective)
+                                : AgentRound.run(before.state(), plan, signal, rules, objective));
+                double seconds = objective.workSeconds(System.nanoTime() - begin);
+                if (stays) {
+                    objective.hold(() -> AgentRound.afterSending(result, plan, rules, objective, Leaving.NOTHING));
+                }
+                return new ExecutorObjectives.Timed<>(result, seconds);
+            });
+        });
+    }
+
+    /** Answers with the state at the end of the last round. */
+    public <R> Optional<R> answer(AgentQuestion<R> question) {
+        return ExecutorObjectives.use(
+                runId,
+                agent,
+                problem,
+                objective -> objective.held().map(last -> question.answer(last.state(), objective)));
+    }
+}

@@ -50,7 +50,7 @@ def test_a_buffer_that_would_miss_the_delayed_steps_is_named(spark):
         module.seen += module.training
         return module(rows["x"][:, None]).square().mean()
 
-    with pytest.raises(InvalidInputError, match="exchange.delay: 0.25 .expected 0, because the buffer seen would miss"):
+    with pytest.raises(InvalidInputError, match=r"exchange\.delay: 0\.25 \(expected 0, because the buffer seen"):
         QuorumTorch(model=model, loss=loss, agents=2, exchange_delay=0.25).fit(numbers(spark))
 
 

@@ -213,9 +213,7 @@ def from_lightning(
             if reduce_fx not in ("mean", torch.mean):
                 raise RejectedError(f"reduce_fx of {name}", reduce_fx, "mean; the function metrics can compute others")
             name = re.sub(r"^(train|training|val|valid|validation)[_/]", "", name)
-            if hasattr(
-                value, "compute"
-            ):  # The mean of a torchmetrics object over minibatches is not its epoch's value.
+            if hasattr(value, "compute"):  # A torchmetrics object, whose mean over minibatches is not its total.
                 name, metric, value = f"{name}_per_batch", value, value.compute()
                 metric.reset()
             logged["logged_error" if name == "error" else name] = value

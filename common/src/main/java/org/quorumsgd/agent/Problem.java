@@ -26,4 +26,9 @@ public interface Problem extends Serializable {
     default boolean movesAgents() {
         return false;
     }
+
+    /** Returns whether a failure is one of the model's own code, which a restart would meet again. */
+    default boolean wouldRecur(RuntimeException failure) {
+        return false;
+    }
 }

@@ -46,4 +46,9 @@ public record StartedProblem(Problem problem, Starts starts) implements Problem 
     public boolean movesAgents() {
         return problem.movesAgents();
     }
+
+    @Override
+    public boolean wouldRecur(RuntimeException failure) {
+        return problem.wouldRecur(failure);
+    }
 }

@@ -15,8 +15,10 @@ import org.quorumsgd.agent.RoundResult;
 /**
  * An agent that stays with its objective between rounds, so that only its position leaves the device. It reports as soon as that is sent, and takes
  * its delayed steps during the exchange. Its state is lost with the objective; the methods then return nothing.
+ *
+ * @param step at which it has sent its position last
  */
-public record HeldAgent(String runId, Problem problem, int agent) {
+public record HeldAgent(String runId, Problem problem, int agent, long step) {
     /**
      * Runs a round.
      *
@@ -28,7 +30,7 @@ public record HeldAgent(String runId, Problem problem, int agent) {
         return ExecutorObjectives.use(runId, agent, problem, objective -> {
             objective.beginRound();
             long begin = System.nanoTime();
-            return (from == null ? objective.held() : Optional.of(RoundResult.ofStart(from))).map(before -> {
+            return (from == null ? objective.held(step) : Optional.of(RoundResult.ofStart(from))).map(before -> {
                 RoundResult result = before.divergence() != null
                         ? before
                         : objective.onOneThread(() -> stays
@@ -36,7 +38,11 @@ public record HeldAgent(String runId, Problem problem, int agent) {
                                 : AgentRound.run(before.state(), plan, signal, rules, objective));
                 double seconds = objective.workSeconds(System.nanoTime() - begin);
                 if (stays) {
-                    objective.hold(() -> AgentRound.afterSending(result, plan, rules, objective, Leaving.NOTHING));
+                    objective.hold(
+                            result.state().step(),
+                            () -> AgentRound.afterSending(result, plan, rules, objective, Leaving.NOTHING));
+                } else {
+                    objective.release();
                 }
                 return new ExecutorObjectives.Timed<>(result, seconds);
             });
@@ -49,6 +55,6 @@ public record HeldAgent(String runId, Problem problem, int agent) {
                 runId,
                 agent,
                 problem,
-                objective -> objective.held().map(last -> question.answer(last.state(), objective)));
+                objective -> objective.held(step).map(last -> question.answer(last.state(), objective)));
     }
 }

@@ -41,6 +41,7 @@ final class PrefetchingObjective implements Objective {
     private CompletableFuture<?> busy = CompletableFuture.completedFuture(null);
     private @Nullable Prefetched prefetched;
     private @Nullable CompletableFuture<Computed<RoundResult>> held;
+    private long heldAt;
     private volatile @Nullable Thread holder;
     private volatile boolean closed;
     private long waitedNanos;
@@ -80,6 +81,10 @@ final class PrefetchingObjective implements Objective {
         return compute(() -> asHolder(steps));
     }
 
+    void release() {
+        held = null;
+    }
+
     private <T> T asHolder(Supplier<T> steps) {
         holder = Thread.currentThread();
         try {
@@ -90,13 +95,16 @@ final class PrefetchingObjective implements Objective {
     }
 
     /** Begins the rest of a round in the same way, without waiting for it. Other work follows it. */
-    void hold(Supplier<RoundResult> rest) {
+    void hold(long sentAtStep, Supplier<RoundResult> rest) {
+        heldAt = sentAtStep;
         held = begin(() -> asHolder(rest), System::nanoTime);
     }
 
-    /** Waits for the result of {@link #hold}, whose time counts as work of the current round. */
-    Optional<RoundResult> held() {
-        return Optional.ofNullable(held).map(rest -> await(rest, System.nanoTime()));
+    /** Waits for the result of {@link #hold} if it is of that step. Its time counts as work of the current round. */
+    Optional<RoundResult> held(long sentAtStep) {
+        return Optional.ofNullable(held)
+                .filter(any -> heldAt == sentAtStep)
+                .map(rest -> await(rest, System.nanoTime()));
     }
 
     /** Work from here on is this round's; what questions between the rounds took is not. */

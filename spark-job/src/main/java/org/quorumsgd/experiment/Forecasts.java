@@ -77,6 +77,7 @@ public final class Forecasts {
     private static @Nullable Double outerLimit(Experiment experiment, double h) {
         if (!(experiment.quorumRules().dynamics() instanceof OuterMomentum outer)
                 || experiment.quorumRules().pacing() != null
+                || experiment.delays()
                 || experiment.configuration().value(Keys.EXCHANGE_TOP_K) < 1) {
             return null;
         }

@@ -335,7 +335,8 @@ public record MemoryPreflight(
     /** How many agents what is granted has room for, by the same estimates as the warnings: the least of heap and off-heap. */
     private String fit() {
         double driver = granted.local() ? driverBytes() + vocabularyBytes : 0;
-        long byHeap = count(granted.heapBytes() - SPARK_BYTES - driver, agent.heapBytes());
+        double cached = Math.max(0, cacheBytes - SPARK_BYTES) / granted.agents();
+        long byHeap = count(granted.heapBytes() - SPARK_BYTES - driver, Math.max(cached, agent.heapBytes()));
         String where = granted.local() ? "" : " per executor";
         double offHeap = (nativeBytes() + countedRowBytes()) / granted.agents();
         if (offHeap == 0) {

@@ -91,4 +91,9 @@ public record PythonProblem(
     public Objective open(int agent) {
         return Worker.start(interpreter, worker -> new PythonObjective(this, agent, worker));
     }
+
+    @Override
+    public boolean wouldRecur(RuntimeException failure) {
+        return failure instanceof PythonException || failure instanceof InvalidInputException;
+    }
 }

@@ -175,7 +175,11 @@ final class TrainingSession {
             outcome = train(exchange, interruption);
             record.fitted(exchange.implicitMomentum());
             if (outcome.status() == RunStatus.DONE) {
-                watch.delivered(exchange, outcome.validation());
+                try {
+                    watch.delivered(exchange, outcome.validation());
+                } catch (ShardsLostException e) { // a warning is not worth training again
+                    console.note("The delivered model is not compared with the agents' own: " + e.getMessage());
+                }
                 evaluate(exchange, outcome);
             }
             loop = exchange.loop();

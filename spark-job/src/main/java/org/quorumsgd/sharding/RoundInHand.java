@@ -2,6 +2,7 @@ package org.quorumsgd.sharding;
 
 import java.lang.ref.SoftReference;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -10,6 +11,8 @@ import org.quorumsgd.vector.Vector;
 /** What this JVM keeps of the newest round of a sharded run: the quorum variable, whole, and its agents' answers. */
 final class RoundInHand {
     private static final Map<String, RoundInHand> OF_RUN = new ConcurrentHashMap<>();
+
+    private static final Map<String, RuntimeException> FAILURES = new ConcurrentHashMap<>();
 
     private final int group;
     private final Map<Integer, ShardedAgents.Left> answers = new ConcurrentHashMap<>();
@@ -37,6 +40,15 @@ final class RoundInHand {
 
     static void forget(String runId) {
         OF_RUN.remove(runId);
+        FAILURES.remove(runId);
+    }
+
+    static void failed(String runId, RuntimeException failure) {
+        FAILURES.put(runId, failure);
+    }
+
+    static Optional<RuntimeException> failure(String runId) {
+        return Optional.ofNullable(FAILURES.get(runId));
     }
 
     /** On the heap; not to be written to. The agents of one JVM fetch it once between them, as they would a broadcast. */

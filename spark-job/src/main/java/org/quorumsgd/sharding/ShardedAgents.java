@@ -3,6 +3,8 @@ package org.quorumsgd.sharding;
 import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
 import org.apache.spark.SparkEnv;
 import org.apache.spark.TaskContext;
 import org.apache.spark.broadcast.Broadcast;
@@ -174,14 +176,24 @@ record ShardedAgents(String runId, Broadcast<Problem> problem, AgentRules rules,
         AgentState from = assignment.held
                 ? null
                 : fetch(stored, new float[stored.position().length()]);
-        Timed<RoundResult> done = new HeldAgent(runId, problem.value(), stored.agent())
-                .round(from, round.plan, received, rules, round.holds)
-                .orElseThrow(() -> lost(stored));
+        Timed<RoundResult> done =
+                withHeld(stored, agent -> agent.round(from, round.plan, received, rules, round.holds));
         return new Timed<>(new Computed(done.value(), false, round.holds), done.seconds());
     }
 
-    private static ShardsLostException lost(AgentState held) {
-        return new ShardsLostException("The state of agent " + held.agent() + " is lost with its worker or executor");
+    /** A failure takes the state with it. If the model's own code has failed, Spark's next attempts report that and not the loss. */
+    private <R> R withHeld(AgentState stored, Function<HeldAgent, Optional<R>> work) {
+        try {
+            return work.apply(new HeldAgent(runId, problem.value(), stored.agent(), stored.step()))
+                    .orElseThrow(() -> RoundInHand.failure(runId)
+                            .orElseGet(() -> new ShardsLostException(
+                                    "The state of agent " + stored.agent() + " is lost with its worker or executor")));
+        } catch (RuntimeException e) {
+            if (problem.value().wouldRecur(e)) {
+                RoundInHand.failed(runId, e);
+            }
+            throw e;
+        }
     }
 
     private Left conclude(AgentState stored, Timed<Computed> done, Round round, CommonSignal received) {
@@ -228,9 +240,7 @@ record ShardedAgents(String runId, Broadcast<Problem> problem, AgentRules rules,
 
     <R> R answer(AgentState state, boolean held, AgentQuestion<R> question) {
         return held && !(question instanceof ModelQuestion)
-                ? new HeldAgent(runId, problem.value(), state.agent())
-                        .answer(question)
-                        .orElseThrow(() -> lost(state))
+                ? withHeld(state, agent -> agent.answer(question))
                 : ExecutorObjectives.answer(runId, problem.value(), state, question);
     }
 

@@ -5,6 +5,8 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.AgentQuestion;
@@ -41,6 +43,11 @@ public final class ShardedEnsemble implements Ensemble {
 
     /** From so many parameters on, a round gains more by holding an agent on its device than a restart after a worker's death costs. */
     private static final int HELD_PARAMETERS = 1_000_000;
+
+    /** Other jobs can push a task away from its held agent, so a run stops holding them after so many restarts. */
+    private static final int MOST_LOSSES = 2;
+
+    private static final Map<String, Integer> LOSSES = new ConcurrentHashMap<>();
 
     private final boolean isWorthHolding;
     private final int count;
@@ -110,7 +117,10 @@ public final class ShardedEnsemble implements Ensemble {
         List<Integer> groups = store.newGroups(ShardedAgents.groups(count));
         int messages = store.newGroups(1).get(0);
         boolean held = isHeld();
-        boolean holds = (isWorthHolding || plan.delay() > 0) && coupled == Coupled.POSITION && workers.isSettled();
+        boolean holds = (isWorthHolding || plan.delay() > 0)
+                && coupled == Coupled.POSITION
+                && workers.isSettled()
+                && LOSSES.getOrDefault(agents.runId(), 0) < MOST_LOSSES;
         Map<Integer, HeadStart> headStarts = held || holds || plan.delay() > 0 ? Map.of() : headStarts(plan);
         ShardedAgents.Round round = new ShardedAgents.Round(
                 plan,
@@ -120,12 +130,12 @@ public final class ShardedEnsemble implements Ensemble {
                 messages,
                 headStarts.isEmpty() ? 0 : store.newGroups(1).get(0),
                 holds);
-        List<ShardTasks.Done<ShardedAgents.Left>> done = workers.round(
+        List<ShardTasks.Done<ShardedAgents.Left>> done = countingLosses(() -> workers.round(
                 plan.round(),
                 states.stream()
                         .map(state -> new ShardedAgents.Assignment(state, held, headStarts.get(state.agent())))
                         .toList(),
-                (assignment, turn) -> sent.round(assignment, round, turn));
+                (assignment, turn) -> sent.round(assignment, round, turn)));
         Compression compression = agents.rules().compression();
         if (compression.isNone()) {
             List<Vector> patched = signal.position() instanceof ShardedVector quorum
@@ -149,6 +159,17 @@ public final class ShardedEnsemble implements Ensemble {
                 store.newGroups(1).get(0),
                 workers.tasksFor(dimension));
         return moved(groups, done, told.receive(workers));
+    }
+
+    private <T> T countingLosses(Supplier<T> work) {
+        try {
+            return work.get();
+        } catch (ShardsLostException e) {
+            if (isHeld()) {
+                LOSSES.merge(agents.runId(), 1, Integer::sum);
+            }
+            throw e;
+        }
     }
 
     private boolean isHeld() {
@@ -278,7 +299,7 @@ public final class ShardedEnsemble implements Ensemble {
     private <R> List<ShardTasks.Done<R>> answers(String what, AgentQuestion<R> question) {
         ShardedAgents sent = agents;
         boolean held = isHeld();
-        return workers.run(what, states, state -> sent.answer(state, held, question));
+        return countingLosses(() -> workers.run(what, states, state -> sent.answer(state, held, question)));
     }
 
     @Override

@@ -338,7 +338,9 @@ record PythonWorkload(
     @Override
     public MemoryEstimate agentMemory() {
         double state = 2.0 * Float.BYTES * optimiserFloats();
-        double vectors = device().equals("cpu") ? (double) WORKER_VECTORS * Float.BYTES * parameters() : 0;
+        double vectors = device().equals("cpu")
+                ? (WORKER_VECTORS + Math.signum(configuration.value(Keys.EXCHANGE_DELAY))) * Float.BYTES * parameters()
+                : 0;
         return MemoryEstimate.of(parameters(), state, 0)
                 .withRows(
                         configuration,

@@ -268,13 +268,6 @@
       <version>1.22.0</version>
       <scope>test</scope>
     </dependency>
-    <!-- Kubernetes' API for the tests, of the version of Spark's own client. -->
-    <dependency>
-      <groupId>io.fabric8</groupId>
-      <artifactId>kubernetes-server-mock</artifactId>
-      <version>6.7.2</version>
-      <scope>test</scope>
-    </dependency>
     <!-- For the order only: the integration tests start the embedded Spark. -->
     <dependency>
       <groupId>org.quorumsgd</groupId>

@@ -1,4 +1,5 @@
 # Runs every night at 01:30. This pod is the driver (client mode), so it has the batch's log and exit code, and SIGTERM reaches the batch.
+# conf/k8s-overlay adapts it. Applied by itself, it trains the configurations in the image's conf/nightly.
 apiVersion: batch/v1
 kind: CronJob
 metadata:
@@ -15,6 +16,8 @@ spec:
     spec:
       # A retry does only what failed or is missing. The lock of a pod that was killed is taken over 5 minutes later: the fifth retry comes after that.
       backoffLimit: 6
+      # 22 hours for all attempts, because a night that hangs would keep every later one from starting.
+      activeDeadlineSeconds: 79200
       template:
         metadata:
           labels:
@@ -34,18 +37,33 @@ spec:
             seccompProfile: {type: RuntimeDefault}
           containers:
             - name: batch
-              image: quorum:0.4.0
+              image: &image quorum:0.4.0
               env:
+                - {name: IMAGE, value: *image}
+                # Whom to notify (docs/batches.md): kubectl create secret generic quorum-notify --from-literal=url=https://...
+                - name: QUORUM_NOTIFY
+                  valueFrom: {secretKeyRef: {name: quorum-notify, key: url, optional: true}}
                 - name: POD_IP
                   valueFrom: {fieldRef: {fieldPath: status.podIP}}
                 - name: POD_NAME
                   valueFrom: {fieldRef: {fieldPath: metadata.name}}
               command: ["/bin/sh", "-c"]
               args:
-                - >-
-                  exec /opt/quorum/bin/quorum batch /opt/quorum/conf/nightly/*.conf --name nightly --date "$(date -u +%F)" --out /data/quorum/runs
-                  --master k8s://https://kubernetes.default.svc -- --properties-file /opt/quorum/conf/k8s/nightly.properties
-                  --conf spark.driver.host="$POD_IP" --conf spark.kubernetes.driver.pod.name="$POD_NAME"
+                - |
+                  set -e
+                  own=/etc/quorum-nightly NIGHT=${NIGHT:-$(date -u +%F)}
+                  { cat /opt/quorum/conf/k8s/nightly.properties; echo "spark.kubernetes.container.image $IMAGE"; } >spark.properties
+                  if [ -f $own/spark.properties ]; then cat $own/spark.properties >>spark.properties; fi
+                  quorum() {
+                    /opt/quorum/bin/quorum "$@" --master k8s://https://kubernetes.default.svc -- --properties-file spark.properties \
+                      --conf spark.driver.host="$POD_IP" --conf spark.kubernetes.driver.pod.name="$POD_NAME" &
+                    trap 'kill $!; wait $!; exit 4' TERM
+                    wait $!
+                  }
+                  set -- $own/*.conf
+                  if [ ! -f "$1" ]; then set -- /opt/quorum/conf/nightly/*.conf; fi
+                  quorum batch "$@" --name nightly --date "$NIGHT" --out /data/quorum/runs
+                  if [ -f $own/after.sh ]; then . $own/after.sh; fi
               resources:
                 requests: {cpu: "1", memory: 6Gi, ephemeral-storage: 2Gi}
                 limits: {memory: 6Gi}
@@ -54,6 +72,9 @@ spec:
                 capabilities: {drop: [ALL]}
               volumeMounts:
                 - {name: runs, mountPath: /data/quorum/runs}
+                - {name: nightly, mountPath: /etc/quorum-nightly, readOnly: true}
           volumes:
             - name: runs
               persistentVolumeClaim: {claimName: quorum-runs}
+            - name: nightly
+              configMap: {name: quorum-nightly, optional: true}

@@ -5,7 +5,7 @@ metadata:
   labels:
     app.kubernetes.io/name: quorum
   annotations:
-    # A driver that is moved resumes its run from the last checkpoint.
+    # Nothing restarts an evicted driver. It writes a checkpoint, from which --resume continues.
     cluster-autoscaler.kubernetes.io/safe-to-evict: "false"
 spec:
   # SIGTERM: time for a checkpoint.
@@ -26,9 +26,12 @@ spec:
       volumeMounts:
         - {name: runs, mountPath: /data/quorum/runs}
         - {name: configurations, mountPath: /etc/quorum, readOnly: true}
+        - {name: nightly, mountPath: /etc/quorum-nightly, readOnly: true}
   volumes:
     - name: runs
       persistentVolumeClaim: {claimName: quorum-runs}
     # Your own: kubectl create configmap quorum-configurations --from-file=my.conf
     - name: configurations
       configMap: {name: quorum-configurations, optional: true}
+    - name: nightly
+      configMap: {name: quorum-nightly, optional: true}

@@ -5,10 +5,10 @@ metadata:
   labels:
     app.kubernetes.io/name: quorum
   annotations:
-    # An executor that is moved costs a round.
+    # An evicted executor costs the rounds since the last checkpoint.
     cluster-autoscaler.kubernetes.io/safe-to-evict: "false"
 spec:
-  # Time for a decommissioned executor to finish its round and write a checkpoint.
+  # Time for a decommissioned executor to finish its task. It may leave before the run has written a checkpoint.
   terminationGracePeriodSeconds: 600
   securityContext:
     runAsNonRoot: true
@@ -36,6 +36,12 @@ spec:
         capabilities: {drop: [ALL]}
       volumeMounts:
         - {name: runs, mountPath: /data/quorum/runs}
+        - {name: configurations, mountPath: /etc/quorum, readOnly: true}
+        - {name: nightly, mountPath: /etc/quorum-nightly, readOnly: true}
   volumes:
     - name: runs
       persistentVolumeClaim: {claimName: quorum-runs}
+    - name: configurations
+      configMap: {name: quorum-configurations, optional: true}
+    - name: nightly
+      configMap: {name: quorum-nightly, optional: true}

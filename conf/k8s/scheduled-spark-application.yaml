@@ -1,4 +1,5 @@
 # Every night by the Spark operator (kubeflow, v1beta2): kubectl apply -f conf/k8s/scheduled-spark-application.yaml
+# The operator must watch the namespace (its chart's spark.jobNamespaces={quorum}) and have its webhook, which adds the volume and the security contexts.
 apiVersion: sparkoperator.k8s.io/v1beta2
 kind: ScheduledSparkApplication
 metadata:
@@ -22,6 +23,7 @@ spec:
     sparkConf:
       spark.scheduler.minRegisteredResourcesRatio: "1.0"
       spark.scheduler.maxRegisteredResourcesWaitingTime: 600s
+      spark.quorum.executors.timeout: 15min
       spark.decommission.enabled: "true"
       spark.kubernetes.executor.terminationGracePeriodSeconds: 600s
       spark.authenticate: "true"

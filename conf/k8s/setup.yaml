@@ -55,3 +55,45 @@ subjects:
   - kind: ServiceAccount
     name: quorum
     namespace: quorum
+---
+# The rights of a person who follows docs/clusters.md. They allow pods with the service account above, and so include its rights.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: quorum-submitter
+  namespace: quorum
+rules:
+  - apiGroups: [""]
+    resources: [pods, configmaps, services]
+    verbs: [create, get, list, watch, patch, update, delete, deletecollection]
+  - apiGroups: [""]
+    resources: [pods/log, events]
+    verbs: [get, list, watch]
+  # Only this namespace; kubectl apply asks for it.
+  - apiGroups: [""]
+    resources: [namespaces]
+    verbs: [get]
+  - apiGroups: [""]
+    resources: [pods/portforward]
+    verbs: [create, get]
+  - apiGroups: [batch]
+    resources: [cronjobs, jobs]
+    verbs: [create, get, list, watch, patch, update, delete]
+  - apiGroups: [sparkoperator.k8s.io]
+    resources: [sparkapplications, scheduledsparkapplications]
+    verbs: [create, get, list, watch, patch, update, delete]
+---
+# Name your own group or users here.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: quorum-submitter
+  namespace: quorum
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: quorum-submitter
+subjects:
+  - apiGroup: rbac.authorization.k8s.io
+    kind: Group
+    name: quorum-users

@@ -136,9 +136,7 @@
           <excludes>
             <exclude>**/dl4j/spark/**</exclude>
           </excludes>
-          <!-- The tests' Kubernetes is of the client that Spark 3.5 has. -->
           <testExcludes>
-            <testExclude>**/kubernetes/**</testExclude>
             <testExclude>**/dl4j/spark/**</testExclude>
             <testExclude>**/examples/Rings*</testExclude>
             <!-- The tests' Delta connector is built for Spark 3.5. -->

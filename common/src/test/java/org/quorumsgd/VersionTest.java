@@ -20,9 +20,10 @@ final class VersionTest {
         String version =
                 find(ROOT.resolve("pom.xml"), "<version>(.*)</version>").get(0);
         List<String> images = new ArrayList<>();
-        try (Stream<Path> files = Files.list(ROOT.resolve("conf/k8s"))) {
+        try (Stream<Path> files =
+                Stream.concat(Files.list(ROOT.resolve("conf/k8s")), Files.list(ROOT.resolve("conf/k8s-overlay")))) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
-                images.addAll(find(file, "\\bquorum[a-z-]*:(\\d\\S*)"));
+                images.addAll(find(file, "\\b(?:quorum[a-z-]*:|newTag: )(\\d\\S*)"));
             }
         }
 

@@ -131,7 +131,7 @@ final class KubernetesFilesTest {
     @Test
     void everyFileIsLookedAt() throws IOException {
         try (Stream<Path> files = Files.list(FILES)) {
-            assertThat(files).hasSize(10);
+            assertThat(files).hasSize(11); // KubernetesIT applies kustomization.yaml
         }
     }
 

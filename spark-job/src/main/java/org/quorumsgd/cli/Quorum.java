@@ -22,6 +22,7 @@ import org.quorumsgd.driver.YarnDriver;
 import org.quorumsgd.files.UnwrittenException;
 import org.quorumsgd.python.PythonException;
 import org.quorumsgd.reading.TaskErrors;
+import org.quorumsgd.session.SparkApplication;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
@@ -159,6 +160,9 @@ public final class Quorum {
             return Secrets.masked(String.valueOf(python.get().getMessage()))
                     .lines()
                     .toList();
+        }
+        if (String.valueOf(exception.getMessage()).contains(SparkApplication.EXECUTOR_TIMEOUT)) {
+            return List.of(String.valueOf(exception.getMessage()));
         }
         StringWriter trace = new StringWriter();
         exception.printStackTrace(new PrintWriter(trace, true));

@@ -113,6 +113,16 @@ public final class OutputPlace {
     }
 
     /** Returns the path if it is a directory, and otherwise the nearest one above it. */
+    /** Refuses a local directory that this user may not write, such as a new volume that belongs to root. */
+    public void requireWritable() {
+        Optional<Path> closed =
+                local.map(OutputPlace::existingDirectory).filter(existing -> !Files.isWritable(existing));
+        if (closed.isPresent()) {
+            throw invalid("a directory that the user " + System.getProperty("user.name") + " may write; " + closed.get()
+                    + " is read-only for that user, so change its owner or its mode");
+        }
+    }
+
     private static Path existingDirectory(Path path) {
         Path parent = path.getParent();
         return parent == null || Files.isDirectory(path) ? path : existingDirectory(parent);

@@ -28,6 +28,9 @@ public final class SparkApplication implements AutoCloseable {
         ExitCode run(RunLauncher launcher) throws IOException, E;
     }
 
+    /** The setting of Spark that limits how long jobs wait without any executor. */
+    public static final String EXECUTOR_TIMEOUT = "spark.quorum.executors.timeout";
+
     private final String id;
     private final org.apache.hadoop.conf.Configuration hadoop;
     private final Optional<String> output;
@@ -35,6 +38,7 @@ public final class SparkApplication implements AutoCloseable {
     private @Nullable EventLogs logs;
     private @Nullable JavaSparkContext context;
     private @Nullable Interruption interruption;
+    private @Nullable ExecutorTimeout timeout;
     private boolean trained;
     private boolean outputIsShared;
 
@@ -53,6 +57,7 @@ public final class SparkApplication implements AutoCloseable {
     public static SparkApplication ofTraining(String id, org.apache.hadoop.conf.Configuration hadoop, String output) {
         SparkApplication application = new SparkApplication(id, hadoop, Optional.of(output));
         application.outputPlace().requireUndeleted();
+        application.outputPlace().requireWritable();
         return application;
     }
 
@@ -103,7 +108,9 @@ public final class SparkApplication implements AutoCloseable {
             if (output.isEmpty()) {
                 conf.setIfMissing("spark.ui.enabled", "false");
             }
+            long limit = ExecutorTimeout.seconds(conf);
             context = RunLauncher.openContext(id, logs, conf);
+            timeout = new ExecutorTimeout(context.sc(), limit);
         }
         return context;
     }
@@ -145,7 +152,8 @@ public final class SparkApplication implements AutoCloseable {
         }
         try (Interruption last = interruption;
                 EventLogs afterTheContext = logs;
-                JavaSparkContext first = context) {
+                JavaSparkContext first = context;
+                ExecutorTimeout beforeTheContext = timeout) {
             context = null;
         }
     }

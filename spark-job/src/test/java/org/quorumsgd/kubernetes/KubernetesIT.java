@@ -2,27 +2,24 @@ package org.quorumsgd.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
-import io.fabric8.kubernetes.api.model.Container;
-import io.fabric8.kubernetes.api.model.Pod;
-import io.fabric8.kubernetes.api.model.PodBuilder;
-import io.fabric8.kubernetes.api.model.Quantity;
-import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
-import io.fabric8.kubernetes.api.model.rbac.Role;
-import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.utils.Serialization;
+import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorumsgd.cli.ClusterModule;
 import org.quorumsgd.cli.ClusterTable;
@@ -32,11 +29,10 @@ import org.quorumsgd.cli.RunFiles;
 import org.quorumsgd.run.AgentsTable;
 import org.quorumsgd.run.RunStatus;
 
-/** conf/k8s in use: pods of driver and executors as processes of this machine, started by what an API server is told. */
+/** conf/k8s on a real control plane, submitted with the rights of {@code quorum-submitter}. The {@link Kubelet} is a stand-in. */
 @Tag("cluster")
 final class KubernetesIT {
     private static final Path FILES = JobProcess.REPOSITORY.resolve("conf/k8s");
-    private static final String NAMESPACE = "quorum";
     private static final int ROUNDS = 50;
 
     private static final String TRAINING = """
@@ -49,25 +45,22 @@ final class KubernetesIT {
     @TempDir
     private Path directory;
 
-    private ApiServer server;
-    private KubernetesClient client;
+    private ControlPlane cluster;
     private Kubelet kubelet;
 
     @BeforeEach
     void startCluster() throws IOException {
-        server = ApiServer.start((Role) object("setup.yaml", Role.class));
-        client = server.client();
-        kubelet = Kubelet.start(client, directory);
+        cluster = new ControlPlane(directory);
+        kubelet = new Kubelet(cluster, directory);
+        kubelet.pull("quorum:" + version(), Image.ofDockerfile(directory));
     }
 
     @AfterEach
-    void stopCluster() {
-        kubelet.close();
-        client.close();
-        server.close();
-        assertThat(server.refused())
-                .as("beyond the role of conf/k8s/setup.yaml")
-                .isEmpty();
+    void stopCluster() throws IOException {
+        try (ControlPlane last = cluster) {
+            kubelet.close();
+            assertThat(last.refused()).isEmpty();
+        }
     }
 
     @Test
@@ -77,27 +70,31 @@ final class KubernetesIT {
         options.addAll(List.of("--conf", "spark.executor.instances=1"));
         try (JobProcess submission = submit("run.conf", "run", options)) {
             submission.await("an executor", () -> executors("Running").size() == 1);
-            Pod executor = executors("Running").get(0);
-            assertIsOfTheTemplate(driver());
+            JsonNode executor = executors("Running").get(0);
+            assertIsOfTheTemplate(kubelet.pods("spark-role", "driver").get(0));
             assertIsOfTheTemplate(executor);
-            assertThat(executor.getSpec().getTopologySpreadConstraints())
-                    .singleElement()
-                    .satisfies(spread -> assertThat(spread.getMatchLabelKeys()).containsExactly("spark-app-selector"));
-            assertThat(container(executor).getResources().getLimits())
-                    .containsEntry("nvidia.com/gpu", new Quantity("1"));
-
+            assertThat(executor.at("/spec/topologySpreadConstraints/0/matchLabelKeys/0")
+                            .asText())
+                    .isEqualTo("spark-app-selector");
+            assertThat(executor.at("/spec/containers/0/resources/limits")
+                            .path("nvidia.com/gpu")
+                            .asText())
+                    .isEqualTo("1");
             assertThat(submission.exitCode()).as(said(submission)).isZero();
             assertThat(submission.err()).as("what schedulers read").anyMatch(line -> line.endsWith(" exit code: 0"));
         }
         assertThat(run("run").summary().quorumSha256()).isEqualTo(Oracle.sha256(directory.resolve("run.conf")));
-        assertThat(server.done()).as("what the driver's role grants").contains("create pods", "watch pods");
+        String night = cluster.kubectl(
+                "apply", "-k", FILES + "-overlay", "--as=engineer", "--as-group=quorum-users", "-o", "json");
+        assertThat(ControlPlane.parse(night).findPath("containers").path(0).toString())
+                .contains("\"image\":\"registry.example.org/quorum:", "\"value\":\"registry.example.org/quorum:");
     }
 
     @Tag("long")
     @Test
     void clusterModeTrainsOnATableAndScoresItAsLocalModeDoes() throws IOException {
         String model = "model.preset = table";
-        Path volume = kubelet.claim("quorum-runs");
+        Path volume = kubelet.volume();
         ClusterTable.write(volume.resolve("customers.csv"));
         String table = "/data/quorum/runs/customers.csv";
         configure(Map.of("table.conf", ClusterTable.configuration(table, model)));
@@ -122,7 +119,7 @@ final class KubernetesIT {
     @Tag("long")
     @Test
     void clusterModeTrainsAPyTorchModelAndScoresItAsLocalModeDoes() throws IOException {
-        Path volume = kubelet.claim("quorum-runs");
+        Path volume = kubelet.volume();
         ClusterTable.write(volume.resolve("customers.csv"));
         String table = "/data/quorum/runs/customers.csv";
         configure(Map.of(
@@ -154,11 +151,11 @@ final class KubernetesIT {
         try (JobProcess submission = submit("run.conf", "run", gpu())) {
             submission.await("two executors", () -> executors("Running").size() == 2);
             submission.await("round 3", () -> run.roundsSoFar() >= 3);
-            Pod executor = executors("Running").get(0);
-            delete(executor, submission);
+            JsonNode executor = executors("Running").get(0);
+            cluster.kubectl("delete", "pod", Kubelet.name(executor));
 
             assertThat(submission.exitCode()).as(said(submission)).isZero();
-            assertThat(executor.getMetadata().getLabels().get("spark-exec-id"))
+            assertThat(executor.at("/metadata/labels/spark-exec-id").asText())
                     .isIn(hosts(run, 3))
                     .isNotIn(hosts(run, ROUNDS));
         }
@@ -171,7 +168,7 @@ final class KubernetesIT {
         configure(Map.of("bad.conf", "coupling.gian = 1"));
         try (JobProcess submission = submit("bad.conf", "bad", List.of())) {
             assertThat(submission.exitCode()).as(said(submission)).isEqualTo(2);
-            assertThat(kubelet.log(driver().getMetadata().getName())).contains("did you mean coupling.gain?");
+            assertThat(kubelet.logs()).contains("did you mean coupling.gain?");
         }
     }
 
@@ -181,12 +178,12 @@ final class KubernetesIT {
         configure(Map.of("run.conf", TRAINING));
         try (JobProcess submission = submit(List.of("train", "/etc/quorum/run.conf"), List.of())) {
             assertThat(submission.exitCode()).as(said(submission)).isEqualTo(2);
-            assertThat(kubelet.log(driver().getMetadata().getName()))
+            assertThat(kubelet.logs())
                     .contains(
                             "Invalid output directory: file:/opt/spark/work-dir/runs (",
                             "deleted with the driver's pod)");
         }
-        assertThat(server.done()).as("no executor was asked for").doesNotContain("create pods");
+        assertThat(kubelet.pods("spark-role", "executor")).isEmpty();
     }
 
     @Tag("long")
@@ -199,62 +196,124 @@ final class KubernetesIT {
         assertThat(run("fast").summary().status()).isEqualTo(RunStatus.DIVERGED);
     }
 
-    /** The pod that the CronJob would make, on this machine's API server and with a shorter night. */
     @Tag("long")
     @Test
-    void thePodOfTheCronJobDoesItsNightWithExecutorsOfItsOwn() throws Exception {
-        var template = ((CronJob) object("cronjob.yaml", CronJob.class))
-                .getSpec()
-                .getJobTemplate()
-                .getSpec()
-                .getTemplate();
-        String command = template.getSpec().getContainers().get(0).getArgs().get(0);
-        String smaller = " '" + String.join("' '", sparkOptions()) + "'";
-        Pod pod = new PodBuilder()
-                .withMetadata(template.getMetadata())
-                .editMetadata()
-                .withName("nightly")
-                .withNamespace(NAMESPACE)
-                .endMetadata()
-                .withSpec(template.getSpec())
-                .editSpec()
-                .editFirstContainer()
-                .withArgs(command.replace("k8s://https://kubernetes.default.svc", "k8s://" + server.url())
-                                .replace(" -- ", " --set epochs=1 --set data.train-limit=200 -- ")
-                        + smaller)
-                .endContainer()
-                .endSpec()
-                .build();
-        client.resource(pod).create();
-        int executors = 0;
-        long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(4);
-        while (List.of("Pending", "Running").contains(phase("nightly")) && System.nanoTime() < deadline) {
-            executors = Math.max(executors, executors("Running").size());
-            Thread.sleep(500);
+    void aNightWhoseExecutorsCannotStartFailsWithTheCause() throws IOException {
+        configure(Map.of("run.conf", TRAINING + "batch.grid.seed = [1]"));
+        Path notified = kubelet.volume().resolve("notified");
+        List<String> options = List.of(
+                "--conf", "spark.kubernetes.executor.container.image=unknown:1",
+                "--conf", "spark.scheduler.maxRegisteredResourcesWaitingTime=1s",
+                "--conf", "spark.quorum.executors.timeout=3s");
+        List<String> night = List.of(
+                "batch",
+                "/etc/quorum/run.conf",
+                "--out",
+                "/data/quorum/runs",
+                "--date",
+                "2026-03-01",
+                "--notify",
+                "cat >/data/quorum/runs/notified");
+
+        try (JobProcess submission = submit(night, options)) {
+            assertThat(submission.exitCode()).as(said(submission)).isEqualTo(1);
         }
-        assertThat(phase("nightly")).as(kubelet.log("nightly")).isEqualTo("Succeeded");
-        assertThat(executors).isEqualTo(2);
-        assertThat(executors("Running"))
-                .as("executors of a batch that has ended")
-                .isEmpty();
-        try (var nights = Files.list(kubelet.claim("quorum-runs"))) {
-            assertThat(nights.map(night -> night.getFileName().toString()))
-                    .anyMatch(name -> name.matches("nightly-\\d{4}-\\d\\d-\\d\\d"));
+
+        assertThat(notified).content().contains("no executor has started within spark.quorum.executors.timeout = 3s");
+    }
+
+    /** Runs every block of the manual's section as it is written, in a directory like the unpacked tarball. */
+    @Tag("long")
+    @Test
+    @Timeout(value = 20, unit = TimeUnit.MINUTES)
+    void theManualBuildsTheImageRetrainsOnTwoNightsAndScores() throws IOException {
+        String section = Files.readString(JobProcess.REPOSITORY.resolve("docs/clusters.md"))
+                .replaceAll("(?s).*\n## Kubernetes\n(.*?)\n## .*", "$1");
+        List<String> blocks = Pattern.compile("(?s)```\n(.*?)```")
+                .matcher(section)
+                .results()
+                .map(block -> block.group(1))
+                .toList();
+        Path home = unpacked();
+        assertThat(blocks).hasSize(4);
+
+        follow(home, blocks.get(0));
+        kubelet.pull("registry.example.org/quorum:" + version(), Image.pushedTo(directory.resolve("registry")));
+        Path table = Files.createDirectories(kubelet.volume()).resolve("penguins.csv");
+        List<String> rows = Files.readAllLines(JobProcess.REPOSITORY.resolve("examples/penguins.csv"));
+        Files.write(table, rows.subList(0, rows.size() - 10));
+        follow(home, blocks.get(1) + "kubectl wait job/first-night --for=condition=Complete --timeout=290s");
+        assertThat(executors("Running")).isEmpty();
+
+        Files.write(table, rows);
+        String night = LocalDate.now(ZoneOffset.UTC).plusDays(1).toString();
+        follow(home, blocks.get(2).replaceAll("\\d{4}-\\d\\d-\\d\\d", night));
+        RunFiles second = run("nightly-" + night + "/model");
+        try (JobProcess waiting = start(home, "kubectl wait job/again --for=condition=Complete --timeout=600s")) {
+            waiting.await("round 2 of the second night", () -> second.roundsSoFar() >= 2);
+            cluster.kubectl("delete", "pod", Kubelet.name(executors("Running").get(0)));
+            assertThat(waiting.exitCode()).as(kubelet.logs()).isZero();
+        }
+        assertThat(kubelet.logs()).containsIgnoringCase("decommission").contains("344 rows scored");
+        assertThat(kubelet.volume().resolve("nightly-last-good/model/last-good.txt"))
+                .content()
+                .contains(night);
+        assertThat(kubelet.volume().resolve("scores-" + night + "/_SUCCESS")).exists();
+
+        Files.writeString(home.resolve("my.conf"), TRAINING + "rounds = 4");
+        follow(home, blocks.get(3));
+        assertThat(run("first").summary().quorumSha256()).isEqualTo(Oracle.sha256(home.resolve("my.conf")));
+        follow(
+                home,
+                "kubectl auth can-i create pods --subresource=portforward; kubectl auth can-i get pods --subresource=log");
+    }
+
+    /** Also builds the stand-in for Spark's image, and edits the overlay as a user with a small machine would. */
+    private Path unpacked() throws IOException {
+        Path home = Files.createDirectories(directory.resolve("quorum/lib")).getParent();
+        Image.executable(Files.createDirectories(directory.resolve("tools")).resolve("docker"), "docker.sh");
+        Files.copy(JobProcess.JAR, home.resolve("lib/quorum.jar"));
+        StringBuilder script = new StringBuilder(
+                "cp -RL %1$s/bin %1$s/conf .\nmkdir -p ../base/opt/spark/work-dir\n".formatted(JobProcess.REPOSITORY));
+        Image.spark(directory).forEach((path, source) -> script.append("cp -RL " + source + " ../base" + path + "\n"));
+        script.append("""
+                printf 'FROM scratch\\nCOPY opt /opt\\n' >../base/Dockerfile
+                docker build -t "docker.io/$(sed -n 's/^FROM //p' conf/k8s/Dockerfile)" ../base
+                echo 'effort = fast' >>conf/k8s-overlay/penguins.conf
+                """);
+        follow(home, script.toString());
+        Files.write(
+                home.resolve("conf/k8s-overlay/spark.properties"),
+                sparkOptions().stream().filter(word -> !word.equals("--conf")).toList(),
+                StandardOpenOption.APPEND);
+        return home;
+    }
+
+    private void follow(Path home, String commands) {
+        try (JobProcess shell = start(home, commands)) {
+            assertThat(shell.exitCode()).as("%s%n%s", commands, said(shell)).isZero();
         }
     }
 
-    /** As in a real cluster: its kubelet ends the pod and says so, and then it goes. Spark overlooks one that goes while running. */
-    private void delete(Pod pod, JobProcess submission) {
-        kubelet.stop(pod);
-        submission.await("the pod has ended", () -> {
-            Pod now = client.resource(pod).get();
-            return now == null || now.getStatus().getPhase().equals("Failed");
-        });
-        client.resource(pod).delete();
+    private JobProcess start(Path home, String commands) {
+        String setting = "export PATH=%s:$PATH REGISTRY=%s SPARK_HOME=%s; cd %s\n"
+                .formatted(
+                        directory.resolve("tools"),
+                        directory.resolve("registry"),
+                        JobProcess.sparkHome(directory),
+                        home);
+        return JobProcess.start(
+                directory,
+                cluster.as("engineer", List.of("bash", "-eo", "pipefail", "-c", setting + commands))
+                        .toArray(String[]::new));
+    }
+
+    private static String version() throws IOException {
+        return Files.readString(FILES.resolve("cronjob.yaml")).replaceAll("(?s).*&image quorum:(\\S+).*", "$1");
     }
 
     private RunFiles run(String id) {
-        return new RunFiles(kubelet.claim("quorum-runs").resolve(id));
+        return new RunFiles(kubelet.volume().resolve(id));
     }
 
     /** The executors of the agents in a round. */
@@ -265,55 +324,31 @@ final class KubernetesIT {
                 .toList();
     }
 
-    private static void assertIsOfTheTemplate(Pod pod) {
-        assertThat(pod.getMetadata().getLabels()).containsEntry("app.kubernetes.io/name", "quorum");
-        assertThat(pod.getMetadata().getAnnotations())
-                .containsEntry("cluster-autoscaler.kubernetes.io/safe-to-evict", "false");
-        assertThat(pod.getSpec().getSecurityContext().getRunAsNonRoot()).isTrue();
-        assertThat(container(pod).getSecurityContext().getCapabilities().getDrop())
-                .containsExactly("ALL");
+    private static void assertIsOfTheTemplate(JsonNode pod) {
+        assertThat(pod.at("/metadata/labels").path("app.kubernetes.io/name").asText())
+                .isEqualTo("quorum");
+        assertThat(pod.at("/metadata/annotations")
+                        .path("cluster-autoscaler.kubernetes.io/safe-to-evict")
+                        .asText())
+                .isEqualTo("false");
+        assertThat(pod.at("/spec/containers/0/volumeMounts").findValuesAsText("mountPath"))
+                .contains("/etc/quorum", "/data/quorum/runs");
     }
 
-    private static Container container(Pod pod) {
-        return pod.getSpec().getContainers().get(0);
-    }
-
-    private Pod driver() {
-        return pods(Map.of("spark-role", "driver")).get(0);
-    }
-
-    private List<Pod> executors(String phase) {
-        return pods(Map.of("spark-role", "executor")).stream()
-                .filter(pod -> pod.getStatus().getPhase().equals(phase))
+    private List<JsonNode> executors(String phase) {
+        return kubelet.pods("spark-role", "executor").stream()
+                .filter(pod -> pod.at("/status/phase").asText().equals(phase)
+                        && !pod.path("metadata").has("deletionTimestamp"))
                 .toList();
     }
 
-    private List<Pod> pods(Map<String, String> labels) {
-        return client.pods().inNamespace(NAMESPACE).withLabels(labels).list().getItems();
-    }
-
-    private String phase(String pod) {
-        return client.pods()
-                .inNamespace(NAMESPACE)
-                .withName(pod)
-                .get()
-                .getStatus()
-                .getPhase();
-    }
-
-    /** Configurations of the user's own, as the driver's template mounts them. */
+    /** Makes configurations of the user's own, which the templates mount. */
     private void configure(Map<String, String> texts) throws IOException {
+        List<String> command = new ArrayList<>(List.of("create", "configmap", "quorum-configurations"));
         for (Map.Entry<String, String> text : texts.entrySet()) {
-            Files.writeString(directory.resolve(text.getKey()), text.getValue());
+            command.add("--from-file=" + Files.writeString(directory.resolve(text.getKey()), text.getValue()));
         }
-        client.resource(new ConfigMapBuilder()
-                        .withNewMetadata()
-                        .withName("quorum-configurations")
-                        .withNamespace(NAMESPACE)
-                        .endMetadata()
-                        .withData(texts)
-                        .build())
-                .create();
+        cluster.kubectl(command.toArray(String[]::new));
     }
 
     private JobProcess submit(String configuration, String id, List<String> furtherOptions) {
@@ -326,7 +361,7 @@ final class KubernetesIT {
         List<String> command = new ArrayList<>();
         command.add(JobProcess.REPOSITORY.resolve("bin/quorum").toString());
         command.addAll(job);
-        command.addAll(List.of("--master", "k8s://" + server.url(), "--", "--deploy-mode", "cluster"));
+        command.addAll(List.of("--master", ControlPlane.MASTER, "--", "--deploy-mode", "cluster"));
         command.addAll(
                 List.of("--properties-file", FILES.resolve("nightly.properties").toString()));
         command.addAll(sparkOptions());
@@ -334,9 +369,8 @@ final class KubernetesIT {
             String template = FILES.resolve(role + ".yaml").toString();
             command.addAll(List.of("--conf", "spark.kubernetes." + role + ".podTemplateFile=" + template));
         }
-        command.addAll(List.of("--conf", "spark.kubernetes.driver.master=" + server.url()));
         command.addAll(furtherOptions);
-        return JobProcess.start(directory, command.toArray(String[]::new));
+        return JobProcess.start(directory, cluster.as("engineer", command).toArray(String[]::new));
     }
 
     private static List<String> sparkOptions() {
@@ -359,21 +393,6 @@ final class KubernetesIT {
     }
 
     private String said(JobProcess submission) {
-        StringBuilder said = new StringBuilder(submission.logs());
-        for (Pod pod : client.pods().inNamespace(NAMESPACE).list().getItems()) {
-            String name = pod.getMetadata().getName();
-            said.append('\n').append(name).append(":\n").append(kubelet.log(name));
-        }
-        return said.toString();
-    }
-
-    private static Object object(String file, Class<?> type) throws IOException {
-        for (String document : Files.readString(FILES.resolve(file)).split("(?m)^---$")) {
-            Object object = Serialization.unmarshal(document);
-            if (type.isInstance(object)) {
-                return object;
-            }
-        }
-        throw new IOException("no " + type.getSimpleName() + " in " + file);
+        return submission.logs() + "\n" + kubelet.logs();
     }
 }

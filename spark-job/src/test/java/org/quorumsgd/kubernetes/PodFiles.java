@@ -1,128 +1,88 @@
 package org.quorumsgd.kubernetes;
 
-import io.fabric8.kubernetes.api.model.ConfigMap;
-import io.fabric8.kubernetes.api.model.ConfigMapVolumeSource;
-import io.fabric8.kubernetes.api.model.Container;
-import io.fabric8.kubernetes.api.model.KeyToPath;
-import io.fabric8.kubernetes.api.model.Pod;
-import io.fabric8.kubernetes.api.model.Service;
-import io.fabric8.kubernetes.api.model.Volume;
-import io.fabric8.kubernetes.api.model.VolumeMount;
-import io.fabric8.kubernetes.client.KubernetesClient;
+import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
-/** Lays out what a pod finds in its file tree beside its image: its volumes, the names of services, the service account's token. */
-final class PodFiles {
-    private static final long LIMIT_SECONDS = 60;
+/**
+ * Lays out what a pod finds in its file tree beside its image: its volumes, the names of services, and its service account's token.
+ *
+ * @param claimed the volume of the only claim
+ * @param directory of this pod
+ */
+record PodFiles(ControlPlane cluster, Path claimed, Path directory) {
+    private static final int ATTEMPTS = 200;
 
-    private final KubernetesClient client;
-    private final Path claims;
-    private final Path directory;
-    private final Map<String, Path> mounts = new LinkedHashMap<>();
-
-    /**
-     * @param claims where the persistent volumes of claims lie, each by its name
-     * @param directory of this pod
-     */
-    PodFiles(KubernetesClient client, Path claims, Path directory) {
-        this.client = client;
-        this.claims = claims;
-        this.directory = directory;
-    }
-
-    /** Writes what has to be there; afterwards a line for each file or directory, with the path in the pod behind a tab. */
-    String lay(Pod pod, Image image, Map<String, String> addresses) throws IOException, InterruptedException {
-        mounts.putAll(image.files());
-        Map<String, Path> volumes = new LinkedHashMap<>();
-        for (Volume volume : pod.getSpec().getVolumes()) {
-            volumes.put(volume.getName(), directory(pod, volume));
+    /** Writes the files, and returns a line for each mount: its source, a tab, and its path in the pod. */
+    String lay(JsonNode pod, Image image, String hosts) throws IOException {
+        Map<String, Path> volumes = new HashMap<>();
+        for (JsonNode volume : pod.at("/spec/volumes")) {
+            volumes.put(volume.path("name").asText(), directoryOf(pod, volume));
         }
-        Container container = pod.getSpec().getContainers().get(0);
-        for (VolumeMount mount : container.getVolumeMounts()) {
-            Path volume = volumes.get(mount.getName());
-            if (volume == null) {
-                throw new IOException("no volume of name " + mount.getName() + " in pod "
-                        + pod.getMetadata().getName());
-            }
-            mounts.put(mount.getMountPath(), mount.getSubPath() == null ? volume : volume.resolve(mount.getSubPath()));
+        Map<String, Path> mounts = new LinkedHashMap<>(image.files());
+        for (JsonNode mount : pod.at("/spec/containers/0/volumeMounts")) {
+            Path volume = Objects.requireNonNull(volumes.get(mount.path("name").asText()));
+            mounts.put(
+                    mount.path("mountPath").asText(),
+                    volume.resolve(mount.path("subPath").asText()));
         }
-        mounts.put("/etc/hosts", hosts(pod, addresses));
-        Path account = Files.createDirectories(directory.resolve("account"));
-        Files.writeString(account.resolve("token"), ApiServer.TOKEN);
-        Files.writeString(account.resolve("namespace"), pod.getMetadata().getNamespace());
-        mounts.put("/var/run/secrets/kubernetes.io/serviceaccount", account);
+        mounts.put(
+                "/etc/hosts",
+                Files.writeString(directory.resolve("hosts"), Files.readString(Path.of("/etc/hosts")) + "\n" + hosts));
         return mounts.entrySet().stream()
                 .map(mount -> mount.getValue() + "\t" + mount.getKey() + "\n")
                 .collect(Collectors.joining());
     }
 
-    private Path directory(Pod pod, Volume volume) throws IOException, InterruptedException {
-        if (volume.getPersistentVolumeClaim() != null) {
-            return Files.createDirectories(
-                    claims.resolve(volume.getPersistentVolumeClaim().getClaimName()));
+    private Path directoryOf(JsonNode pod, JsonNode volume) throws IOException {
+        if (volume.has("persistentVolumeClaim")) {
+            return Files.createDirectories(claimed);
         }
-        Path made = Files.createDirectories(directory.resolve("volumes").resolve(volume.getName()));
-        if (volume.getConfigMap() != null) {
-            write(pod.getMetadata().getNamespace(), volume.getConfigMap(), made);
+        Path made = Files.createDirectories(
+                directory.resolve("volumes").resolve(volume.path("name").asText()));
+        if (volume.has("configMap")) {
+            write(volume.path("configMap"), made);
+        } else if (volume.has("projected")) {
+            Files.writeString(
+                    made.resolve("token"),
+                    cluster.kubectl(
+                            "create",
+                            "token",
+                            pod.at("/spec/serviceAccountName").asText()));
+            Files.writeString(
+                    made.resolve("namespace"), pod.at("/metadata/namespace").asText());
+            Files.copy(cluster.certificate(), made.resolve("ca.crt"));
         }
         return made;
     }
 
-    /** A file for each key, or for those that the volume lists, under the names that it gives them. */
-    private void write(String namespace, ConfigMapVolumeSource source, Path into)
-            throws IOException, InterruptedException {
-        ConfigMap map = configMap(namespace, source.getName(), Boolean.TRUE.equals(source.getOptional()));
-        Map<String, String> data = map == null ? Map.of() : map.getData();
-        for (KeyToPath item : source.getItems()) {
-            Files.writeString(into.resolve(item.getPath()), Objects.requireNonNull(data.get(item.getKey())));
-        }
-        if (source.getItems().isEmpty()) {
-            for (Map.Entry<String, String> file : data.entrySet()) {
-                Files.writeString(into.resolve(file.getKey()), file.getValue());
+    /** Spark asks for pods before it has written their configuration, and a kubelet waits for it. */
+    private void write(JsonNode source, Path into) throws IOException {
+        String name = "configmap/" + source.path("name").asText();
+        JsonNode map = cluster.get(name);
+        for (int attempt = 0; map.isMissingNode() && !source.path("optional").asBoolean(); attempt++) {
+            if (attempt == ATTEMPTS) {
+                throw new IOException("There is no " + name);
             }
+            map = cluster.get(name);
         }
-    }
-
-    /** Spark asks for pods before it has written their configuration; a kubelet waits for it. */
-    private @Nullable ConfigMap configMap(String namespace, String name, boolean optional)
-            throws InterruptedException, IOException {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(LIMIT_SECONDS);
-        while (true) {
-            ConfigMap map =
-                    client.configMaps().inNamespace(namespace).withName(name).get();
-            if (map != null || optional) {
-                return map;
-            }
-            if (System.nanoTime() > deadline) {
-                throw new IOException("no config map of name " + name);
-            }
-            Thread.sleep(50);
+        Map<String, String> files = new HashMap<>();
+        source.path("items")
+                .forEach(item ->
+                        files.put(item.path("path").asText(), item.path("key").asText()));
+        if (files.isEmpty()) {
+            map.path("data").fieldNames().forEachRemaining(key -> files.put(key, key));
         }
-    }
-
-    /** In place of the cluster's name service. */
-    private Path hosts(Pod pod, Map<String, String> addresses) throws IOException {
-        StringBuilder hosts = new StringBuilder(Files.readString(Path.of("/etc/hosts"))).append('\n');
-        String namespace = pod.getMetadata().getNamespace();
-        for (Service service : client.services().inNamespace(namespace).list().getItems()) {
-            for (Pod behind : client.pods()
-                    .inNamespace(namespace)
-                    .withLabels(service.getSpec().getSelector())
-                    .list()
-                    .getItems()) {
-                String address = addresses.get(behind.getMetadata().getName());
-                String name = service.getMetadata().getName() + "." + namespace + ".svc";
-                hosts.append(address).append(' ').append(name).append('\n');
-            }
+        for (Map.Entry<String, String> file : files.entrySet()) {
+            Files.writeString(
+                    into.resolve(file.getKey()),
+                    map.path("data").path(file.getValue()).asText());
         }
-        return Files.writeString(directory.resolve("hosts"), hosts);
     }
 }

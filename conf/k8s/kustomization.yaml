@@ -1,0 +1,5 @@
+# The base of an overlay such as ../k8s-overlay.
+apiVersion: kustomize.config.k8s.io/v1beta1
+kind: Kustomization
+resources:
+  - cronjob.yaml

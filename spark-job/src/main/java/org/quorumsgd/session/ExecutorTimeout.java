@@ -1,0 +1,63 @@
+package org.quorumsgd.session;
+
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.apache.spark.SparkConf;
+import org.apache.spark.SparkContext;
+import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.preflight.ClusterSize;
+
+/** Cancels the jobs that have waited too long without any executor. Spark itself would wait for ever. */
+final class ExecutorTimeout implements AutoCloseable {
+    private static final String KEY = SparkApplication.EXECUTOR_TIMEOUT;
+
+    private final SparkContext context;
+    private final long limitSeconds;
+    private final ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor(work -> {
+        Thread thread = new Thread(work, "quorum-executor-timeout");
+        thread.setDaemon(true);
+        return thread;
+    });
+    private long waitedSeconds;
+
+    /** @param limitSeconds 0 for none */
+    @SuppressWarnings("FutureReturnValueIgnored") // it ends with the clock
+    ExecutorTimeout(SparkContext context, long limitSeconds) {
+        this.context = context;
+        this.limitSeconds = limitSeconds;
+        if (limitSeconds > 0 && !context.isLocal()) {
+            clock.scheduleWithFixedDelay(this::look, 1, 1, TimeUnit.SECONDS);
+        }
+    }
+
+    /** Returns the stated limit, or 0. */
+    static long seconds(SparkConf conf) {
+        try {
+            return conf.getTimeAsSeconds(KEY, "0");
+        } catch (IllegalArgumentException e) {
+            throw InvalidInputException.of(
+                    "Invalid " + KEY + ": " + conf.get(KEY) + " (expected a time such as 15min)");
+        }
+    }
+
+    private void look() {
+        int[] jobs = context.statusTracker().getActiveJobIds();
+        if (!ClusterSize.running(context).isEmpty()) {
+            waitedSeconds = 0;
+        } else if (jobs.length > 0 && ++waitedSeconds >= limitSeconds) {
+            for (int job : jobs) {
+                context.cancelJob(
+                        job,
+                        "because no executor has started within " + KEY + " = "
+                                + context.conf().get(KEY)
+                                + ". Check the executors' image, their size, and the queue or quota");
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        clock.shutdownNow();
+    }
+}

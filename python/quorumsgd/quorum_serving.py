@@ -145,13 +145,18 @@ class _Column:
 
     def field_of(self, struct: Any, path: str) -> Any:
         """Returns a field of a dict or of Spark's Row. Like an object in JSON, it may omit a missing one."""
-        if _is_null(struct):
+        if _is_null(struct) or (isinstance(struct, list | np.ndarray) and len(struct) == 0):  # PHP writes {} as []
             return None
         fields = struct.asDict() if hasattr(struct, "asDict") else struct
         if not isinstance(fields, dict):
             raise self._invalid(struct, f"a struct with the field {path}")
-        outer = None if path in fields else next((name for name in fields if path.startswith(f"{name}.")), None)
-        return fields.get(path) if outer is None else self.field_of(fields[outer], path[len(outer) + 1 :])
+        names = [name for name in fields if f"{path}.".lower().startswith(f"{name}.".lower())]
+        names = [name for name in names if len(name) == len(path)] or names
+        given = [name for name in names if not _is_null(fields[name])]
+        name = next((name for name in given if path.startswith(name)), given[0] if given else None)
+        if name is None:
+            return None
+        return fields[name] if len(name) == len(path) else self.field_of(fields[name], path[len(name) + 1 :])
 
     def is_plain(self) -> bool:
         """Whether the column takes single values, and fills one input."""
@@ -290,7 +295,11 @@ class _Column:
 
     def _key(self, key: Any) -> str:
         if isinstance(key, float | np.floating | Decimal):
-            return re.sub(r"(\.\d*?)0*$", r"\1", format(Decimal(str(key)), "f")).rstrip(".")
+            text = re.sub(r"(\.\d*?)0*$", r"\1", format(Decimal(str(key)), "f")).rstrip(".")
+            # One null element makes pandas read the ids of all rows as floats.
+            if not isinstance(key, Decimal) and abs(key) > 2**53 and text not in self._indices:
+                raise self._invalid(key, "ids with all their digits; read the file with dtype_backend='pyarrow'")
+            return text
         return self._text(key) or ""
 
     def _keyed(self, pairs: Iterable[tuple[Any, float]]) -> _Entries:

@@ -5,7 +5,10 @@ import json
 import mlflow
 import numpy as np
 import pandas as pd
+import pyarrow as pa
+import pyarrow.parquet as pq
 import pytest
+from test_torch_commands import quorum
 
 from quorumsgd import InvalidInputError, QuorumRegressor
 
@@ -92,3 +95,37 @@ def test_an_error_shows_sql_that_works(rows, column, advice):
         QuorumRegressor(features_col=["*"], **SMALL).fit(table)
     assert advice in str(raised.value)
     assert table.selectExpr(advice).dtypes[0][1] in ("array<int>", "array<bigint>")
+
+
+@pytest.mark.long
+def test_nanoseconds_in_a_struct_are_a_date_and_half_floats_are_named(tmp_path):
+    times = pa.array(pd.Timestamp("2025-01-01") + pd.to_timedelta(np.arange(300) * 7919 % 1000, "h"))
+    columns = {"event": pa.StructArray.from_arrays([times.cast(pa.timestamp("ns"))], ["at"]), "y": np.sin(range(300))}
+    pq.write_table(pa.table(columns), tmp_path / "times.parquet")
+    pq.write_table(pa.table(columns | {"small": np.ones(300, np.float16)}), tmp_path / "half.parquet")
+
+    assert "date: event.at" in quorum(tmp_path, "init", "times.parquet", "--label", "y")
+    assert "column small in" in quorum(tmp_path, "init", "half.parquet", "--label", "y", expected=2)
+
+
+def test_one_short_array_and_an_object_of_rare_keys_are_named(spark):
+    fields = ", ".join(f"'p{key}', if(id % 60 = {key}, 1, null)" for key in range(60))
+    rows = spark.range(1200).selectExpr(
+        "slice(array(id % 5, id % 7, id % 9), 1, if(id = 3, 2, 3)) months",
+        f"named_struct({fields}) cart",
+        "sin(id) label",
+    )
+
+    said = " ".join(QuorumRegressor(features_col=["months", "cart"], **SMALL | {"epochs": 1}).fit(rows).warnings)
+
+    assert "Column months is read as a list of ids" in said
+    assert "Column cart has 60 fields that few rows have" in said
+
+
+def test_repeated_coordinates_are_named_as_a_repeated_id_is(spark):
+    rows = spark.range(12_000).selectExpr("id div 8 person", "rand(1) a")
+    rows = rows.selectExpr("a", *(f"hash(person, {i}) / 2e9 {name}" for i, name in enumerate(["lat", "lon", "label"])))
+
+    model = QuorumRegressor(features_col=["a", "lat", "lon"], **SMALL | {"epochs": 1}).fit(rows)
+
+    assert any("Rows that are close in" in each for each in model.warnings)

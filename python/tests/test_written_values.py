@@ -1,6 +1,7 @@
 """The loader on the cases of Java's WrittenValuesTest."""
 
 import csv
+import json
 import math
 from datetime import timedelta, timezone
 
@@ -25,3 +26,21 @@ def test_a_text_has_the_value_that_java_gives_it_or_is_refused(kind, form, text,
     else:
         (value,) = column.tensors(pd.Series([text]))["x"]
         assert math.isnan(value) if expected == "missing" else value == float(expected)
+
+
+STRUCTS = (ROOT / "common/src/test/resources/written-structs.csv").read_text().splitlines()[1:]
+
+
+@pytest.mark.parametrize(("user", "expected"), [line.split("|") for line in STRUCTS])
+def test_a_field_has_the_value_that_java_gives_it(user, expected):
+    found = _Column(timezone.utc, "user.home.x", "x", "number", 1).field_of(json.loads(user), "home.x")
+
+    assert found == (None if expected == "missing" else float(expected))
+
+
+def test_long_ids_that_pandas_has_rounded_are_refused():
+    column = _Column(timezone.utc, "basket", "basket", "list", 2, keys=[str(2**62 + 1)])
+
+    assert column.tensors(pd.Series([[2**62 + 1, None]]))["basket.indices"].tolist() == [[1]]
+    with pytest.raises(ValueError, match=r"Invalid value of column basket: .* \(expected ids with all their digits"):
+        column.tensors(pd.Series([[float(2**62 + 1), math.nan]]))

@@ -191,6 +191,12 @@ public final class Configuration implements Serializable {
         return with(Keys.START_FROM, run);
     }
 
+    /** Returns the result of {@link #only} with a time column. Rows are still held out at random, so that the newest are trained on. */
+    public Configuration withTimeColumn(String column) {
+        return replacing(
+                Map.of(Keys.DATA_TIME_COLUMN, Optional.of(column), Keys.DATA_SPLIT_BY, Optional.of(SplitBy.RANDOM)));
+    }
+
     private <T> Configuration with(Key<T> key, T value) {
         Map<Key<?>, Object> given = new HashMap<>(stated);
         given.put(key, value);

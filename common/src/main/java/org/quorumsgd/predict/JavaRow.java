@@ -1,6 +1,7 @@
 package org.quorumsgd.predict;
 
 import java.math.BigInteger;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +21,7 @@ final class JavaRow implements RawRow {
         values = new Object[columns.size()];
         for (int i = 0; i < values.length; i++) {
             String name = columns.get(i).name();
-            Object value = find(row, name);
+            Object value = find(row, name, false);
             if (ABSENT.equals(value)) {
                 throw InvalidInputException.of("Invalid row: it has no column " + name
                         + " (expected all columns of training, with null for a missing value"
@@ -33,22 +34,32 @@ final class JavaRow implements RawRow {
     }
 
     /** A struct is a map, which like an object in JSON may omit its missing fields. */
-    private static @Nullable Object find(Map<?, ?> row, String name) {
-        Object value = row.get(name);
-        if (value != null || row.containsKey(name)) {
-            return value;
-        }
-        for (int point = name.indexOf('.'); point >= 0; point = name.indexOf('.', point + 1)) {
-            Object outer = row.get(name.substring(0, point));
+    static @Nullable Object find(Map<?, ?> row, String name, boolean isStruct) {
+        Object value = get(row, name, isStruct);
+        for (int point = name.indexOf('.'); ABSENT.equals(value) && point >= 0; point = name.indexOf('.', point + 1)) {
+            Object outer = get(row, name.substring(0, point), isStruct);
             if (outer instanceof Map<?, ?> struct) {
-                Object field = find(struct, name.substring(point + 1));
+                Object field = find(struct, name.substring(point + 1), true);
                 return ABSENT.equals(field) ? null : field;
             }
-            if (outer == null && row.containsKey(name.substring(0, point))) {
+            if (outer == null || (outer instanceof Collection<?> list && list.isEmpty())) { // PHP writes {} as []
                 return null;
             }
         }
-        return ABSENT;
+        return value;
+    }
+
+    /** As in Spark, the letter case of a field does not matter. */
+    private static @Nullable Object get(Map<?, ?> row, String name, boolean isStruct) {
+        Object found = row.containsKey(name) ? row.get(name) : ABSENT;
+        if (isStruct && (found == null || ABSENT.equals(found))) {
+            for (Map.Entry<?, ?> field : row.entrySet()) {
+                if (field.getValue() != null && name.equalsIgnoreCase(String.valueOf(field.getKey()))) {
+                    return field.getValue();
+                }
+            }
+        }
+        return found;
     }
 
     @Override

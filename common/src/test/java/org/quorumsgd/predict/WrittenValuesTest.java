@@ -3,9 +3,12 @@ package org.quorumsgd.predict;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
 import java.sql.Time;
 import java.time.LocalTime;
 import java.time.ZoneOffset;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,6 +41,15 @@ final class WrittenValuesTest {
             case "missing" -> assertThat(column.convert(text)).isNull();
             default -> assertThat(column.convert(text)).isEqualTo(Double.valueOf(expected));
         }
+    }
+
+    @ParameterizedTest
+    @CsvFileSource(resources = "/written-structs.csv", delimiter = '|')
+    void aFieldHasItsValue(String json, String expected) throws IOException {
+        Object user = new ObjectMapper().readValue(json, Object.class);
+
+        assertThat(JavaRow.find(Collections.singletonMap("user", user), "user.home.x", false))
+                .isEqualTo(expected.equals("missing") ? null : Double.valueOf(expected));
     }
 
     @Test

@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.values.ColumnType;
@@ -47,7 +48,7 @@ public final class Leaks {
 
         /** Returns the size of the terms, to which rounding errors are proportional. */
         double scale(double a, double b) {
-            return this == QUOTIENT ? 0 : Math.abs(a) + Math.abs(b);
+            return this == QUOTIENT || this == PRODUCT ? 0 : Math.abs(a) + Math.abs(b);
         }
     }
 
@@ -130,12 +131,17 @@ public final class Leaks {
         List<Leak> leaks = new ArrayList<>();
         double[] y = label.numbers();
         long varying = minority(label.values());
+        // Large terms, such as times in milliseconds, must not make a tolerance that hides the whole label.
+        double[] sorted =
+                DoubleStream.of(y).filter(Double::isFinite).sorted().distinct().toArray();
+        double widest =
+                sorted.length == 0 ? 0 : EXCEPTIONS * (sorted[3 * sorted.length / 4] - sorted[sorted.length / 4]);
         List<double[]> x = columns.stream().map(SampledColumn::numbers).toList();
         for (int i = 0; i < x.size(); i++) {
             for (int j = 0; j < x.size(); j++) {
                 for (Formula formula : Formula.values()) {
                     boolean isSymmetric = formula == Formula.SUM || formula == Formula.PRODUCT;
-                    if ((isSymmetric ? i < j : i != j) && gives(y, x.get(i), x.get(j), formula, varying)) {
+                    if ((isSymmetric ? i < j : i != j) && gives(y, x.get(i), x.get(j), formula, varying, widest)) {
                         List<String> names =
                                 List.of(columns.get(i).name(), columns.get(j).name());
                         leaks.add(new Leak(
@@ -151,13 +157,14 @@ public final class Leaks {
         return leaks;
     }
 
-    private static boolean gives(double[] y, double[] a, double[] b, Formula formula, long varying) {
+    private static boolean gives(double[] y, double[] a, double[] b, Formula formula, long varying, double widest) {
         long errors = 0;
         long unknown = 0;
         for (int row = 0; row < y.length && isRare(errors, varying); row++) {
             double miss = Math.abs(formula.of(a[row], b[row]) - y[row]);
             unknown += Double.isNaN(miss) ? 1 : 0;
-            errors += miss > TOLERANCE * (formula.scale(a[row], b[row]) + Math.abs(y[row])) ? 1 : 0;
+            double rounding = Math.min(widest, TOLERANCE * formula.scale(a[row], b[row]));
+            errors += miss > rounding + TOLERANCE * Math.abs(y[row]) ? 1 : 0;
         }
         return isRare(errors, varying - unknown);
     }

@@ -33,8 +33,8 @@ public final class MlflowModel {
     private static final String MLMODEL = "MLmodel";
     private static final String LOADER = "quorum_serving.py";
 
-    /** Python imports a module once, so MLflow loads a copy whose name has the {@link ServingSchema#format} that the model needs. */
-    private static final String VERSIONED_LOADER = "quorum_serving_";
+    /** Python imports a module once, so MLflow loads a copy whose name has a version. Every change of the loader needs the next one. */
+    private static final String VERSIONED_LOADER = "quorum_serving_4";
 
     private static final String PYTHON = "3.12";
 
@@ -136,7 +136,10 @@ public final class MlflowModel {
             }
         };
         files.put(LOADER, loader);
-        files.put(VERSIONED_LOADER + new ServingSchema(preprocessing, reading).format() + ".py", loader);
+        files.put(
+                "quorum_serving_" + new ServingSchema(preprocessing, reading).format() + ".py",
+                loader); // for scripts that copy it
+        files.put(VERSIONED_LOADER + ".py", loader);
         files.putAll(environment(PYTHON, List.of("numpy", "onnxruntime", "pandas>=2")));
         files.put(
                 MLMODEL,
@@ -166,7 +169,7 @@ public final class MlflowModel {
         for (int index = 0; index < schema.preprocessing().classes().size(); index++) {
             outputs.add(new Field(schema.probability(index), "float", true));
         }
-        return describe("serving.onnx", VERSIONED_LOADER + schema.format(), PYTHON, inputs, outputs);
+        return describe("serving.onnx", VERSIONED_LOADER, PYTHON, inputs, outputs);
     }
 
     /** Returns JSON as a string of YAML. It is ASCII, because MLflow reads the file in the encoding of its locale. */

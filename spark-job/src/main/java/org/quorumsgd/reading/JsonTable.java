@@ -2,11 +2,23 @@ package org.quorumsgd.reading;
 
 import static org.apache.spark.sql.functions.col;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.apache.spark.sql.Column;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Encoders;
+import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
+import org.apache.spark.sql.api.java.UDF1;
+import org.apache.spark.sql.functions;
+import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructType;
 import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.values.ColumnReading;
 
 /** Opens JSON files that have one row per line, or one array of rows. */
 final class JsonTable {
@@ -20,18 +32,79 @@ final class JsonTable {
         Map<String, String> options = request.options().forSpark();
         options.putIfAbsent("mode", "FAILFAST");
         options.putIfAbsent("multiLine", String.valueOf(isArray));
+        boolean isPlain = request.basic()
+                || request.options().get(TableFormats.FORMER_NESTING).isPresent()
+                || request.options().get("encoding").isPresent()
+                || request.options().get("lineSep").isPresent();
+        if (!isPlain) {
+            JsonShapes shapes = TaskErrors.unwrapped(() -> texts(session, files, options)
+                    .select(col("value"), functions.input_file_name())
+                    .javaRDD()
+                    .treeAggregate(
+                            new JsonShapes(),
+                            (sum, row) -> sum.add(row.getString(0), row.getString(1)),
+                            JsonShapes::plus));
+            List<String> notes = new ArrayList<>();
+            if (shapes.decide(
+                    "",
+                    name -> request.trained()
+                            .flatMap(reading -> reading.of(name))
+                            .map(ColumnReading::type),
+                    notes)) {
+                return rewritten(session, files, options, shapes, notes);
+            }
+            return asWritten(request, files, options, notes);
+        }
+        return asWritten(request, files, options, List.of());
+    }
+
+    private static Dataset<Row> texts(SparkSession session, SourceFiles files, Map<String, String> options) {
+        return files.load(session.read().format("text").options(options).option("wholetext", options.get("multiLine")));
+    }
+
+    private static RawTable rewritten(
+            SparkSession session, SourceFiles files, Map<String, String> given, JsonShapes shapes, List<String> notes) {
+        Map<String, String> options = new TreeMap<>(given);
+        options.put("multiLine", "false");
+        boolean drops = "DROPMALFORMED".equalsIgnoreCase(options.get("mode"));
+        UDF1<String, String[]> rewrite = text -> shapes.rewritten(text).toArray(String[]::new);
+        Function<SparkSession, Dataset<Row>> lines = any -> texts(any, files, given)
+                .withColumn(
+                        "value",
+                        functions.explode(functions
+                                .udf(rewrite, DataTypes.createArrayType(DataTypes.StringType))
+                                .apply(col("value"))))
+                .filter(drops ? functions.json_object_keys(col("value")).isNotNull() : functions.lit(true));
+        StructType schema = TaskErrors.unwrapped(() -> session.read()
+                .options(options)
+                .json(lines.apply(session).select("value").as(Encoders.STRING()))
+                .schema());
+        options.replace("mode", drops ? "PERMISSIVE" : options.get("mode")); // from_json cannot drop rows
+        Column[] columns = Stream.concat(
+                        Stream.of(col("value.*")),
+                        files.partitions().stream()
+                                .filter(name -> TableReading.find(schema, name).isEmpty())
+                                .map(TableReading::quoted))
+                .toArray(Column[]::new);
+        return table(
+                any -> lines.apply(any)
+                        .withColumn("value", functions.from_json(col("value"), schema, options))
+                        .select(columns),
+                notes);
+    }
+
+    private static RawTable table(Function<SparkSession, Dataset<Row>> rows, List<String> notes) {
+        return new RawTable(rows, RawTable.Typing.LOOSE, Map.of(), "", true, notes, true);
+    }
+
+    private static RawTable asWritten(
+            ReadRequest request, SourceFiles files, Map<String, String> options, List<String> notes) {
+        SparkSession session = request.session();
         StructType schema = TaskErrors.unwrapped(
                 () -> files.load(session.read().format("json").options(options)).schema());
         if (schema.isEmpty()) {
             throw InvalidInputException.of("Invalid table " + request.path() + ": no row (expected JSON objects)");
         }
-        return new RawTable(
-                any -> files.load(any.read().format("json").schema(schema).options(options)),
-                RawTable.Typing.LOOSE,
-                Map.of(),
-                "",
-                true,
-                List.of(),
-                true);
+        return table(any -> files.load(any.read().format("json").schema(schema).options(options)), notes);
     }
 }

@@ -7,22 +7,24 @@ import static org.quorumsgd.reading.TableReading.quoted;
 import java.io.IOException;
 import java.io.Serializable;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.hadoop.fs.Path;
 import org.apache.parquet.HadoopReadOptions;
+import org.apache.parquet.bytes.BytesUtils;
+import org.apache.parquet.format.SchemaElement;
+import org.apache.parquet.format.Util;
 import org.apache.parquet.format.converter.ParquetMetadataConverter;
 import org.apache.parquet.hadoop.ParquetFileReader;
 import org.apache.parquet.hadoop.util.HadoopInputFile;
+import org.apache.parquet.io.SeekableInputStream;
 import org.apache.parquet.schema.LogicalTypeAnnotation;
 import org.apache.parquet.schema.LogicalTypeAnnotation.TimestampLogicalTypeAnnotation;
 import org.apache.parquet.schema.Type;
@@ -33,15 +35,18 @@ import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.functions;
 import org.apache.spark.sql.types.ArrayType;
 import org.apache.spark.sql.types.DataType;
-import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.IntegralType;
+import org.apache.spark.sql.types.StructField;
+import org.apache.spark.sql.types.StructType;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.data.io.HadoopFiles;
 import org.quorumsgd.data.text.ReaderOptions;
-import org.quorumsgd.values.ColumnType;
 
 /** Opens Parquet files, including two kinds that Spark rejects: times in nanoseconds, and files that disagree on a column's type. */
 final class ParquetTable {
+    /** Stands between the names of a struct and its field, which may have points. */
+    private static final String SEPARATOR = "\0";
+
     private ParquetTable() {}
 
     /** The stored type of each column of a file, and of the columns that hold nanoseconds whether they are instants and not times on a clock. */
@@ -104,18 +109,50 @@ final class ParquetTable {
         try (ParquetFileReader reader = ParquetFileReader.open(input, schemaOnly)) {
             for (Type column : reader.getFileMetaData().getSchema().getFields()) {
                 footer.types().put(column.getName(), column.toString().replaceAll("\\b(required|optional) ", ""));
-                if (column.getLogicalTypeAnnotation() instanceof TimestampLogicalTypeAnnotation time
-                        && time.getUnit() == LogicalTypeAnnotation.TimeUnit.NANOS) {
-                    footer.nanoseconds().put(column.getName(), time.isAdjustedToUTC());
-                }
+                addNanoseconds(column, column.getName(), footer.nanoseconds());
             }
         } catch (RuntimeException notParquet) {
+            refuseHalfFloats(input);
             return new Footer(
                     new TreeMap<>(),
                     new TreeMap<>(),
                     true); // Spark reports the file, or skips it under ignoreCorruptFiles
         }
         return footer;
+    }
+
+    /** The elements of a list have its name, without those of the two groups around them. */
+    private static void addNanoseconds(Type type, String name, Map<String, Boolean> found) {
+        if (type.getLogicalTypeAnnotation() instanceof TimestampLogicalTypeAnnotation time
+                && time.getUnit() == LogicalTypeAnnotation.TimeUnit.NANOS) {
+            found.put(name, time.isAdjustedToUTC());
+        } else if (!type.isPrimitive()) {
+            boolean wraps = type.getLogicalTypeAnnotation() instanceof LogicalTypeAnnotation.ListLogicalTypeAnnotation
+                    || (type.isRepetition(Type.Repetition.REPEATED)
+                            && type.asGroupType().getFieldCount() == 1);
+            for (Type inner : type.asGroupType().getFields()) {
+                addNanoseconds(inner, wraps ? name : name + SEPARATOR + inner.getName(), found);
+            }
+        }
+    }
+
+    /** The Parquet library of Spark 3.5 does not know that type, and takes the file for a damaged one. */
+    private static void refuseHalfFloats(HadoopInputFile input) {
+        List<SchemaElement> schema;
+        try (SeekableInputStream in = input.newStream()) {
+            long end = input.getLength() - 2 * Integer.BYTES;
+            in.seek(end);
+            in.seek(end - BytesUtils.readIntLittleEndian(in));
+            schema = Util.readFileMetaData(in, true).getSchema();
+        } catch (IOException | RuntimeException damaged) {
+            return;
+        }
+        for (SchemaElement column : schema) {
+            if (column.getType_length() == Short.BYTES && column.isSetLogicalType() && !column.isSetConverted_type()) {
+                throw InvalidInputException.of("Invalid type of column " + column.getName() + " in " + input.getPath()
+                        + ": 16-bit floats (expected float32 or float64, because Spark cannot read float16)");
+            }
+        }
     }
 
     private static Dataset<Row> read(SparkSession session, Group group, ReaderOptions options) {
@@ -127,101 +164,80 @@ final class ParquetTable {
         Map<String, String> merging = group.differ() ? Map.of("mergeSchema", "true") : Map.of();
         Dataset<Row> rows = group.files()
                 .load(session.read().format("parquet").options(merging).options(options.forSpark()));
-        for (String name : rows.columns()) {
-            Boolean isInstant = nanoseconds.get(name);
-            if (isInstant != null) {
-                Column micros = functions.call_function("div", quoted(name), functions.lit(1000));
-                rows = rows.withColumn(
-                        name,
-                        isInstant
-                                ? functions.timestamp_micros(micros)
-                                : expr("timestamp_ntz'1970-01-01 00:00:00'")
-                                        .plus(expr("interval 1 microsecond").multiply(micros)));
+        boolean isFormer = options.get(TableFormats.FORMER_NESTING).isPresent();
+        for (StructField field : rows.schema().fields()) {
+            if (!isFormer || !(field.dataType() instanceof StructType || field.dataType() instanceof ArrayType)) {
+                Column value = quoted(field.name());
+                Column times = withTimes(value, field.dataType(), field.name(), nanoseconds);
+                rows = times.equals(value) ? rows : rows.withColumn(field.name(), times);
             }
         }
         return rows;
     }
 
-    /** Gives each column a type that holds its values in all files. A column that has no value in a file has no say there. */
+    /** Turns the nanoseconds in a value into times, at any depth. */
+    private static Column withTimes(Column value, DataType type, String name, Map<String, Boolean> nanoseconds) {
+        if (nanoseconds.keySet().stream().noneMatch(each -> each.equals(name) || each.startsWith(name + SEPARATOR))) {
+            return value;
+        }
+        if (type instanceof ArrayType array) {
+            return functions.transform(
+                    value, (Column element) -> withTimes(element, array.elementType(), name, nanoseconds));
+        }
+        if (type instanceof StructType struct) {
+            return functions.when(
+                    value.isNotNull(),
+                    functions.struct(Stream.of(struct.fields())
+                            .map(field -> withTimes(
+                                            value.getField(field.name()),
+                                            field.dataType(),
+                                            name + SEPARATOR + field.name(),
+                                            nanoseconds)
+                                    .as(field.name()))
+                            .toArray(Column[]::new)));
+        }
+        if (!(type instanceof IntegralType)) {
+            return value;
+        }
+        Column micros = functions.call_function("div", value, functions.lit(1000));
+        return Boolean.TRUE.equals(nanoseconds.get(name))
+                ? functions.timestamp_micros(micros)
+                : expr("timestamp_ntz'1970-01-01 00:00:00'")
+                        .plus(expr("interval 1 microsecond").multiply(micros));
+    }
+
+    /** Gives each column a type that holds its values in all files. */
     private static RawTable united(ReadRequest request, List<Group> groups) {
         ReaderOptions options = request.options();
-        List<Dataset<Row>> parts = groups.stream()
-                .map(group -> read(request.session(), group, options))
-                .toList();
-        Map<String, DataType> united = new LinkedHashMap<>();
-        List<Set<String>> present = new ArrayList<>();
-        parts.forEach(part -> present.add(new HashSet<>(List.of(part.columns()))));
-        List<String> notes = new ArrayList<>();
-        for (String name : parts.stream()
-                .flatMap(part -> Arrays.stream(part.columns()))
-                .distinct()
-                .toList()) {
-            List<DataType> types = types(name, parts, present);
-            if (common(types).isEmpty()) {
-                for (int i = 0; i < parts.size(); i++) {
-                    if (present.get(i).contains(name)
-                            && parts.get(i).filter(quoted(name).isNotNull()).isEmpty()) {
-                        present.get(i).remove(name);
-                    }
-                }
-                types = types(name, parts, present);
+        Map<String, List<Dataset<Row>>> columns = new LinkedHashMap<>();
+        for (Group group : groups) {
+            Dataset<Row> part = read(request.session(), group, options);
+            for (String name : part.columns()) {
+                columns.computeIfAbsent(name, first -> new ArrayList<>()).add(CommonType.values(part, quoted(name)));
             }
-            String listed = types.stream().map(DataType::catalogString).collect(Collectors.joining(" and "));
-            if (common(types).isEmpty()) {
-                if (types.stream().anyMatch(type -> SparkColumn.typeOf(type) == ColumnType.OTHER)) {
-                    throw InvalidInputException.of("Invalid type of column " + name + ": " + listed
-                            + " (expected one type in all files of " + request.path() + ")");
-                }
-                notes.add("Column " + name + " has the types " + listed
-                        + " in different files, so its type is detected from its text");
-            }
-            united.put(name, common(types).orElse(DataTypes.StringType));
         }
+        CommonType common = new CommonType(request.path());
+        Map<String, DataType> united = new LinkedHashMap<>();
+        columns.forEach((name, files) -> united.put(name, common.of(name, files)));
         return RawTable.of(
-                session -> IntStream.range(0, groups.size())
-                        .mapToObj(i -> read(session, groups.get(i), options).select(cast(united, present.get(i))))
+                session -> groups.stream()
+                        .map(group -> cast(read(session, group, options), united))
                         .reduce(Dataset::union)
                         .orElseThrow(),
-                notes.isEmpty() ? RawTable.Typing.TYPED : RawTable.Typing.LOOSE,
-                notes);
+                common.notes().isEmpty() ? RawTable.Typing.TYPED : RawTable.Typing.LOOSE,
+                common.notes());
     }
 
-    private static List<DataType> types(String name, List<Dataset<Row>> parts, List<Set<String>> present) {
-        return IntStream.range(0, parts.size())
-                .filter(i -> present.get(i).contains(name))
-                .mapToObj(i -> parts.get(i).schema().apply(name).dataType())
-                .distinct()
-                .toList();
-    }
-
-    private static Optional<DataType> common(List<DataType> types) {
-        if (types.size() <= 1) {
-            return Optional.of(types.isEmpty() ? DataTypes.StringType : types.get(0));
-        }
-        Set<ColumnType> kinds = types.stream().map(SparkColumn::typeOf).collect(Collectors.toSet());
-        if (Set.of(ColumnType.NUMBER, ColumnType.BOOLEAN).containsAll(kinds)) {
-            return Optional.of(
-                    types.stream().allMatch(IntegralType.class::isInstance)
-                            ? DataTypes.LongType
-                            : DataTypes.DoubleType);
-        }
-        if (Set.of(ColumnType.DATE, ColumnType.TIMESTAMP).containsAll(kinds)) {
-            return Optional.of(DataTypes.TimestampType);
-        }
-        return types.stream().allMatch(ArrayType.class::isInstance)
-                ? common(types.stream()
-                                .map(type -> ((ArrayType) type).elementType())
-                                .distinct()
-                                .toList())
-                        .map(DataTypes::createArrayType)
-                : Optional.empty();
-    }
-
-    private static Column[] cast(Map<String, DataType> types, Set<String> present) {
-        return types.entrySet().stream()
-                .map(column -> (present.contains(column.getKey()) ? quoted(column.getKey()) : lit(null))
-                        .cast(column.getValue())
+    private static Dataset<Row> cast(Dataset<Row> part, Map<String, DataType> types) {
+        Set<String> present = Set.of(part.columns());
+        return part.select(types.entrySet().stream()
+                .map(column -> (present.contains(column.getKey())
+                                ? CommonType.cast(
+                                        quoted(column.getKey()),
+                                        part.schema().apply(column.getKey()).dataType(),
+                                        column.getValue())
+                                : lit(null).cast(column.getValue()))
                         .as(column.getKey()))
-                .toArray(Column[]::new);
+                .toArray(Column[]::new));
     }
 }

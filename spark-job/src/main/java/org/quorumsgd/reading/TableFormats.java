@@ -14,6 +14,9 @@ public final class TableFormats {
     /** Spark writes this format by default, often into a directory whose name has no extension. */
     public static final String DEFAULT = "parquet";
 
+    /** The option with which a run before behaviour 5 takes nested values as Spark reads them. */
+    static final String FORMER_NESTING = "quorum.formerNesting";
+
     static final String CSV = "csv";
     static final String XLSX = "xlsx";
 

@@ -208,6 +208,8 @@ public final class TableOpener {
         Map<String, String> given = new HashMap<>(options);
         if (trained.isEmpty()) {
             given.putIfAbsent("escape", CsvDialect.BACKSLASH); // as the categories of such a run were read
+        } else if (format.equals(Optional.of("json"))) {
+            given.remove(TableFormats.FORMER_NESTING); // the reading tells which fields training took as text
         }
         ReadRequest request = new ReadRequest(session, place, new ReaderOptions(given), trained, false);
         SurveyedTable table = survey(
@@ -328,6 +330,10 @@ public final class TableOpener {
         if (!configuration.behaviour().isAtLeast(Behaviour.V2)
                 && List.of(TableFormats.XLSX, TableFormats.DEFAULT).contains(format)) {
             options.put(WorkbookTable.FIRST_BEHAVIOUR, "true");
+        }
+        if (!configuration.behaviour().isAtLeast(Behaviour.V5)
+                && List.of("json", TableFormats.DEFAULT).contains(format)) {
+            options.put(TableFormats.FORMER_NESTING, "true");
         }
         return options;
     }

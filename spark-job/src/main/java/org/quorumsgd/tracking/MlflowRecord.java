@@ -209,7 +209,12 @@ record MlflowRecord(HadoopDirectory directory, Manifest manifest) {
         } else {
             model.addAll(
                     directory.has("serving.onnx")
-                            ? List.of("serving.onnx", "quorum_serving.py", "quorum_serving_2.py", "quorum_serving_3.py")
+                            ? List.of(
+                                    "serving.onnx",
+                                    "quorum_serving.py",
+                                    "quorum_serving_2.py",
+                                    "quorum_serving_3.py",
+                                    "quorum_serving_4.py")
                             : List.of("model.onnx"));
         }
         model.addAll(List.of("conda.yaml", "python_env.yaml", "requirements.txt"));

@@ -8,6 +8,7 @@ import java.time.temporal.Temporal;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -54,12 +55,26 @@ enum Format {
             for (Column column : table) {
                 Object value = column.values().get(row);
                 if (value != null || style % 2 == 0 || column.kind() == Kind.EMPTY) {
-                    object.put(column.name(), value instanceof Temporal ? value.toString() : value);
+                    Object written = style % 3 == 0 && row % 7 == 6 ? oddly(column.kind(), value) : value;
+                    object.put(column.name(), written instanceof Temporal ? written.toString() : written);
                 }
             }
             lines.add(mapper.writeValueAsString(object));
         }
         Files.write(file, lines);
+    }
+
+    /** Returns another way to write the same: a list without brackets, a missing struct as [], or fields in capitals. */
+    private static @Nullable Object oddly(Kind kind, @Nullable Object value) {
+        if (kind == Kind.ID_LIST && value instanceof List<?> list && list.size() == 1) {
+            return list.get(0);
+        }
+        if (kind == Kind.STRUCT && value instanceof Map<?, ?> fields) {
+            Map<String, @Nullable Object> capitals = new LinkedHashMap<>();
+            fields.forEach((name, field) -> capitals.put(name.toString().toUpperCase(Locale.ROOT), field));
+            return capitals;
+        }
+        return kind == Kind.STRUCT ? List.of() : value;
     }
 
     private static void writeParquet(List<Column> table, Path folder, int files, SparkSession session) {

@@ -56,6 +56,20 @@ final class FirstLookTest {
     }
 
     @Test
+    void timesInMillisecondsAreNoLeakUnlessTheLabelIsTheirDifference() throws IOException {
+        IntFunction<String> times =
+                i -> (1_735_000_000_000L + 977L * i * i) + "," + (1_735_000_000_000L + 977L * i * i + 1 + i % 83);
+
+        assertThat(look(
+                                "begin,end,flag,y",
+                                i -> times.apply(i) + "," + (i == 7 ? 1 : 0) + "," + 80 * random.nextDouble())
+                        .warnings())
+                .isEmpty();
+        assertThat(look("begin,end,y", i -> times.apply(i) + "," + (1 + i % 83)).warnings())
+                .anyMatch(warning -> warning.startsWith("The label y is the difference of the columns end and begin"));
+    }
+
+    @Test
     void aLikelyTimeColumnIsPointedOut() throws IOException {
         IntFunction<String> day = i -> LocalDate.of(2024, 1, 1).plusDays(i % 50).toString();
 

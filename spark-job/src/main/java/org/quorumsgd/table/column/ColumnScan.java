@@ -3,11 +3,13 @@ package org.quorumsgd.table.column;
 import java.io.Serializable;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
+import java.util.stream.IntStream;
 import org.apache.spark.unsafe.Platform;
 import org.apache.spark.unsafe.types.UTF8String;
 import org.quorumsgd.features.Column;
@@ -41,6 +43,7 @@ public final class ColumnScan implements Serializable {
     private int length;
     private boolean uneven;
     private int largestSize;
+    private float earliestTest = Float.MAX_VALUE;
     private long[] finite = new long[0];
     private float[] minimum = new float[0];
     private float[] maximum = new float[0];
@@ -157,6 +160,7 @@ public final class ColumnScan implements Serializable {
         unspaced += other.unspaced;
         uneven |= other.uneven;
         addSize(other.largestSize);
+        earliestTest = Math.min(earliestTest, other.earliestTest);
         length(other.length, other.finite.length);
         for (int j = 0; j < other.minimum.length; j++) {
             finite[j] += other.finite[j];
@@ -206,6 +210,24 @@ public final class ColumnScan implements Serializable {
     /** Returns the length of the column's arrays or vectors, or 1 for a number. */
     public int length() {
         return length;
+    }
+
+    /** Takes in the date of a test row. */
+    public void addTestDate(float days) {
+        earliestTest = Math.min(earliestTest, days);
+    }
+
+    /** Returns whether the dates of the training rows vary, and those of the test rows all follow them. */
+    public boolean testsLaterDates() {
+        return earliestTest < Float.MAX_VALUE && minimum[0] < maximum[0] && earliestTest >= maximum[0];
+    }
+
+    /** Returns the length that 99 % of the training rows' arrays have, if it is at least 2. */
+    public OptionalInt usualLength() {
+        return IntStream.rangeClosed(2, finite.length)
+                .filter(usual -> finite[usual - 1] - (usual < finite.length ? finite[usual] : 0)
+                        >= 0.99 * Math.max(1, finite[0]))
+                .findFirst();
     }
 
     public boolean isUneven() {

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 import org.quorumsgd.config.Behaviour;
+import org.quorumsgd.config.SplitBy;
 import org.quorumsgd.features.CalendarPart;
 import org.quorumsgd.features.Cell;
 import org.quorumsgd.features.Code;
@@ -74,6 +75,10 @@ public final class ColumnFitter {
                 IntStream.range(0, fitter.columns.size()).forEach(fitter::addExceptionalDays);
                 fitter.addCells();
             }
+            if (plan.behaviour().isAtLeast(Behaviour.V5)
+                    && (plan.roles().time().isEmpty() || source.split().rule().by() == SplitBy.RANDOM)) {
+                IntStream.range(0, fitter.columns.size()).forEach(fitter::dropPassingTrend);
+            }
             fitter.addStatistics(
                     empty.with(fitter.columns).withDerived(fitter.derived).allColumns());
         }
@@ -131,6 +136,28 @@ public final class ColumnFitter {
                     feature,
                     Math.max(days[0], median - FURTHEST_DAY),
                     Math.min(days[days.length - 1], median + FURTHEST_DAY)));
+        }
+    }
+
+    /**
+     * All later rows would get the level of the newest ones. If that level does not last, and the label statistics of days or cells describe the
+     * known times anyway or the model is for a forecast, the date keeps only its calendar parts.
+     */
+    private void dropPassingTrend(int feature) {
+        Column column = columns.get(feature);
+        boolean isDescribed = derived.stream()
+                .anyMatch(each -> (each instanceof Day day && !day.isIndicator() && day.source() == feature)
+                        || (each instanceof Cell cell && cell.source() == feature));
+        if (selected.features().get(feature).isDate()
+                && (isDescribed || column.name().equals(selected.roles().time()))
+                && earlier.bins(column).stream().noneMatch(number -> number.part() == CalendarPart.NONE)
+                && column.transform() instanceof Transform.Bins bins
+                && !statistics.detection().levelLasts(new Slot(feature, 0))) {
+            columns.set(
+                    feature,
+                    column.with(new Transform.Bins(bins.binned().stream()
+                            .filter(number -> number.part() != CalendarPart.NONE)
+                            .toList())));
         }
     }
 

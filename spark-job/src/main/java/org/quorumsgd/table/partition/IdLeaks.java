@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -14,6 +13,8 @@ import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.PlainLine;
 import org.quorumsgd.features.Code;
 import org.quorumsgd.features.Day;
+import org.quorumsgd.features.Derived;
+import org.quorumsgd.features.LabelStatistics;
 import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.run.SplitRule;
 import org.quorumsgd.table.column.Feature;
@@ -33,6 +34,7 @@ final class IdLeaks {
     private final Preprocessing preprocessing;
     private final Map<Long, LongSums> kept;
     private final Map<Long, Findings> findings;
+    private final Map<List<Slot>, Boolean> ofCoordinates = new HashMap<>();
     private final List<String> warnings = new ArrayList<>();
 
     /** @param counted what {@link TargetEncoding#count} has found */
@@ -99,19 +101,18 @@ final class IdLeaks {
     }
 
     private void checkGrids() {
-        new TreeMap<>(findings)
-                .entrySet().stream()
-                        .filter(each -> each.getValue().labelIsConstant() && holdsOutAtRandom())
-                        .map(each -> preprocessing.cellsOf(
-                                preprocessing.derived().get(each.getKey().intValue())))
-                        .filter(cells -> !cells.isEmpty())
-                        .map(cells -> cells.stream()
-                                .map(cell -> name(new Slot(cell.source(), cell.element())))
-                                .collect(Collectors.joining(" and ")))
-                        .distinct()
-                        .forEach(grid -> warnings.add("Rows that are close in " + grid
-                                + " have nearly the same label; if they belong to one customer or site, the validation and test figures are too good for new ones, unless you set "
-                                + Keys.DATA_ENTITY_COLUMN.name()));
+        preprocessing.derived().stream()
+                .filter(LabelStatistics.class::isInstance)
+                .filter(each ->
+                        holdsOutAtRandom() && !preprocessing.cellsOf(each).isEmpty() && hasOneLabel(each))
+                .map(preprocessing::cellsOf)
+                .map(cells -> cells.stream()
+                        .map(cell -> name(new Slot(cell.source(), cell.element())))
+                        .collect(Collectors.joining(" and ")))
+                .distinct()
+                .forEach(grid -> warnings.add("Rows that are close in " + grid
+                        + " have nearly the same label; if they belong to one customer or site, the validation and test figures are too good for new ones, unless you set "
+                        + Keys.DATA_ENTITY_COLUMN.name()));
         preprocessing.derived().stream()
                 .map(preprocessing::cellsOf)
                 .flatMap(cells -> cells.stream()
@@ -126,6 +127,24 @@ final class IdLeaks {
                                         && day.source() == slot.feature()))
                 .forEach(slot -> warnings.add("The model learns short intervals of " + name(slot)
                         + "; if that is a time, " + forecast(name(slot))));
+    }
+
+    /** A cell may hold several customers, so the test of an id is also put to the exact coordinates. */
+    private boolean hasOneLabel(Derived statistics) {
+        Findings ofCells = findings.get((long) preprocessing.derived().indexOf(statistics));
+        List<Slot> slots = preprocessing.cellsOf(statistics).stream()
+                .map(cell -> new Slot(cell.source(), cell.element()))
+                .toList();
+        return (ofCells != null && ofCells.labelIsConstant())
+                || ofCoordinates.computeIfAbsent(
+                        slots,
+                        first -> new IdEvidence(
+                                        source.statistics()
+                                                .detection()
+                                                .sumsByValues(slots, Folds.BITS, TargetEncoding.FIXED_POINT),
+                                        source.statistics().targets())
+                                .findings()
+                                .labelIsConstant());
     }
 
     private void warnOfUnused(String name) {

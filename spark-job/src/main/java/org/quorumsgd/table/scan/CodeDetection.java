@@ -1,10 +1,12 @@
 package org.quorumsgd.table.scan;
 
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.ToDoubleBiFunction;
 import java.util.regex.Pattern;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
@@ -138,6 +140,66 @@ public record CodeDetection(SelectedColumns columns, SampleColumns sample, doubl
         }
         double start = Math.max(sorted[4 * sorted.length / 5], Math.nextUp(sorted[0]));
         return Stream.of(targets).anyMatch(target -> groups.fading(target, row -> days[row] >= start) > SIGNIFICANT);
+    }
+
+    /**
+     * Returns whether the newest labels forecast later ones better than the mean of all earlier ones does. It tries five points in time, each with
+     * the sixteenth of the rows before it and the fifth after it.
+     */
+    public boolean levelLasts(Slot date) {
+        double[] days = sample.of(date);
+        int[] order = IntStream.range(0, days.length)
+                .filter(row -> Double.isFinite(days[row]))
+                .boxed()
+                .sorted(Comparator.comparingDouble(row -> days[row]))
+                .mapToInt(Integer::intValue)
+                .toArray();
+        double gain = 0;
+        for (double[] target : targets) {
+            ToDoubleBiFunction<Integer, Integer> mean = (from, to) -> Arrays.stream(order, from, to)
+                    .mapToDouble(row -> target[row])
+                    .average()
+                    .orElse(0);
+            for (int tenths = 4; tenths <= 8; tenths++) {
+                int cut = order.length * tenths / 10;
+                double later = mean.applyAsDouble(cut, cut + order.length / 5);
+                double byAll = later - mean.applyAsDouble(0, cut);
+                double byNewest = later - mean.applyAsDouble(cut - order.length / 16, cut);
+                gain += byAll * byAll - byNewest * byNewest;
+            }
+        }
+        return gain >= 0;
+    }
+
+    /**
+     * Sums the sampled rows as label statistics do, by the exact values of some numbers and then by fold. Equal rows have one fold.
+     *
+     * @param foldBits those of a key that hold the fold
+     * @param fixedPoint by which weights and labels are multiplied
+     */
+    public LongSums sumsByValues(List<Slot> slots, int foldBits, double fixedPoint) {
+        int[] ofRow = slots.stream()
+                .map(sample::groups)
+                .reduce(ValueGroups::and)
+                .orElseThrow()
+                .ofRow();
+        LongSums sums = new LongSums(2 + targets.length);
+        for (int row = 0; row < ofRow.length; row++) {
+            long hash = 0;
+            for (double[][] feature : sample.values()) {
+                hash = feature.length == 0
+                        ? hash
+                        : RandomStreams.absorb(hash, Double.doubleToLongBits(feature[0][row]));
+            }
+            long[] terms = new long[2 + targets.length];
+            terms[0] = 1;
+            terms[1] = Math.round(fixedPoint * sample.weights()[row]);
+            for (int target = 0; target < targets.length; target++) {
+                terms[2 + target] = Math.round(fixedPoint * targets[target][row]);
+            }
+            sums.add((ofRow[row] + 1L) << foldBits | Math.floorMod(hash, 1 << foldBits), terms, 0);
+        }
+        return sums;
     }
 
     ValueGroups days(Slot date) {

@@ -17,6 +17,7 @@ import org.quorumsgd.random.RandomStreams;
 import org.quorumsgd.run.Part;
 import org.quorumsgd.split.PositionSketch;
 import org.quorumsgd.table.column.ColumnScan;
+import org.quorumsgd.table.column.Feature;
 import org.quorumsgd.table.select.Role;
 import org.quorumsgd.table.select.RowSplit;
 import org.quorumsgd.table.select.SelectedColumns;
@@ -82,7 +83,11 @@ public final class TableScan implements Serializable {
         for (int i = 0; i < columns.length; i++) {
             int place = Role.placeOfFeature(i);
             if (!row.isNullAt(place)) {
-                selected.features().get(i).kind().scan(row, place, training, columns[i]);
+                Feature feature = selected.features().get(i);
+                feature.kind().scan(row, place, training, columns[i]);
+                if (part == Part.TEST && feature.isDate()) {
+                    columns[i].addTestDate((float) feature.kind().sample(row, place));
+                }
             }
         }
         if (training && selected.derives()) {

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
@@ -36,6 +37,7 @@ import org.quorumsgd.task.LabelRange;
  * @param rows are kept for the second reading, which then has the same files and, in a query, the same random seeds
  * @param strays the labels that only test rows have; these rows are left out
  * @param strayRows their number
+ * @param guesses a line for each choice that the user may not have meant
  */
 public record TableSource(
         TablePlan plan,
@@ -46,7 +48,8 @@ public record TableSource(
         RowHash hash,
         StatisticsPass.Result statistics,
         List<String> strays,
-        long strayRows) {
+        long strayRows,
+        List<String> guesses) {
     private static final int MOST_NAMED = 5;
 
     /**
@@ -55,6 +58,36 @@ public record TableSource(
      * @throws InvalidInputException with every problem of the table
      */
     public static TableSource scan(
+            SparkSession session, TablePlan plan, Optional<TableReading> known, Optional<SplitRule> rule) {
+        TableSource source = asPlanned(session, plan, known, rule);
+        return source.orderingDate()
+                .map(date -> asPlanned(session, plan.withTime(date), known, rule)
+                        .guessing(List.of("All test rows are later in " + date
+                                + " than the training rows, so the table is ordered by it, as with "
+                                + Keys.DATA_TIME_COLUMN.name() + " = " + date + " and " + Keys.DATA_SPLIT_BY.name()
+                                + " = random")))
+                .orElse(source);
+    }
+
+    /** Returns the date in which the given test rows follow all training rows, unless the user has said how rows belong together. */
+    private Optional<String> orderingDate() {
+        return IntStream.range(0, columns.features().size())
+                .filter(i -> plan.findsTime()
+                        && (split.hasTestFile() || split.column().isPresent()))
+                .filter(i ->
+                        columns.features().get(i).isDate() && scan().column(i).testsLaterDates())
+                .mapToObj(i -> columns.features().get(i).name())
+                .findFirst();
+    }
+
+    private TableSource guessing(List<String> more) {
+        List<String> all = Stream.concat(guesses.stream(), more.stream())
+                .map(PlainLine::of)
+                .toList();
+        return new TableSource(plan, reader, columns, split, rows, hash, statistics, strays, strayRows, all);
+    }
+
+    private static TableSource asPlanned(
             SparkSession session, TablePlan plan, Optional<TableReading> known, Optional<SplitRule> rule) {
         TableOpener reader = new TableOpener(plan.source(), known);
         Dataset<Row> table = reader.open(session);
@@ -92,10 +125,21 @@ public record TableSource(
         SelectedColumns found =
                 columns.withLists(table.schema(), i -> first.scan().column(i).isUneven());
         if (!found.equals(columns)) {
-            return scan(session, plan, reader, table, fitter, found);
+            return scan(session, plan, reader, table, fitter, found)
+                    .guessing(NestedDoubts.ofArrays(columns, found, first.scan()));
         }
         TableSplit confirmed = first.scan().positions().showsDistinctRows() ? split : fitter.confirmed(split);
-        TableSource source = new TableSource(plan, reader, columns, confirmed, rows, hash, first, List.of(), 0);
+        TableSource source = new TableSource(
+                plan,
+                reader,
+                columns,
+                confirmed,
+                rows,
+                hash,
+                first,
+                List.of(),
+                0,
+                NestedDoubts.ofStructs(table.schema(), columns, first.scan()));
         if (!confirmed.equals(split)) {
             source = source.again(select(columns, confirmed, table, reader.openTest(session)), hash, List.of());
         }
@@ -143,7 +187,7 @@ public record TableSource(
         StatisticsPass.Result next = pass(plan, columns, by, split).over(others);
         long lost =
                 without.isEmpty() ? 0 : scan().count(Part.TEST) - next.scan().count(Part.TEST);
-        return new TableSource(plan, reader, columns, split, others, by, next, without, lost);
+        return new TableSource(plan, reader, columns, split, others, by, next, without, lost, guesses);
     }
 
     /** A label that only test rows have is no class, because the test rows must not shape the model. */
@@ -203,6 +247,7 @@ public record TableSource(
     /** Returns what the user should know about the reading and the split, one line each. */
     public List<String> notes() {
         List<String> notes = new ArrayList<>(reader.notes());
+        notes.addAll(guesses);
         notes.addAll(
                 split.warningsFor(scan().count(Part.TRAINING), scan().count(Part.VALIDATION), scan().count(Part.TEST)));
         if (hash.numbered() && hash.features().size() < columns.features().size()) {

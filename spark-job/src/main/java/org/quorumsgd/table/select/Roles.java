@@ -40,6 +40,20 @@ public record Roles(
         labels = List.copyOf(labels);
     }
 
+    Roles withTime(String column) {
+        return new Roles(
+                labels,
+                weight,
+                offset,
+                split,
+                column,
+                entity,
+                isExposure,
+                skipsWeightless,
+                subtractsOffset,
+                scalesRobustly);
+    }
+
     /** Adds a problem for each column that is missing or of the wrong type. */
     void check(StructType schema, TablePlan.Target target, Problems problems) {
         Key<?> offsetKey = isExposure ? Keys.DATA_EXPOSURE_COLUMN : Keys.DATA_OFFSET_COLUMN;

@@ -27,6 +27,7 @@ import org.quorumsgd.task.NetworkLoss;
  * @param constraints those of {@code data.monotone-constraints}
  * @param binned whether the table preset preprocesses the columns
  * @param sortsCopies whether copies of a row are put in the order of their splits
+ * @param findsTime whether a date in which the test rows follow all others becomes the time column
  */
 public record TablePlan(
         Configuration source,
@@ -38,7 +39,8 @@ public record TablePlan(
         boolean binned,
         boolean standardizes,
         boolean sortsCopies,
-        int backgroundRows) {
+        int backgroundRows,
+        boolean findsTime) {
     /**
      * What is predicted.
      *
@@ -78,7 +80,32 @@ public record TablePlan(
                 binned,
                 run.value(Keys.DATA_STANDARDIZE),
                 run.value(Keys.DATA_DETECTION) == Detection.FULL,
-                run.value(Keys.DATA_BACKGROUND_ROWS));
+                run.value(Keys.DATA_BACKGROUND_ROWS),
+                binned
+                        && run.behaviour().isAtLeast(Behaviour.V5)
+                        && !run.value(Keys.SELECTION_REFIT)
+                        && Stream.of(
+                                        Keys.DATA_TIME_COLUMN,
+                                        Keys.DATA_ENTITY_COLUMN,
+                                        Keys.DATA_ID_COLUMN,
+                                        Keys.DATA_SPLIT_BY)
+                                .allMatch(key -> run.value(key).equals(key.defaultValue())));
+    }
+
+    /** Returns this plan with a time column. */
+    public TablePlan withTime(String column) {
+        return new TablePlan(
+                source.withTimeColumn(column),
+                roles.withTime(column),
+                target,
+                features,
+                kinds,
+                constraints,
+                binned,
+                standardizes,
+                sortsCopies,
+                backgroundRows,
+                false);
     }
 
     private static Target target(Configuration run) {

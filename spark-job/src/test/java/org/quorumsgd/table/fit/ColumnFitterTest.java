@@ -11,7 +11,10 @@ import org.apache.spark.sql.SparkSession;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.quorumsgd.config.ConfigurationLoader;
+import org.quorumsgd.config.SplitBy;
 import org.quorumsgd.features.BinnedNumber;
 import org.quorumsgd.features.CalendarPart;
 import org.quorumsgd.features.Column;
@@ -81,6 +84,42 @@ final class ColumnFitterTest {
                 .isEqualTo(new Transform.Lookup(1200, false, false, true));
         assertThat(named(columns, "review").kind()).isEqualTo(Column.Kind.TEXT);
         assertThat(named(columns, "hashed").transform()).isEqualTo(new Transform.Entries(1 << 18, 4));
+    }
+
+    /** Each day has a level of its own, beside a wave of 60 days or a steady growth. */
+    @ParameterizedTest
+    @CsvSource({"sin(id / 4000 * 6.28), 5, false", "sin(id / 4000 * 6.28), 4, true", "id / 4000, 5, true"})
+    void aDateKeepsItsTrendOnlyIfTheNewestLevelLasts(String level, int behaviour, boolean keeps) {
+        Dataset<Row> rows = session.sql("SELECT date_add('2024-01-01', int(id div 66)) day, " + level
+                + " + hash(id div 66) / 2e9 + hash(id, 1) / 2e9 y FROM range(20000)");
+
+        Column day =
+                named(fit(rows, "model.loss=squared", "behaviour=" + behaviour).columns(), "day");
+
+        assertThat(((Transform.Bins) day.transform())
+                        .binned().stream().anyMatch(number -> number.part() == CalendarPart.NONE))
+                .isEqualTo(keeps);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"id >= 1600, true", "id % 5 = 0, false"})
+    void aTableWhoseTestRowsAreAllLaterIsOrderedInTime(String isTest, boolean isOrdered) {
+        session.sql("SELECT date_add('2024-01-01', int(id div 20)) day, id % 2 y, if(" + isTest
+                        + ", 'test', 'train') part FROM range(2000)")
+                .createOrReplaceTempView("parts");
+
+        TableData data = TableData.open(
+                session,
+                ConfigurationLoader.fromText(
+                        "model.preset = table, data { table = parts, label-column = y, split-column = part }",
+                        "test",
+                        List.of()));
+
+        assertThat(data.time().isPresent()).isEqualTo(isOrdered);
+        assertThat(data.split().by()).isEqualTo(SplitBy.RANDOM);
+        assertThat(data.testRows()).isEqualTo(400);
+        assertThat(data.warnings().toString().contains("All test rows are later in day"))
+                .isEqualTo(isOrdered);
     }
 
     @Test

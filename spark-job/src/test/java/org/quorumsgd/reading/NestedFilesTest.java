@@ -1,0 +1,117 @@
+package org.quorumsgd.reading;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.apache.spark.sql.SparkSession;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.quorumsgd.config.InvalidInputException;
+
+/** Structs, lists and maps whose rows or files disagree. */
+final class NestedFilesTest {
+    private static SparkSession session;
+
+    @TempDir
+    private Path directory;
+
+    @BeforeAll
+    static void open() {
+        session = Sources.session();
+    }
+
+    @AfterAll
+    static void close() {
+        session.stop();
+    }
+
+    private List<String> rows(Path path, String settings) {
+        return Sources.json(new TableOpener(Sources.configuration(path, settings))
+                        .open(session)
+                        .select("c"))
+                .stream()
+                .map(row -> row.replaceFirst("^\\{(\"c\":)?(.*)}$", "$2").replace('"', '\''))
+                .toList();
+    }
+
+    private Path json(String values) throws IOException {
+        return Files.write(
+                directory.resolve("rows.jsonl"),
+                Stream.of(values.split(" "))
+                        .map(value -> "{\"c\": " + value.replace('\'', '"') + "}")
+                        .toList());
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            value = {
+                "{'a':1} [] {'a':2}           | {'a':1};;{'a':2}         |",
+                "{'a':1} {'a':2} 'none'       | {'a':1};{'a':2};         | Field c is read as an object, but is a single value in 1 rows",
+                "{'a':{'b':1}} {'a':[]}       | {'a':{'b':1}};{}         |",
+                "{'W':1} {'w':2} {'w':3}      | {'w':1};{'w':2};{'w':3}  | The fields W and w are read as one, c.w",
+                "['x','y'] 'z' {}             | ['x','y'];['z'];[]       | these are lists of one element",
+                "{'t':[1,2]} {'t':3}          | {'t':[1,2]};{'t':[3]}    | Field c.t is read as a list",
+                "1.5 [] 2.5                   | 1.5;;2.5                 |",
+                "'[1]' 'x'                    | '[1]';'x'                |"
+            })
+    void anOddRowIsReadLikeTheOthers(String values, String expected, @Nullable String note) throws IOException {
+        Path file = json(values);
+
+        assertThat(rows(file, "")).containsExactly(expected.split(";", -1));
+        String notes = String.join("\n", Sources.notes(session, file, ""));
+        assertThat(note == null ? notes.isEmpty() : notes.contains(note))
+                .as(notes)
+                .isTrue();
+    }
+
+    @Test
+    void anArrayOfRowsInPartitionsIsRewrittenTooAndAMalformedRowIsReported() throws IOException {
+        Path day = Files.createDirectories(directory.resolve("days/day=7"));
+        Files.writeString(day.resolve("rows.json"), "[{\"c\": {\"a\": 1}},\n {\"c\": []}]");
+        Path broken = Files.writeString(directory.resolve("broken.jsonl"), "{\"c\": [1]}\n{\"c\": 2}\n{\"c\": \n");
+
+        assertThat(Sources.rows(session, day.getParent(), ""))
+                .containsExactly("{\"c\":{\"a\":1},\"day\":7,\"c.a\":1}", "{\"day\":7}");
+        assertThatThrownBy(() -> rows(broken, "")).isInstanceOf(InvalidInputException.class);
+        assertThat(rows(broken, "data.options = [\"mode=DROPMALFORMED\"]")).containsExactly("[1]", "[2]");
+    }
+
+    @Test
+    void anEarlierBehaviourReadsAsItDid() throws IOException {
+        assertThat(rows(json("['x'] 'z'"), "behaviour = 4")).containsExactly("'[\\'x\\']'", "'z'");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            value = {
+                "named_struct('a', 1)            | named_struct('A', 2.5d, 'b', 'x') | {'a':1.0};{'a':2.5,'b':'x'}",
+                "array('x')                      | cast(array() as array<int>)       | ['x'];[]",
+                "map('k', 1)                     | map('k', 2.5d)                    | {'k':1.0};{'k':2.5}",
+                "named_struct('s', int(null))    | named_struct('s', array(1))       | {};{'s':[1]}",
+                "array(named_struct('a', 1))     | array(named_struct('b', 2))       | [{'a':1}];[{'b':2}]"
+            })
+    void parquetFilesMayDifferInsideAColumn(String one, String other, String expected) {
+        session.sql("SELECT " + one + " c")
+                .write()
+                .parquet(directory.resolve("part=1").toString());
+        session.sql("SELECT " + other + " c")
+                .write()
+                .parquet(directory.resolve("part=2").toString());
+
+        assertThat(rows(directory, "")).containsExactly(expected.split(";"));
+    }
+}

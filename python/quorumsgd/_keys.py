@@ -241,7 +241,7 @@ KEYS = (
     Key("link-delay.deviation", "link_delay_deviation", float, 0.5, False, "Standard deviation of the logarithm of a log-normal delay. Allowed: a finite number > 0."),
     Key("link-delay.multipliers", "link_delay_multipliers", list[float], [], False, "A factor on the delays of what each of the p agents sends or forwards; [] makes all equal. Allowed: a list, each element a finite number > 0."),
     Key("gradient.clip-norm", "gradient_clip_norm", float, None, False, "Gradient clipping: a gradient with a larger norm is scaled down to this one. null turns it off. Allowed: null or a finite number > 0."),
-    Key("gradient.prefetch", "gradient_prefetch", bool, True, False, "Whether an agent starts its next gradient while the driver completes the round. It does not change the result, and costs two vectors per agent. Allowed: true or false."),
+    Key("gradient.prefetch", "gradient_prefetch", bool, True, False, "Whether an agent starts its next gradient while the driver completes the round. It does not change the result, costs two vectors per agent, and has no effect with local SGD, DiLoCo and their relatives. Allowed: true or false."),
     Key("learning-rate.initial", "learning_rate", float, None, True, "Learning rate eta at the beginning of the run. Allowed: a finite number > 0."),
     Key("learning-rate.multipliers", "learning_rate_multipliers", list[float], [], False, "A factor on the learning rate of each of the p agents; [] makes all equal. Allowed: a list, each element a finite number > 0."),
     Key("learning-rate.warm-up-epochs", "learning_rate_warm_up_epochs", float, None, True, "Epochs of linear warm-up of the learning rate. Unit: epochs. Allowed: a finite number >= 0."),

@@ -169,8 +169,8 @@ def test_mlflow_loads_a_model_after_that_of_an_earlier_release(rows, tmp_path, m
     sized = rows.selectExpr("if(x > 0, '2.50', 'large') size", "x label")
     assert_served_alike(QuorumRegressor(features_col=["size"], **SMALL).fit(sized), sized, tmp_path, monkeypatch)
 
-    loader = (tmp_path / "run/quorum_serving_2.py").read_bytes()
-    assert hashlib.sha256(loader).hexdigest().startswith("40f905a43555"), "a new format needs a new name"
+    loader = (tmp_path / "run/quorum_serving_4.py").read_bytes()
+    assert hashlib.sha256(loader).hexdigest().startswith("2b8551586a80"), "a new format needs a new name"
 
 
 def test_mlflow_serves_python_models_of_two_releases_side_by_side(

@@ -45,8 +45,8 @@ def printed(clone: Path) -> list[str]:
     return outputs
 
 
-def test_the_first_command_trains_coupled_agents_and_names_its_report(printed: list[str]) -> None:
-    (report,) = map(Path, re.findall(r"(?m)^Report: (.*)$", printed[0]))
+def test_the_digits_train_coupled_agents_and_name_their_report(printed: list[str]) -> None:
+    (report,) = map(Path, re.findall(r"(?m)^Report: (.*)$", printed[-1]))
     rounds = pd.read_csv(report.with_name("rounds.csv"))
 
     assert report.stat().st_size > 0

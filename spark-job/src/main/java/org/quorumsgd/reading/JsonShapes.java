@@ -2,6 +2,7 @@ package org.quorumsgd.reading;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.json.JsonReadFeature;
+import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -20,9 +21,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Function;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
+import org.quorumsgd.values.ColumnReading;
 import org.quorumsgd.values.ColumnType;
 
 /**
@@ -33,6 +34,7 @@ final class JsonShapes implements Serializable {
     private static final long serialVersionUID = 1L;
     private static final ObjectMapper JSON = JsonMapper.builder()
             .enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS, JsonReadFeature.ALLOW_SINGLE_QUOTES)
+            .disable(JsonWriteFeature.WRITE_NAN_AS_STRINGS)
             .build();
     /** A field is a list if it has brackets in one of so many rows. */
     private static final int ROWS_OF_A_LIST = 20;
@@ -75,7 +77,9 @@ final class JsonShapes implements Serializable {
         try {
             JsonNode node = JSON.readTree(text.replaceFirst("^\uFEFF", ""));
             List<JsonNode> rows = new ArrayList<>();
-            (node.isArray() ? node : List.of(node)).forEach(rows::add);
+            if (node.isContainerNode()) {
+                (node.isArray() ? node : List.of(node)).forEach(rows::add);
+            }
             return rows;
         } catch (JsonProcessingException e) {
             return List.of();
@@ -134,48 +138,62 @@ final class JsonShapes implements Serializable {
     /**
      * Chooses each field's shape and spelling, and returns whether any row must be rewritten.
      *
-     * @param trained the type that a field had in training, by its full name
+     * @param trained how the training table was read, whose shapes then hold
+     * @param keepsTexts whether training took a field with several shapes as text, as it did before behaviour 5
      * @param notes gets a line for each field that loses values or is read by a guess
      */
-    boolean decide(String name, Function<String, Optional<ColumnType>> trained, List<String> notes) {
-        boolean rewrites = elements != null && elements.decide(name + "[]", trained, notes);
+    boolean decide(String name, Optional<TableReading> trained, boolean keepsTexts, List<String> notes) {
+        boolean rewrites = elements != null && elements.decide(name + "[]", trained, keepsTexts, notes);
         for (JsonShapes field : fields.values()) {
             String usual = Collections.max(field.spellings.entrySet(), Map.Entry.comparingByValue())
                     .getKey();
             String full = name.isEmpty() ? usual : name + "." + usual;
+            Optional<ColumnType> type =
+                    trained.flatMap(reading -> reading.of(full)).map(ColumnReading::type);
+            boolean wasStruct = trained.stream()
+                    .flatMap(reading -> reading.columns().stream())
+                    .anyMatch(column -> key(column.name()).startsWith(key(full) + "."));
             rewrites |= field.decideSpelling(usual, full, notes);
-            rewrites |= field.decideShape(full, trained.apply(full), notes);
-            rewrites |= field.decide(full, trained, notes);
+            if (!keepsTexts || !type.equals(Optional.of(ColumnType.TEXT))) {
+                rewrites |= field.decideShape(full, type, wasStruct, notes);
+                rewrites |= field.decide(full, trained, keepsTexts, notes);
+            }
         }
         return rewrites;
     }
 
     private boolean decideSpelling(String usual, String name, List<String> notes) {
-        String all = String.join(" and ", spellings.keySet());
-        if (!twiceIn.isEmpty()) {
-            notes.add("One object in " + twiceIn + " has both " + all + ", of which Spark reads only one as " + name
-                    + "; rename the other");
-        } else if (spellings.size() > 1) {
+        if (spellings.size() > 1) {
             spelling = usual;
-            notes.add("The fields " + all + " are read as one, " + name);
+            notes.add("The fields " + String.join(" and ", spellings.keySet()) + " are read as one, " + name
+                    + (twiceIn.isEmpty()
+                            ? ""
+                            : "; an object in " + twiceIn + " has both, so rename one if they mean different things"));
         }
         return spelling != null;
     }
 
-    private boolean decideShape(String name, Optional<ColumnType> trained, List<String> notes) {
+    private boolean decideShape(String name, Optional<ColumnType> trained, boolean wasStruct, List<String> notes) {
         long values = counts[Shape.VALUE.ordinal()];
         long lists = counts[Shape.LIST.ordinal()];
         long objects = counts[Shape.OBJECT.ordinal()];
         long shapes = LongStream.of(values, lists + emptyLists, objects)
                 .filter(count -> count > 0)
                 .count();
-        if (shapes < 2 || trained.equals(Optional.of(ColumnType.TEXT))) {
+        if (shapes < 2) {
             return false;
         }
         long rivals = trained.equals(Optional.of(ColumnType.OTHER)) ? 0 : values;
-        Shape chosen = lists > 0 && ROWS_OF_A_LIST * lists >= rivals + objects
-                ? Shape.LIST
-                : objects > 0 && objects >= rivals ? Shape.OBJECT : rivals == 0 ? Shape.LIST : Shape.VALUE;
+        Shape chosen;
+        if (wasStruct) {
+            chosen = Shape.OBJECT;
+        } else if (trained.isPresent() && rivals > 0) {
+            chosen = Shape.VALUE;
+        } else if (lists > 0 && ROWS_OF_A_LIST * lists >= rivals + objects) {
+            chosen = Shape.LIST;
+        } else {
+            chosen = objects > 0 && objects >= rivals ? Shape.OBJECT : rivals == 0 ? Shape.LIST : Shape.VALUE;
+        }
         shape = chosen;
         for (Shape odd : Shape.values()) {
             if (odd != chosen && counts[odd.ordinal()] > 0) {
@@ -202,10 +220,15 @@ final class JsonShapes implements Serializable {
         List<JsonNode> rows = rows(text);
         return rows.isEmpty() && !text.matches("\\s*(\\[\\s*])?\\s*")
                 ? List.of(text)
-                : rows.stream()
-                        .filter(JsonNode::isContainerNode)
-                        .map(row -> rewritten(row).toString())
-                        .toList();
+                : rows.stream().map(row -> text(rewritten(row))).toList();
+    }
+
+    private static String text(JsonNode node) {
+        try {
+            return JSON.writeValueAsString(node);
+        } catch (JsonProcessingException e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     private JsonNode rewritten(JsonNode given) {
@@ -221,7 +244,11 @@ final class JsonShapes implements Serializable {
         ObjectNode object = JSON.createObjectNode();
         node.fieldNames().forEachRemaining(name -> {
             JsonShapes field = fields.getOrDefault(key(name), new JsonShapes());
-            object.set(Objects.requireNonNullElse(field.spelling, name), field.rewritten(node.get(name)));
+            String usual = Objects.requireNonNullElse(field.spelling, name);
+            JsonNode value = field.rewritten(node.get(name));
+            if (!object.hasNonNull(usual) || (name.equals(usual) && !value.isNull())) {
+                object.set(usual, value);
+            }
         });
         return object;
     }

@@ -5,6 +5,7 @@ import static org.apache.spark.sql.functions.col;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -18,7 +19,6 @@ import org.apache.spark.sql.functions;
 import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructType;
 import org.quorumsgd.config.InvalidInputException;
-import org.quorumsgd.values.ColumnReading;
 
 /** Opens JSON files that have one row per line, or one array of rows. */
 final class JsonTable {
@@ -32,8 +32,9 @@ final class JsonTable {
         Map<String, String> options = request.options().forSpark();
         options.putIfAbsent("mode", "FAILFAST");
         options.putIfAbsent("multiLine", String.valueOf(isArray));
+        Optional<String> former = request.options().get(TableFormats.FORMER_NESTING);
         boolean isPlain = request.basic()
-                || request.options().get(TableFormats.FORMER_NESTING).isPresent()
+                || former.filter(value -> !value.equals(TableFormats.OF_TEXTS)).isPresent()
                 || request.options().get("encoding").isPresent()
                 || request.options().get("lineSep").isPresent();
         if (!isPlain) {
@@ -45,12 +46,7 @@ final class JsonTable {
                             (sum, row) -> sum.add(row.getString(0), row.getString(1)),
                             JsonShapes::plus));
             List<String> notes = new ArrayList<>();
-            if (shapes.decide(
-                    "",
-                    name -> request.trained()
-                            .flatMap(reading -> reading.of(name))
-                            .map(ColumnReading::type),
-                    notes)) {
+            if (shapes.decide("", request.trained(), former.isPresent(), notes)) {
                 return rewritten(session, files, options, shapes, notes);
             }
             return asWritten(request, files, options, notes);

@@ -17,6 +17,9 @@ public final class TableFormats {
     /** The option with which a run before behaviour 5 takes nested values as Spark reads them. */
     static final String FORMER_NESTING = "quorum.formerNesting";
 
+    /** Its value for the new JSON rows of such a run's model, in which only the fields that were trained as text stay as they are. */
+    static final String OF_TEXTS = "texts";
+
     static final String CSV = "csv";
     static final String XLSX = "xlsx";
 

@@ -208,8 +208,8 @@ public final class TableOpener {
         Map<String, String> given = new HashMap<>(options);
         if (trained.isEmpty()) {
             given.putIfAbsent("escape", CsvDialect.BACKSLASH); // as the categories of such a run were read
-        } else if (format.equals(Optional.of("json"))) {
-            given.remove(TableFormats.FORMER_NESTING); // the reading tells which fields training took as text
+        } else {
+            given.replace(TableFormats.FORMER_NESTING, TableFormats.OF_TEXTS);
         }
         ReadRequest request = new ReadRequest(session, place, new ReaderOptions(given), trained, false);
         SurveyedTable table = survey(

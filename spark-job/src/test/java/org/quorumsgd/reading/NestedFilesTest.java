@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.spark.sql.SparkSession;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
 
 /** Structs, lists and maps whose rows or files disagree. */
@@ -61,6 +63,8 @@ final class NestedFilesTest {
                 "{'a':1} {'a':2} 'none'       | {'a':1};{'a':2};         | Field c is read as an object, but is a single value in 1 rows",
                 "{'a':{'b':1}} {'a':[]}       | {'a':{'b':1}};{}         |",
                 "{'W':1} {'w':2} {'w':3}      | {'w':1};{'w':2};{'w':3}  | The fields W and w are read as one, c.w",
+                "{'W':1} {'w':2} {'w':null,'W':3} {'w':4,'W':5} {'w':6} | {'w':1};{'w':2};{'w':3};{'w':4};{'w':6} | has both",
+                "[1.5,NaN] 2.5                | [1.5,'NaN'];[2.5]        | these are lists of one element",
                 "['x','y'] 'z' {}             | ['x','y'];['z'];[]       | these are lists of one element",
                 "{'t':[1,2]} {'t':3}          | {'t':[1,2]};{'t':[3]}    | Field c.t is read as a list",
                 "1.5 [] 2.5                   | 1.5;;2.5                 |",
@@ -86,6 +90,42 @@ final class NestedFilesTest {
                 .containsExactly("{\"c\":{\"a\":1},\"day\":7,\"c.a\":1}", "{\"day\":7}");
         assertThatThrownBy(() -> rows(broken, "")).isInstanceOf(InvalidInputException.class);
         assertThat(rows(broken, "data.options = [\"mode=DROPMALFORMED\"]")).containsExactly("[1]", "[2]");
+    }
+
+    @Test
+    void aTornLineIsReportedAmongOddRows() throws IOException {
+        Path torn = Files.writeString(directory.resolve("torn.jsonl"), "{\"c\": [1]}\n{\"c\": 2}\n\"c\": 3}\n");
+
+        assertThatThrownBy(() -> rows(torn, "")).isInstanceOf(InvalidInputException.class);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            value = {
+                "5 | {'a':1} {'a':2} | {'a':3} ['x']     | {'c':{'a':3}};{}",
+                "5 | 1.5 2.5         | 3.5 [4.5]         | {'c':3.5};{'c':4.5}",
+                "5 | 'x' 'y' []      | 'x' ['y'] []      | {'c':'x'};{'c':'y'};{}",
+                "4 | {'a':1} {'a':2} | {'a':3} []        | {'c':{'a':3}};{}",
+                "4 | 'x' 'y' []      | 'x' []            | {'c':'x'};{'c':'[]'}"
+            })
+    void newRowsKeepTheShapeOfTraining(int behaviour, String training, String later, String expected)
+            throws IOException {
+        Configuration configuration = Sources.configuration(json(training), "behaviour = " + behaviour);
+        TableOpener opener = new TableOpener(configuration);
+        opener.open(session);
+
+        OpenedTable table = TableOpener.openNew(
+                session,
+                "--data",
+                json(later).toString(),
+                Optional.of("json"),
+                TableOpener.options(configuration, "json"),
+                Optional.of(opener.reading()));
+
+        assertThat(Sources.json(table.raw().select("c")))
+                .containsExactly(expected.replace('\'', '"').split(";"));
     }
 
     @Test

@@ -152,6 +152,7 @@ public final class ColumnFitter {
                 && (isDescribed || column.name().equals(selected.roles().time()))
                 && earlier.bins(column).stream().noneMatch(number -> number.part() == CalendarPart.NONE)
                 && column.transform() instanceof Transform.Bins bins
+                && bins.binned().stream().anyMatch(number -> number.part() != CalendarPart.NONE)
                 && !statistics.detection().levelLasts(new Slot(feature, 0))) {
             columns.set(
                     feature,

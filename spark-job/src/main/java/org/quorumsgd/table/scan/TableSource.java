@@ -73,6 +73,7 @@ public record TableSource(
     private Optional<String> orderingDate() {
         return IntStream.range(0, columns.features().size())
                 .filter(i -> plan.findsTime()
+                        && split.rule().by() == SplitBy.RANDOM
                         && (split.hasTestFile() || split.column().isPresent()))
                 .filter(i ->
                         columns.features().get(i).isDate() && scan().column(i).testsLaterDates())

@@ -47,6 +47,7 @@ nav:
       - Comparing algorithms: docs/guide-comparing.md
       - Mathematics: docs/mathematics.md
       - Reproduction of the papers: docs/reproduction.md
+      - Experiments of the papers: conf/paper/README.md
   - Develop:
       - API: docs/api.md
       - Java reference: reference/java/index.html

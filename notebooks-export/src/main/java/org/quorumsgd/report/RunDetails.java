@@ -4,6 +4,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -97,7 +98,10 @@ record RunDetails(
         OwnSeries own = new OwnSeries();
         files.forEach(MetricsTable.SCHEMA, row -> {
             if (shown.contains(row.whole(MetricsTable.ROUND))) {
-                own.add(row.whole(MetricsTable.ROUND), row.text(MetricsTable.NAME), row.number(MetricsTable.VALUE));
+                own.add(
+                        row.whole(MetricsTable.ROUND),
+                        Objects.requireNonNullElse(row.text(MetricsTable.NAME), ""),
+                        row.number(MetricsTable.VALUE));
             }
         });
         return new RunDetails(

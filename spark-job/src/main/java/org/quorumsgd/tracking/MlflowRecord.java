@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -130,7 +131,7 @@ record MlflowRecord(HadoopDirectory directory, Manifest manifest) {
                 Long time = times.get(row.whole(MetricsTable.ROUND));
                 if (time != null) {
                     metrics.add(new Metric(
-                            allowed(row.text(MetricsTable.NAME)),
+                            allowed(Objects.requireNonNullElse(row.text(MetricsTable.NAME), "")),
                             row.number(MetricsTable.VALUE),
                             time,
                             row.whole(MetricsTable.ROUND)));

@@ -270,7 +270,8 @@ final class KubernetesIT {
 
     /** Also builds the stand-in for Spark's image, and edits the overlay as a user with a small machine would. */
     private Path unpacked() throws IOException {
-        Path home = Files.createDirectories(directory.resolve("quorum/lib")).getParent();
+        Path home = directory.resolve("quorum");
+        Files.createDirectories(home.resolve("lib"));
         Image.executable(Files.createDirectories(directory.resolve("tools")).resolve("docker"), "docker.sh");
         Files.copy(JobProcess.JAR, home.resolve("lib/quorum.jar"));
         StringBuilder script = new StringBuilder(

@@ -86,7 +86,7 @@ final class NestedFilesTest {
         Files.writeString(day.resolve("rows.json"), "[{\"c\": {\"a\": 1}},\n {\"c\": []}]");
         Path broken = Files.writeString(directory.resolve("broken.jsonl"), "{\"c\": [1]}\n{\"c\": 2}\n{\"c\": \n");
 
-        assertThat(Sources.rows(session, day.getParent(), ""))
+        assertThat(Sources.rows(session, directory.resolve("days"), ""))
                 .containsExactly("{\"c\":{\"a\":1},\"day\":7,\"c.a\":1}", "{\"day\":7}");
         assertThatThrownBy(() -> rows(broken, "")).isInstanceOf(InvalidInputException.class);
         assertThat(rows(broken, "data.options = [\"mode=DROPMALFORMED\"]")).containsExactly("[1]", "[2]");

@@ -72,9 +72,7 @@ public record TableSource(
     /** Returns the date in which the given test rows follow all training rows, unless the user has said how rows belong together. */
     private Optional<String> orderingDate() {
         return IntStream.range(0, columns.features().size())
-                .filter(i -> plan.findsTime()
-                        && split.rule().by() == SplitBy.RANDOM
-                        && (split.hasTestFile() || split.column().isPresent()))
+                .filter(i -> plan.findsTime() && split.rule().by() == SplitBy.RANDOM)
                 .filter(i ->
                         columns.features().get(i).isDate() && scan().column(i).testsLaterDates())
                 .mapToObj(i -> columns.features().get(i).name())

@@ -84,6 +84,8 @@ public record TablePlan(
                 binned
                         && run.behaviour().isAtLeast(Behaviour.V5)
                         && !run.value(Keys.SELECTION_REFIT)
+                        && (run.value(Keys.DATA_TEST_PATH).isPresent()
+                                || run.value(Keys.DATA_SPLIT_COLUMN).isPresent())
                         && Stream.of(
                                         Keys.DATA_TIME_COLUMN,
                                         Keys.DATA_ENTITY_COLUMN,

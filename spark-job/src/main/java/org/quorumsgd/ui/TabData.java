@@ -86,11 +86,13 @@ final class TabData implements WebResource {
                 || (path.startsWith("/") && PageFile.named(path.substring(1)).isPresent());
     }
 
+    /** Leaves out the indentation, which is several kilobytes of each page. */
     private static Answer file(String name) throws IOException {
         Optional<PageFile> page = PageFile.named(name);
         try (InputStream file = page.isPresent() ? page.get().open() : TabData.class.getResourceAsStream(name)) {
             String text = new String(Objects.requireNonNull(file, name).readAllBytes(), StandardCharsets.UTF_8);
-            return answer(HTTP_OK, name.endsWith(".css") ? "text/css" : "text/javascript", text);
+            return answer(
+                    HTTP_OK, name.endsWith(".css") ? "text/css" : "text/javascript", text.replaceAll("(?m)^ +", ""));
         }
     }
 

@@ -297,7 +297,7 @@ class _Column:
         if isinstance(key, float | np.floating | Decimal):
             text = re.sub(r"(\.\d*?)0*$", r"\1", format(Decimal(str(key)), "f")).rstrip(".")
             # One null element makes pandas read the ids of all rows as floats.
-            if not isinstance(key, Decimal) and abs(key) > 2**53 and text not in self._indices:
+            if not isinstance(key, Decimal) and abs(float(key)) > 2**53 and text not in self._indices:
                 raise self._invalid(key, "ids with all their digits; read the file with dtype_backend='pyarrow'")
             return text
         return self._text(key) or ""

@@ -5,6 +5,7 @@ import multiprocessing.connection
 import os
 import random
 import signal
+import threading
 import time
 
 import mlflow
@@ -100,6 +101,8 @@ def test_the_number_of_processes_and_the_death_of_one_change_no_bit(tmp_path):
 
 
 def test_a_process_that_dies_while_it_sends_its_result_is_replaced(tmp_path):
+    threads = set(threading.enumerate())
+
     def large(rows):
         if not (tmp_path / "died").exists():
             (tmp_path / "died").touch()
@@ -113,6 +116,7 @@ def test_a_process_that_dies_while_it_sends_its_result_is_replaced(tmp_path):
 
     assert Preparer(large, {}, 2).start(pa.record_batch({"x": [1]}), 0, 0, True)().values == {"value": 7}
     assert (tmp_path / "died").exists()
+    assert all(each.daemon for each in set(threading.enumerate()) - threads), "the interpreter would never exit"
 
 
 def test_an_exception_and_a_process_that_always_dies_are_reported():

@@ -1,18 +1,18 @@
 """Runs the user's `prepare` in other processes, ahead of the steps that need its results."""
 
-import concurrent.futures
 import multiprocessing
 import os
 import pickle
 import random
 import threading
 import time
+import weakref
 from collections import deque
 from collections.abc import Callable, Iterable, Iterator, Mapping
-from concurrent.futures import Future, ProcessPoolExecutor, wait
-from concurrent.futures.process import BrokenProcessPool
+from concurrent.futures import Future, wait
 from contextlib import contextmanager, suppress
-from multiprocessing.process import BaseProcess
+from multiprocessing.connection import Connection
+from queue import SimpleQueue
 from typing import Any, NamedTuple, TypeVar
 
 import numpy as np
@@ -28,8 +28,6 @@ T = TypeVar("T")
 _ATTEMPTS = 3
 # Separates the draws of `prepare` from those of the loss, which has the same key.
 _SALT = 1
-# In a preparing process, the preparer that has forked it.
-_inherited: "Preparer"
 
 
 class _Task(NamedTuple):
@@ -39,9 +37,54 @@ class _Task(NamedTuple):
     training: bool
 
 
+class _Process:
+    """A forked process that computes tasks in their order.
+
+    ProcessPoolExecutor is no substitute: if a process dies while it sends a result, or has inherited the lock of
+    another pool, the interpreter never exits.
+    """
+
+    def __init__(self, compute: Callable[[_Task], Prepared]) -> None:
+        self.pending: deque[Future[bytes]] = deque()
+        self._tasks: SimpleQueue[_Task | None] = SimpleQueue()
+        self._parent = os.getpid()
+        self._pipe, theirs = multiprocessing.Pipe()
+        self._process = multiprocessing.get_context("fork").Process(target=_serve, args=(theirs, compute), daemon=True)
+        self._process.start()
+        theirs.close()
+        for work in (self._send, self._receive):
+            threading.Thread(target=work, daemon=True).start()
+
+    def submit(self, task: _Task) -> Future[bytes]:
+        """Returns the pickled result, which is empty if the task has failed, and never comes if the process dies."""
+        result: Future[bytes] = Future()
+        self.pending.append(result)
+        self._tasks.put(task)
+        return result
+
+    def is_alive(self) -> bool:
+        return self._process.is_alive()
+
+    def end(self) -> None:
+        if os.getpid() == self._parent:  # A forked process inherits the finalizers.
+            self._tasks.put(None)
+            self._process.kill()
+
+    def _send(self) -> None:
+        with suppress(OSError):
+            while task := self._tasks.get():
+                self._pipe.send(task)
+
+    def _receive(self) -> None:
+        with suppress(EOFError, OSError):
+            while True:
+                result = self._pipe.recv_bytes()
+                self.pending.popleft().set_result(result)
+
+
 class _Started(NamedTuple):
-    result: Future[bytes | None]
-    processes: list[BaseProcess]
+    result: Future[bytes]
+    process: _Process
 
 
 class Preparer:
@@ -53,8 +96,8 @@ class Preparer:
 
     def __init__(self, function: Callable[[Rows], Any], shapes: Mapping[str, Any] | None, processes: int) -> None:
         self._function, self._shapes, self._processes = function, shapes, processes
-        self._pool: ProcessPoolExecutor | None = None
-        self._running: list[BaseProcess] = []
+        self._running: list[_Process] = []
+        weakref.finalize(self, _end_all, self._running)
         self.waited_seconds = 0.0
 
     def start(self, batch: pa.RecordBatch, step: int, key: int, training: bool) -> Callable[[], Prepared]:
@@ -87,25 +130,21 @@ class Preparer:
         yield from waiting
 
     def _submit(self, task: _Task) -> _Started:
-        if self._pool and all(each.is_alive() for each in self._running):
-            with suppress(BrokenProcessPool):
-                return _Started(self._pool.submit(_in_process, task), self._running)
-        for each in self._running:
-            each.kill()
-        others = multiprocessing.active_children()
-        self._pool = ProcessPoolExecutor(self._processes, multiprocessing.get_context("fork"), _begin_process, (self,))
-        result = self._pool.submit(_in_process, task)
-        self._running = [each for each in multiprocessing.active_children() if each not in others]
-        return _Started(result, self._running)
+        for dead in [each for each in self._running if not each.is_alive()]:
+            dead.end()
+            self._running.remove(dead)
+        while len(self._running) < self._processes:
+            self._running.append(_Process(self._compute))
+        process = min(self._running, key=lambda each: len(each.pending))
+        return _Started(process.submit(task), process)
 
-    def _await(self, task: _Task, started: _Started) -> bytes | None:
+    def _await(self, task: _Task, started: _Started) -> bytes:
         for attempt in range(_ATTEMPTS):
-            result, processes = self._submit(task) if attempt else started
-            # The pool does not notice a process that dies while it sends a result.
-            while not wait([result], timeout=1).done and all(each.is_alive() for each in processes):
+            result, process = self._submit(task) if attempt else started
+            while process.is_alive() and not wait([result], timeout=0.2).done:
                 pass
-            with suppress(BrokenProcessPool, concurrent.futures.TimeoutError):
-                return result.result(timeout=0)
+            if result.done():
+                return result.result()
         raise RuntimeError(f"The process that prepares step {task.step} died {_ATTEMPTS} times; it may lack memory")
 
     def _here(self, task: _Task) -> Prepared:
@@ -136,12 +175,20 @@ def _unnoticed() -> Iterator[None]:
         torch.set_rng_state(generators[2])
 
 
-def _begin_process(preparer: Preparer) -> None:
-    global _inherited
-    _inherited = preparer
-    torch.set_num_threads(1)
-    os.environ["TOKENIZERS_PARALLELISM"] = "false"
-    threading.Thread(target=_end_with_worker, daemon=True).start()
+def _end_all(processes: list[_Process]) -> None:
+    for process in processes:
+        process.end()
+
+
+def _serve(pipe: Connection, compute: Callable[[_Task], Prepared]) -> None:
+    try:
+        torch.set_num_threads(1)
+        os.environ["TOKENIZERS_PARALLELISM"] = "false"
+        threading.Thread(target=_end_with_worker, daemon=True).start()
+        while True:
+            pipe.send_bytes(_pickled(compute, pipe.recv()))
+    finally:
+        os._exit(0)  # The exit handlers are the parent's.
 
 
 def _end_with_worker() -> None:
@@ -151,8 +198,8 @@ def _end_with_worker() -> None:
     os._exit(0)
 
 
-def _in_process(task: _Task) -> bytes | None:
+def _pickled(compute: Callable[[_Task], Prepared], task: _Task) -> bytes:
     try:
-        return pickle.dumps(_inherited._compute(task), pickle.HIGHEST_PROTOCOL)
+        return pickle.dumps(compute(task), pickle.HIGHEST_PROTOCOL)
     except Exception:
-        return None
+        return b""

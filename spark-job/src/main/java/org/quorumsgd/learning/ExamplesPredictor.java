@@ -51,15 +51,13 @@ record ExamplesPredictor(LearningProblem problem, NetworkComputation computation
     /** Cuts the examples into the batches of an evaluation, so that the predictions are the evaluated ones. */
     private void predictAll(Examples chosen, Consumer<Batch> consumer) {
 
-        for (int begin = 0; begin < chosen.size(); begin += problem.evaluationBatchSize()) {
-            int end = Math.min(chosen.size(), begin + problem.evaluationBatchSize());
-            ExampleBatch batch = problem.toEvaluate(chosen, begin, end);
+        problem.forEachEvaluationBatch(chosen, (batch, begin) -> {
             float[] outputs = computation.outputs(batch, begin);
             float[] values = new float[batch.size() * problem.loss().outputs()];
             for (int i = 0; i < values.length; i++) {
                 values[i] = (float) problem.loss().link().prediction(outputs[i]);
             }
             consumer.accept(new Batch(values, batch.targets(), batch.weights(), batch.offsets(), batch.bases()));
-        }
+        });
     }
 }

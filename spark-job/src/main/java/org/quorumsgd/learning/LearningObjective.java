@@ -76,12 +76,11 @@ final class LearningObjective implements Objective {
         Examples shard = shard(split);
         computation.load(model);
         Task.Evaluator evaluator = problem.task().evaluator();
-        for (int begin = 0; begin < shard.size(); begin += problem.evaluationBatchSize()) {
-            ExampleBatch batch =
-                    problem.toEvaluate(shard, begin, Math.min(shard.size(), begin + problem.evaluationBatchSize()));
-            evaluator.add(
-                    computation.outputs(batch, begin), new Targets(batch.targets(), batch.weights(), batch.bases()));
-        }
+        problem.forEachEvaluationBatch(
+                shard,
+                (batch, begin) -> evaluator.add(
+                        computation.outputs(batch, begin),
+                        new Targets(batch.targets(), batch.weights(), batch.bases())));
         computation.unload();
         return evaluator.result();
     }

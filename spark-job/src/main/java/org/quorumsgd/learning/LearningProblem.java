@@ -1,6 +1,7 @@
 package org.quorumsgd.learning;
 
 import java.util.List;
+import java.util.function.ObjIntConsumer;
 import java.util.stream.IntStream;
 import org.quorumsgd.agent.AgentState;
 import org.quorumsgd.agent.Objective;
@@ -9,6 +10,7 @@ import org.quorumsgd.agent.Problem;
 import org.quorumsgd.data.AgentExamples;
 import org.quorumsgd.data.DealtExamples;
 import org.quorumsgd.data.Examples;
+import org.quorumsgd.features.Input;
 import org.quorumsgd.task.NetworkLoss;
 import org.quorumsgd.task.Task;
 import org.slf4j.Logger;
@@ -50,11 +52,20 @@ public record LearningProblem(
         return examples.task(loss);
     }
 
-    /** Returns a range of examples as a batch, with their weights if the task's evaluations use them. */
-    ExampleBatch toEvaluate(Examples held, int begin, int end) {
-        int[] positions = IntStream.range(begin, end).toArray();
-        ExampleBatch batch = ExampleBatch.of(held, examples.inputs(), positions);
-        return examples.weighted() && task().isWeighted() ? batch.weighted(held, positions) : batch;
+    /**
+     * Cuts examples into the batches of an evaluation, with their weights if the task's evaluations use them.
+     *
+     * @param action takes each batch and the position of its first example
+     */
+    void forEachEvaluationBatch(Examples held, ObjIntConsumer<ExampleBatch> action) {
+        List<Input> inputs = examples.inputs();
+        boolean weighted = examples.weighted() && task().isWeighted();
+        for (int begin = 0; begin < held.size(); begin += evaluationBatchSize) {
+            int[] positions = IntStream.range(begin, Math.min(held.size(), begin + evaluationBatchSize))
+                    .toArray();
+            ExampleBatch batch = ExampleBatch.of(held, inputs, positions);
+            action.accept(weighted ? batch.weighted(held, positions) : batch, begin);
+        }
     }
 
     @Override

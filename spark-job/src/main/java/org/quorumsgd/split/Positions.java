@@ -22,6 +22,7 @@ import org.apache.spark.sql.types.BooleanType;
 import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.DateType;
+import org.apache.spark.sql.types.FloatType;
 import org.apache.spark.sql.types.MapType;
 import org.apache.spark.sql.types.NumericType;
 import org.apache.spark.sql.types.StringType;
@@ -112,8 +113,9 @@ final class Positions {
         DataType type = field.dataType();
         Column column = quoted(field.name());
         if (isNumber(type)) {
-            Column number = number(field).cast("float");
-            return when(functions.not(functions.isnan(number)), number);
+            // CASE WHEN generates much more code, and a scan with too much code loses whole-stage compilation.
+            Column number = type instanceof FloatType ? column : number(field).cast("float");
+            return functions.nanvl(number, lit(null).cast("float"));
         }
         if (type.typeName().equals("vector")) {
             return ELEMENTS.apply(column);

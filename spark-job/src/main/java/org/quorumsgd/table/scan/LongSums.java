@@ -44,8 +44,8 @@ public final class LongSums implements Serializable {
         return places[place(places, key)] - 1;
     }
 
-    /** Adds the terms that begin at {@code from} to the sums of a key. */
-    public void add(long key, long[] terms, int from) {
+    /** Returns the entry of a key. A new key gets the next one, with sums of 0. */
+    int findOrAdd(long key) {
         int[] places = table();
         int place = place(places, key);
         if (places[place] == 0) {
@@ -55,7 +55,12 @@ public final class LongSums implements Serializable {
             entries[size * (width + 1)] = key;
             places[place] = ++size;
         }
-        int first = (places[place] - 1) * (width + 1) + 1;
+        return places[place] - 1;
+    }
+
+    /** Adds the terms that begin at {@code from} to the sums of a key. */
+    public void add(long key, long[] terms, int from) {
+        int first = findOrAdd(key) * (width + 1) + 1;
         for (int j = 0; j < width; j++) {
             entries[first + j] += terms[from + j];
         }

@@ -45,20 +45,16 @@ record ValueGroups(int[] ofRow, int[] sizes) {
 
     /** Numbers the groups as they come, which is faster. A negative key is no value. */
     static ValueGroups unordered(long[] keys) {
-        LongSums sizes = new LongSums(1);
-        long[] one = {1};
+        LongSums groups = new LongSums(0);
         int[] ofRow = new int[keys.length];
+        int[] sizes = new int[keys.length];
         for (int row = 0; row < keys.length; row++) {
-            if (keys[row] >= 0) {
-                sizes.add(keys[row], one, 0);
+            ofRow[row] = keys[row] < 0 ? -1 : groups.findOrAdd(keys[row]);
+            if (ofRow[row] >= 0) {
+                sizes[ofRow[row]]++;
             }
-            ofRow[row] = sizes.find(keys[row]);
         }
-        return new ValueGroups(
-                ofRow,
-                IntStream.range(0, sizes.size())
-                        .map(group -> (int) sizes.sum(group, 0))
-                        .toArray());
+        return new ValueGroups(ofRow, Arrays.copyOf(sizes, groups.size()));
     }
 
     int count() {

@@ -84,7 +84,7 @@ public final class Keys {
             .free();
     public static final Key<AgentPlacement> PLACEMENT = choice("placement", AgentPlacement.AUTO)
             .text(
-                    "Where agents compute; it does not change the result. packed: all in one JVM (the driver in local mode, otherwise one executor task). spread: one task per agent, which sends its parameters to the driver. sharded: the parameters stay on the executors, in slices. auto packs in local mode and for small runs of a batch that do not read a table, and shards on a cluster if the driver has too little memory or would slow the rounds down.")
+                    "Where agents compute; it does not change the result. packed: all in one JVM (the driver in local mode, otherwise one executor task). spread: one task per agent, which sends its parameters to the driver. sharded: the parameters stay on the executors, in slices. auto packs in local mode and for small runs of a batch that do not read a table, and shards on a cluster if memory or task slots are short, or if that is faster.")
             .free();
 
     public static final Key<Shuffle> SHUFFLE = choice("shuffle", Shuffle.AUTO)
@@ -148,7 +148,7 @@ public final class Keys {
     public static final Key<ExchangePrecision> EXCHANGE_PRECISION = choice(
                     "exchange.precision", ExchangePrecision.FLOAT32)
             .text(
-                    "Number format of the updates that agents send: 4, 2 or 1 bytes per parameter. Rounding errors are sent later (error feedback). The quorum variable returns in the same format.");
+                    "Number format of the updates that agents send: 4, 2 or 1 bytes per parameter. Rounding errors are sent later (error feedback). The quorum variable returns in the same format, or in bfloat16 with top-k alone.");
     public static final Key<Double> EXCHANGE_TOP_K = key("exchange.top-k", ValueType.share(), 1.0)
             .unit("share of the parameters")
             .text(
@@ -710,7 +710,7 @@ public final class Keys {
     public static final Key<List<Integer>> SELECTION_GROUPS = key(
                     "selection.groups", listOf(integerAtLeast(0)), List.<Integer>of())
             .text(
-                    "The groups, counted from 0, whose models are delivered. [] delivers all, or with model.varied those that the validation rows  favour.");
+                    "The groups, counted from 0, whose models are delivered. [] delivers all, or with model.varied those that the validation rows favour.");
     public static final Key<Integer> SELECTION_MODELS = key("selection.models", integerAtLeast(1), 1)
             .unit("models")
             .text(

@@ -112,7 +112,6 @@ public final class OutputPlace {
         }
     }
 
-    /** Returns the path if it is a directory, and otherwise the nearest one above it. */
     /** Refuses a local directory that this user may not write, such as a new volume that belongs to root. */
     public void requireWritable() {
         Optional<Path> closed =
@@ -123,6 +122,7 @@ public final class OutputPlace {
         }
     }
 
+    /** Returns the path if it is a directory, and otherwise the nearest one above it. */
     private static Path existingDirectory(Path path) {
         Path parent = path.getParent();
         return parent == null || Files.isDirectory(path) ? path : existingDirectory(parent);

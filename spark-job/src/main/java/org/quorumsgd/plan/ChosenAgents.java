@@ -101,6 +101,7 @@ public record ChosenAgents(int count, String reason) {
 
     /** Returns the line that reports the choice. */
     public String text() {
-        return "Agents: " + count + ", " + reason + ". With agents = " + count + ", any cluster gives the same result.";
+        return "Agents: " + count + ", " + reason + ". With agents = " + count
+                + ", the cluster's size does not change the result.";
     }
 }

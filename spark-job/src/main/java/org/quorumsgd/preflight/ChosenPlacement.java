@@ -1,6 +1,7 @@
 package org.quorumsgd.preflight;
 
 import java.io.Serializable;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import org.apache.spark.SparkConf;
@@ -68,11 +69,19 @@ public record ChosenPlacement(Place place, String reason, boolean possible) impl
         if (fitting.place != Place.TASKS || !mayShardForSpeed(experiment.configuration(), conf)) {
             return fitting;
         }
+        return fasterShards(experiment, conf).orElse(fitting);
+    }
+
+    /** Returns the sharded placement if it saves time. */
+    private static Optional<ChosenPlacement> fasterShards(Experiment experiment, SparkConf conf) {
         if (experiment.delays()) {
-            return new ChosenPlacement(Place.SHARDS, "only there do agents compute during an exchange", true);
+            return Optional.of(
+                    new ChosenPlacement(Place.SHARDS, "only there do agents compute during an exchange", true));
         }
         RoundCost cost = RoundCost.of(experiment, conf);
-        return cost.favoursShards() ? new ChosenPlacement(Place.SHARDS, cost.text(), true) : fitting;
+        return cost.favoursShards()
+                ? Optional.of(new ChosenPlacement(Place.SHARDS, cost.text(), true))
+                : Optional.empty();
     }
 
     /**
@@ -92,14 +101,13 @@ public record ChosenPlacement(Place place, String reason, boolean possible) impl
 
     /** Shards a run without a table if that is faster, and the executors turn out to share its directory. */
     public ChosenPlacement revised(Experiment experiment, SparkConf conf, BooleanSupplier isShared) {
-        RoundCost cost = RoundCost.of(experiment, conf);
         return place == Place.TASKS
                         && experiment.configuration().automatic().shardsImages()
                         && experiment.configuration().value(Keys.PROBLEM) == ProblemName.IMAGES
                         && allowsShards(experiment.configuration(), conf)
-                        && (cost.favoursShards() || experiment.delays())
-                        && isShared.getAsBoolean()
-                ? new ChosenPlacement(Place.SHARDS, cost.text(), true)
+                ? fasterShards(experiment, conf)
+                        .filter(shards -> isShared.getAsBoolean())
+                        .orElse(this)
                 : this;
     }
 

@@ -36,6 +36,27 @@ def tried(behaviour=2, **parts):
     return trial.run(lambda: Definition.build("model.pkl", code, [], 1), CPU, SAMPLE, 8, "label", behaviour=behaviour)
 
 
+@pytest.mark.long
+@pytest.mark.parametrize("optimizer", [torch.optim.SGD, torch.optim.AdamW])
+def test_the_trial_needs_no_more_memory_than_it_reports(optimizer):
+    outputs = 160_000
+    copy_bytes = 4 * 64 * outputs  # Above 32 MiB, glibc returns freed memory at once.
+    with open("/proc/self/clear_refs", "w") as peak:
+        peak.write("5")  # resets the peak of this process
+
+    _, findings = tried(
+        5,
+        model=lambda: torch.nn.Linear(64, outputs, bias=False),
+        loss=lambda model, rows: model(rows["pixels"]).square().mean(),
+        predict=None,
+        scheduler=None,
+        optimizer=lambda model: optimizer(model.parameters(), 1e-3),
+    )
+
+    assert (trial._peak_bytes() - findings["workerBytes"]) / copy_bytes < 1
+    assert findings["traits"]["adaptive"] == (optimizer is torch.optim.AdamW)
+
+
 def test_columns_become_tensors_or_lists():
     day = datetime.date(2020, 2, 29)
     columns = {

@@ -24,12 +24,13 @@ def of(network: Network, start: Tensor) -> dict[str, Any]:
     if network.definition.optimizer is None or network.behaviour < 5:
         return traits
     noise = torch.randn(len(start), generator=torch.Generator().manual_seed(0)).to(start.device)
-    direction = noise / noise.norm()  # Short gradients pass through clipping.
     with suppress(Exception):  # An optimiser need not cope with made-up values.
-        still, _ = _stepped(network, start, 0 * noise)
-        small, _ = _stepped(network, start, 0.01 * direction)
-        large, optimizer = _stepped(network, start, 0.5 * direction)
-        traits["adaptive"] = bool((large - still).norm() < 10 * (small - still).norm())
+        # Short gradients pass through clipping. Each vector has the size of the model, so none is kept for long.
+        still = _stepped(network, start, 0 * noise)[0]
+        small_move = (_stepped(network, start, noise / noise.norm() * 0.01)[0] - still).norm()
+        large, optimizer = _stepped(network, start, noise / noise.norm() * 0.5)
+        traits["adaptive"] = bool((large - still).norm() < 10 * small_move)
+        del still
 
         def followed(position: Tensor) -> Tensor:
             result = Flat(position.clone())
@@ -37,11 +38,13 @@ def of(network: Network, start: Tensor) -> dict[str, Any]:
             return result.values
 
         if all(group.get("lr") for group in optimizer.param_groups):
-            near, far, copies = large + noise / 1000, large + 10 * noise, _copies(optimizer, network.parameters)
+            near, copies = large + noise / 1000, _copies(optimizer, network.parameters)
             # An average of the parameters, as in ASGD, may equal them too, but never replaces them.
             if torch.equal(followed(near), large):
                 traits["copies"] = copies
                 traits["detached"] = torch.equal(followed(near), large)
+            del near
+            far = large + 10 * noise
             traits["projects"] = not traits["detached"] and not torch.equal(followed(far), far)
     return traits
 

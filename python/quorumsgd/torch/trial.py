@@ -93,8 +93,13 @@ def run(
     names, metrics = list(parts.take()), evaluation.early_metrics(network, sample, batch_size, 0)
     if twice := metrics.keys() & names:
         raise RejectedError("name of a metric", min(twice), "another one than that of a part of the loss")
-    # Training holds fewer optimisers than the next step.
     worker_bytes = _peak_bytes() + _preparing_bytes(network, batches[0], processes)
+    of_optimizer = {
+        "optimiser": stepper.name if stepper else None,
+        "learningRate": stepper.first_rate if stepper else 0,
+        "optimiserFloats": len(stepper.save()) if stepper else 0,
+    }
+    del reference, repeated, first, stepper  # The next step needs their memory.
     found = traits.of(network, start.values)
     network.load(start, buffers, training=False)
     return network, {
@@ -103,9 +108,7 @@ def run(
         "name": type(module).__name__,
         "device": torch.cuda.get_device_name(device) if device.type == "cuda" else device.type,
         "frozen": sum(parameter.numel() for parameter in module.parameters()) - len(start.values),
-        "optimiser": stepper.name if stepper else None,
-        "learningRate": stepper.first_rate if stepper else 0,
-        "optimiserFloats": len(stepper.save()) if stepper else 0,
+        **of_optimizer,
         "workerBytes": worker_bytes,
         "rowSeconds": row_seconds,
         "predicts": definition.predict is not None,

@@ -55,17 +55,28 @@ def test_a_buffer_that_would_miss_the_delayed_steps_is_named(spark):
 
 
 @pytest.mark.long
+def test_a_model_that_no_task_can_return_is_refused_with_the_setting():
+    ended = subprocess.run([sys.executable, __file__, "2", "4m"], check=False, capture_output=True, text=True)
+
+    assert (
+        "InvalidInputError: Invalid spark.driver.maxResultSize: 4,194,304 bytes (expected 0, which means no limit,"
+        " because the model's initial values take 8,000,000; set it before Spark starts)"
+    ) in ended.stderr
+
+
+@pytest.mark.long
 def test_280_million_parameters_are_trained_delivered_and_scored():
     """It needs 20 GB of memory."""
-    assert subprocess.run([sys.executable, __file__], check=False).returncode == 0
+    assert subprocess.run([sys.executable, __file__, "280", "0"], check=False).returncode == 0
 
 
 if __name__ == "__main__":
     from pyspark.sql import SparkSession
 
     memory = {"spark.executor.memory": "9g", "spark.driver.memory": "6g", "spark.ui.showConsoleProgress": "false"}
+    millions, memory["spark.driver.maxResultSize"] = int(sys.argv[1]), sys.argv[2]
     with SparkSession.builder.master("local-cluster[1,1,9216]").config(map=memory).getOrCreate() as session:
         table = numbers(session).limit(40)
-        trained = QuorumTorch(**wide(280, torch.optim.SGD), agents=1, batch_size=16, epochs=1).fit(table)
+        trained = QuorumTorch(**wide(millions, torch.optim.SGD), agents=1, batch_size=16, epochs=1).fit(table)
         assert trained.transform(table).where("NOT isnan(prediction)").count() == 40
-        assert sum(each.numel() for each in trained.module().parameters()) == 280_000_000
+        assert sum(each.numel() for each in trained.module().parameters()) == millions * 1_000_000

@@ -5,6 +5,7 @@ import java.io.Serializable;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.spark.api.java.JavaSparkContext;
@@ -20,6 +21,7 @@ import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.StartPoint;
+import org.quorumsgd.engine.UnlimitedResults;
 import org.quorumsgd.model.SavedRun;
 import org.quorumsgd.random.Purpose;
 import org.quorumsgd.random.RandomStreams;
@@ -124,14 +126,34 @@ public record Trial(PythonModel model, Findings findings, List<Model> starts, by
         byte[] sample = table.sample();
         StructType schema = table.schema();
         Map<String, List<Integer>> shapes = table.shapes();
+        long limit = UnlimitedResults.bytesOfOneTask(context.sc());
         return Tasks.run(
                         context,
                         interpreter,
                         1,
                         Math.min(configuration.value(Keys.AGENTS), context.defaultParallelism()) - 1,
                         "training rows",
-                        (worker, task) -> here(worker, configuration, code, sample, schema, shapes))
+                        (worker, task) -> here(worker, configuration, code, sample, schema, shapes)
+                                .within(limit))
                 .get(0);
+    }
+
+    /** Spark would drop a larger result, and repeat the trial without saying why. */
+    private Trial within(long limitBytes) {
+        long bytes = starts.stream()
+                .mapToLong(start -> Float.BYTES
+                        * ((long) start.parameters().length()
+                                + start.statistics().length()))
+                .sum();
+        if (bytes > limitBytes) {
+            throw InvalidInputException.of(String.format(
+                    Locale.ROOT,
+                    "Invalid %s: %,d bytes (expected 0, which means no limit, because the model's initial values take %,d; set it before Spark starts)",
+                    UnlimitedResults.LIMIT,
+                    limitBytes,
+                    bytes));
+        }
+        return this;
     }
 
     private static Trial here(

@@ -29,6 +29,7 @@ import org.quorumsgd.driver.Interruption;
 import org.quorumsgd.driver.OutputPlace;
 import org.quorumsgd.engine.SparkDefaults;
 import org.quorumsgd.engine.StandInJob;
+import org.quorumsgd.engine.UnlimitedResults;
 import org.quorumsgd.files.Scratch;
 import org.quorumsgd.plan.PlannedRun;
 import org.quorumsgd.plan.Planner;

@@ -1,4 +1,4 @@
-package org.quorumsgd.session;
+package org.quorumsgd.engine;
 
 import java.util.HashMap;
 import java.util.Map;
@@ -8,21 +8,32 @@ import org.apache.spark.SparkContext;
  * Lifts Spark's default limit of 1 GiB on the results of a job while fits run, as the commands do. The parameters of a round can exceed it,
  * and the memory check makes sure that the driver holds them. A limit that the user has set stays.
  */
-final class UnlimitedResults implements AutoCloseable {
-    private static final String LIMIT = "spark.driver.maxResultSize";
+public final class UnlimitedResults implements AutoCloseable {
+    public static final String LIMIT = "spark.driver.maxResultSize";
+
+    private static final long DEFAULT_BYTES = 1L << 30;
 
     /** The number of fits for which each context's limit is lifted. */
     private static final Map<SparkContext, Integer> FITS = new HashMap<>();
 
     private final SparkContext context;
 
-    UnlimitedResults(SparkContext context) {
+    public UnlimitedResults(SparkContext context) {
         this.context = context;
         synchronized (FITS) {
             if (FITS.containsKey(context) || !context.conf().contains(LIMIT)) {
                 FITS.merge(context, 1, Integer::sum);
                 context.conf().set(LIMIT, "0"); // the scheduler reads it for each stage
             }
+        }
+    }
+
+    /** Returns the most bytes that a single task can return. Executors keep the limit with which they have started. */
+    public static long bytesOfOneTask(SparkContext context) {
+        synchronized (FITS) {
+            long limit =
+                    FITS.containsKey(context) ? DEFAULT_BYTES : context.conf().getSizeAsBytes(LIMIT, DEFAULT_BYTES);
+            return limit > 0 ? limit : Long.MAX_VALUE;
         }
     }
 

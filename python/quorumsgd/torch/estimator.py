@@ -187,8 +187,9 @@ class QuorumTorch(TorchStage, Estimator[QuorumTorchModel], HasInputCols, HasLabe
             fit = package.PythonFit(dataset._jdf, code, settings, *arguments)
             fitted = QuorumTorchModel(follow(fit.start, warnings.issue, self.progress))
         warnings.complete(fitted)
-        for resumption in json.loads(fitted._required_file("manifest.json")).get("resumptions", [])[-1:]:
-            print(f"The run {self._given('resume')} was resumed after round {resumption['after_round']}.")
+        manifest = json.loads(fitted._required_file("manifest.json"))
+        for resumption in manifest.get("resumptions", [])[-1:]:
+            print(f"The run {manifest['run_id']} was resumed after round {resumption['after_round']}.")
         if logs:
             tracking.log_fit(fitted.run_file)
         fitted._resetUid(self.uid)

@@ -54,9 +54,32 @@ def test_a_buffer_that_would_miss_the_delayed_steps_is_named(spark):
         QuorumTorch(model=model, loss=loss, agents=2, exchange_delay=0.25).fit(numbers(spark))
 
 
+KRYO = [
+    "spark.serializer=org.apache.spark.serializer.KryoSerializer",
+    "spark.kryo.registrator=org.quorumsgd.engine.QuorumKryoRegistrator",
+]
+
+
+def fit_in_a_new_session(millions, *settings):
+    command = [sys.executable, __file__, str(millions), *settings]
+    return subprocess.run(command, check=False, capture_output=True, text=True)
+
+
+@pytest.mark.long
+def test_a_model_above_the_default_buffer_of_kryo_is_refused_and_trains_with_the_named_setting():
+    refused = fit_in_a_new_session(17, *KRYO)
+    ended = fit_in_a_new_session(17, *KRYO, "spark.kryoserializer.buffer.max=2047m")
+
+    assert (
+        "InvalidInputError: Invalid spark.kryoserializer.buffer.max: 67,108,864 bytes (expected more, up to 2047m,"
+        " because the model's initial values take 68,000,000; set it before Spark starts)"
+    ) in refused.stderr
+    assert ended.returncode == 0, ended.stderr
+
+
 @pytest.mark.long
 def test_a_model_that_no_task_can_return_is_refused_with_the_setting():
-    ended = subprocess.run([sys.executable, __file__, "2", "4m"], check=False, capture_output=True, text=True)
+    ended = fit_in_a_new_session(2, "spark.driver.maxResultSize=4m")
 
     assert (
         "InvalidInputError: Invalid spark.driver.maxResultSize: 4,194,304 bytes (expected 0, which means no limit,"
@@ -67,14 +90,17 @@ def test_a_model_that_no_task_can_return_is_refused_with_the_setting():
 @pytest.mark.long
 def test_280_million_parameters_are_trained_delivered_and_scored():
     """It needs 20 GB of memory."""
-    assert subprocess.run([sys.executable, __file__, "280", "0"], check=False).returncode == 0
+    ended = fit_in_a_new_session(280, "spark.driver.maxResultSize=0")
+
+    assert ended.returncode == 0, ended.stderr
 
 
 if __name__ == "__main__":
     from pyspark.sql import SparkSession
 
     memory = {"spark.executor.memory": "9g", "spark.driver.memory": "6g", "spark.ui.showConsoleProgress": "false"}
-    millions, memory["spark.driver.maxResultSize"] = int(sys.argv[1]), sys.argv[2]
+    memory |= dict(setting.split("=", 1) for setting in sys.argv[2:])
+    millions = int(sys.argv[1])
     with SparkSession.builder.master("local-cluster[1,1,9216]").config(map=memory).getOrCreate() as session:
         table = numbers(session).limit(40)
         trained = QuorumTorch(**wide(millions, torch.optim.SGD), agents=1, batch_size=16, epochs=1).fit(table)

@@ -64,7 +64,7 @@ public final class SparkDefaults {
         defaults.put("spark.broadcast.compress", "false");
         defaults.put("spark.task.maxDirectResultSize", "64m");
         defaults.put("spark.rpc.message.maxSize", "256");
-        defaults.put("spark.driver.maxResultSize", "0");
+        defaults.put(UnlimitedResults.LIMIT, "0");
         // An agent that has to wait for its executor waits; anywhere else it would load its data and model anew.
         defaults.put("spark.locality.wait", "30s");
         // All executors there before agents are placed, so that they spread.
@@ -102,8 +102,8 @@ public final class SparkDefaults {
     /** What tables need, in every context that reads some. */
     public static SparkConf forTables(SparkConf conf) {
         TABLES.forEach(conf::setIfMissing);
-        // A vocabulary of millions of categories is one result of a task.
-        conf.setIfMissing("spark.kryoserializer.buffer.max", "1g");
+        // A vocabulary of millions of categories is one result of a task, and so are a PyTorch model's initial values.
+        conf.setIfMissing(ResultLimit.KRYO_BUFFER, ResultLimit.LARGEST_KRYO_BUFFER);
         // Where there is a metastore its tables are meant, as in Spark's own shells.
         if (ClassLoader.getSystemResource("hive-site.xml") != null && SparkLine.hasHive()) {
             conf.setIfMissing("spark.sql.catalogImplementation", "hive");

@@ -29,7 +29,7 @@ public final class UnlimitedResults implements AutoCloseable {
     }
 
     /** Returns the most bytes that a single task can return. Executors keep the limit with which they have started. */
-    public static long bytesOfOneTask(SparkContext context) {
+    static long bytesOfOneTask(SparkContext context) {
         synchronized (FITS) {
             long limit =
                     FITS.containsKey(context) ? DEFAULT_BYTES : context.conf().getSizeAsBytes(LIMIT, DEFAULT_BYTES);

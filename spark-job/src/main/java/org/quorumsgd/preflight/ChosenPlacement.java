@@ -16,6 +16,7 @@ import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.ModelPreset;
 import org.quorumsgd.config.ProblemName;
 import org.quorumsgd.config.Problems;
+import org.quorumsgd.engine.UnlimitedResults;
 import org.quorumsgd.experiment.Experiment;
 import org.quorumsgd.workload.ByteSizes;
 
@@ -139,9 +140,9 @@ public record ChosenPlacement(Place place, String reason, boolean possible) impl
             return new ChosenPlacement(Place.SHARDS, "Spark has too little memory to cache them", true);
         }
         long bytes = (long) Float.BYTES * experiment.workload().parameters() * experiment.agents();
-        long limit = conf.getSizeAsBytes("spark.driver.maxResultSize", "0");
+        long limit = conf.getSizeAsBytes(UnlimitedResults.LIMIT, "0");
         if (limit > 0 && experiment.bytesOfAnAgent() * experiment.agents() > limit) {
-            return new ChosenPlacement(Place.SHARDS, "they exceed spark.driver.maxResultSize", true);
+            return new ChosenPlacement(Place.SHARDS, "they exceed " + UnlimitedResults.LIMIT, true);
         }
         return bytes < LARGE_ROUND
                 ? anySize

@@ -5,7 +5,6 @@ import java.io.Serializable;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.spark.api.java.JavaSparkContext;
@@ -20,8 +19,9 @@ import org.quorumsgd.arrow.ArrowTable;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
+import org.quorumsgd.config.Problems;
 import org.quorumsgd.config.StartPoint;
-import org.quorumsgd.engine.UnlimitedResults;
+import org.quorumsgd.engine.ResultLimit;
 import org.quorumsgd.model.SavedRun;
 import org.quorumsgd.random.Purpose;
 import org.quorumsgd.random.RandomStreams;
@@ -126,7 +126,7 @@ public record Trial(PythonModel model, Findings findings, List<Model> starts, by
         byte[] sample = table.sample();
         StructType schema = table.schema();
         Map<String, List<Integer>> shapes = table.shapes();
-        long limit = UnlimitedResults.bytesOfOneTask(context.sc());
+        List<ResultLimit> limits = ResultLimit.of(context.sc());
         return Tasks.run(
                         context,
                         interpreter,
@@ -134,25 +134,19 @@ public record Trial(PythonModel model, Findings findings, List<Model> starts, by
                         Math.min(configuration.value(Keys.AGENTS), context.defaultParallelism()) - 1,
                         "training rows",
                         (worker, task) -> here(worker, configuration, code, sample, schema, shapes)
-                                .within(limit))
+                                .within(limits))
                 .get(0);
     }
 
-    /** Spark would drop a larger result, and repeat the trial without saying why. */
-    private Trial within(long limitBytes) {
+    private Trial within(List<ResultLimit> limits) {
         long bytes = starts.stream()
                 .mapToLong(start -> Float.BYTES
                         * ((long) start.parameters().length()
                                 + start.statistics().length()))
                 .sum();
-        if (bytes > limitBytes) {
-            throw InvalidInputException.of(String.format(
-                    Locale.ROOT,
-                    "Invalid %s: %,d bytes (expected 0, which means no limit, because the model's initial values take %,d; set it before Spark starts)",
-                    UnlimitedResults.LIMIT,
-                    limitBytes,
-                    bytes));
-        }
+        Problems problems = new Problems();
+        limits.forEach(limit -> limit.check("the model's initial values", bytes, problems));
+        problems.throwIfAny();
         return this;
     }
 

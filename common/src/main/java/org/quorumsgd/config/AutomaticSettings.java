@@ -16,7 +16,7 @@ public class AutomaticSettings {
             case V1, V2 -> new FormerSettings.V2();
             case V3 -> new FormerSettings.V3();
             case V4 -> new FormerSettings.V4();
-            case V5 -> new AutomaticSettings();
+            case V5, V6 -> new AutomaticSettings();
         };
     }
 

@@ -35,10 +35,12 @@ public enum Behaviour {
      * A warm start detects the type of a column that was empty before, and an asterisk in a column's own name is no pattern. The coupling of a
      * PyTorch model is steered by the run. Commands and fits choose alike.
      */
-    V5;
+    V5,
+    /** The version that is in development. It gives the results of the one before. */
+    V6;
 
     /** The version of new runs. */
-    public static final Behaviour LATEST = V5;
+    public static final Behaviour LATEST = V6;
 
     /** Returns the version in settings that are nested as in a manifest. Settings without one have the first version. */
     public static Behaviour in(Map<String, ?> settings) {

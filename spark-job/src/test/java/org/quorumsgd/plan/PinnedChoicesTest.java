@@ -111,7 +111,7 @@ final class PinnedChoicesTest {
     @Test
     void releasedBehavioursChooseWhatTheyDid() throws IOException {
         List<String> lines = new ArrayList<>();
-        for (Behaviour behaviour : List.of(Behaviour.V1, Behaviour.V2, Behaviour.V3, Behaviour.V4)) {
+        for (Behaviour behaviour : List.of(Behaviour.V1, Behaviour.V2, Behaviour.V3, Behaviour.V4, Behaviour.V5)) {
             for (Cluster cluster : clusters()) {
                 for (boolean isFit : List.of(false, true)) {
                     String entry = (isFit ? "fit" : "command") + ", " + cluster.name + " cluster, ";

@@ -8,20 +8,15 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** Release 0.4.0 has delivered the nights in runs-3dc2554d.zip, with format 1 of {@code gate.json}. */
+/** Releases 0.4.0 and 0.5.0 have delivered the nights in their archives, with formats 1 and 2 of {@code gate.json}. */
 final class ReleasedNightsTest {
     @TempDir
     private Path home;
-
-    @BeforeEach
-    void unpack() throws IOException {
-        ReleasedRunsTest.unpack("3dc2554d", home);
-    }
 
     /** Runs the next night on more rows, whose cells are x, customer, shop, day, price and kind. */
     private String night(String name, int rows, int exitCode, Consumer<String[]> accident) throws IOException {
@@ -48,10 +43,13 @@ final class ReleasedNightsTest {
         return home.resolve("nights/" + name + "-last-good/model/last-good.txt");
     }
 
-    @Test
-    void theNextNightIsComparedWithTheirRecordAndOneOfThemCanBeWithdrawn() throws IOException {
+    @ParameterizedTest
+    @CsvSource({"3dc2554d, the mean of price has moved", "17e971a6, the mean size of price went from"})
+    void theNextNightIsComparedWithTheirRecordAndOneOfThemCanBeWithdrawn(String release, String finding)
+            throws IOException {
+        ReleasedRunsTest.unpack(release, home);
         assertThat(night("forecast", 720, 1, cells -> cells[4] += "e2"))
-                .contains("the mean of price has moved", "the last good model of price has an error of");
+                .contains(finding, "the last good model of price has an error of");
         assertThat(link("forecast")).hasContent("forecast-2025-03-17/model");
         assertThat(InProcess.run(
                                 "withdraw",
@@ -64,12 +62,14 @@ final class ReleasedNightsTest {
         assertThat(link("ids")).hasContent("ids-2025-03-21/model");
     }
 
-    @Test
+    @ParameterizedTest
+    @CsvSource({"3dc2554d, has an error of", "17e971a6, is inverted"})
     @Tag("long")
-    void aForecastIsContinuedAndAClassifierKeepsItsColumnsAndLabels() throws IOException {
+    void aForecastIsContinuedAndAClassifierKeepsItsColumnsAndLabels(String release, String finding) throws IOException {
+        ReleasedRunsTest.unpack(release, home);
         assertThat(night("forecast", 720, 0, cells -> {})).contains("forecast-2025-03-17");
         assertThat(night("ids", 660, 1, cells -> cells[0] = "")).contains("the column x has lost its values");
         assertThat(night("ids", 660, 1, cells -> cells[5] = cells[5].equals("no") ? "yes" : "no"))
-                .contains("the last good model of kind has an error of");
+                .contains("the last good model of kind " + finding);
     }
 }

@@ -35,10 +35,12 @@ final class ReleasedRunsTest {
 
     private static final Path SECOND_HOME = Path.of("target", "released-2");
 
-    /** bin/archive-runs has written these and the next, whose predictions include contributions. */
+    /** bin/archive-runs has written these and the later ones, whose predictions include contributions. */
     private static final Path THIRD_HOME = Path.of("target", "released-d4c0c626");
 
     private static final Path FOURTH_HOME = Path.of("target", "released-3dc2554d");
+
+    private static final Path FIFTH_HOME = Path.of("target", "released-17e971a6");
 
     static void unpack(String commit, Path home) throws IOException {
         FileUtils.deleteDirectory(home.toFile());
@@ -57,7 +59,8 @@ final class ReleasedRunsTest {
                         runs(HOME, "classes", "counts", "prices", "resnet"),
                         runs(SECOND_HOME, "automatic", "quantiles", "threshold"),
                         runs(THIRD_HOME, "ids", "forecast", "continued"),
-                        runs(FOURTH_HOME, "ids", "forecast", "continued"))
+                        runs(FOURTH_HOME, "ids", "forecast", "continued"),
+                        runs(FIFTH_HOME, "ids", "forecast", "continued"))
                 .flatMap(each -> each);
     }
 
@@ -71,6 +74,7 @@ final class ReleasedRunsTest {
         unpack("9cf37c62", SECOND_HOME);
         unpack("d4c0c626", THIRD_HOME);
         unpack("3dc2554d", FOURTH_HOME);
+        unpack("17e971a6", FIFTH_HOME);
         // A manifest names a folder of images by its absolute path.
         Path manifest = HOME.resolve("interrupted/resnet/manifest.json");
         String images = "file:" + HOME.resolve("images").toAbsolutePath();
@@ -110,7 +114,8 @@ final class ReleasedRunsTest {
         "target/released-2, quantiles, 2",
         "target/released-2, threshold, 2",
         "target/released-d4c0c626, ids, 3",
-        "target/released-3dc2554d, ids, 4"
+        "target/released-3dc2554d, ids, 4",
+        "target/released-17e971a6, ids, 5"
     })
     void aNewRunWithAnEarlierBehaviourHasTheResultOfThatRelease(Path home, String name, int behaviour) {
         Path out = home.resolve("again");
@@ -141,7 +146,8 @@ final class ReleasedRunsTest {
                 run,
                 "--data=" + home.resolve(isImages ? "images" : "rows.csv"),
                 "--keep=" + (isImages ? "label" : "x"),
-                "--contributions=" + List.of(THIRD_HOME, FOURTH_HOME).contains(home),
+                "--contributions="
+                        + List.of(THIRD_HOME, FOURTH_HOME, FIFTH_HOME).contains(home),
                 "--to=" + scores);
         assertThat(scored.exitCode()).as("%s", scored).isZero();
         List<String> expected = Files.readAllLines(home.resolve("predictions").resolve(name + ".json"));

@@ -44,7 +44,7 @@ def build_jars() -> None:
         if not all((LIB / Path(file).name).is_file() for file in PACKED):
             raise SystemExit(f"Invalid source: {HERE} (expected the folder python of a whole checkout of Quorum)")
         return  # a source distribution, which has the jars already
-    if not os.environ.get("QUORUM_BUILT"):  # bin/release has run Maven itself
+    if not os.environ.get("QUORUM_BUILT"):  # bin/release and the tests have run Maven themselves
         run_maven()
     shutil.copytree(ROOT / "licenses", LIB / "licenses", dirs_exist_ok=True)
     for file in PACKED:

@@ -5,6 +5,7 @@ and QUORUM_JAR names another jar than the packaged one.
 """
 
 import os
+import signal
 import socket
 import sys
 from collections.abc import Iterator
@@ -17,6 +18,7 @@ import quorumsgd  # noqa: F401 (adds the jar to the session)
 
 ROOT = Path(__file__).resolve().parents[2]
 CONNECT = os.environ.get("QUORUM_TEST_SESSION") == "connect"
+LONG_TEST_SECONDS = 2 * 3600
 
 os.environ.update(
     PYSPARK_PYTHON=sys.executable,
@@ -27,11 +29,20 @@ os.environ.update(
 )
 # Most code of a test runs too few times for the optimising compiler to pay.
 os.environ.setdefault("SPARK_SUBMIT_OPTS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:ReservedCodeCacheSize=240m")
+# bin/phase sends SIGINT at its time limit, which a background job would ignore.
+signal.signal(signal.SIGINT, signal.default_int_handler)
 
 
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
     if not CONNECT:
         items[:] = [item for item in items if not item.get_closest_marker("connect_only")]
+    for item in items:
+        if item.get_closest_marker("long") and not item.get_closest_marker("timeout"):
+            item.add_marker(pytest.mark.timeout(LONG_TEST_SECONDS))
+
+
+def pytest_keyboard_interrupt() -> None:
+    print(f"\n[ERROR] Interrupted in {os.environ.get('PYTEST_CURRENT_TEST', 'no test')}", flush=True)
 
 
 @pytest.fixture(scope="session")

@@ -12,10 +12,11 @@ from torch_models import digits
 
 from quorumsgd.torch import live_classes, pickling, predictions, trial
 from quorumsgd.torch.definition import Definition, require_layout
+from quorumsgd.torch.files import VectorFile
 from quorumsgd.torch.optimizer import Stepper
 from quorumsgd.torch.rejection import RejectedError
 from quorumsgd.torch.rows import Rows, Table
-from quorumsgd.torch.vectors import Flat
+from quorumsgd.torch.vectors import Flat, Vectors
 
 CPU = torch.device("cpu")
 
@@ -55,6 +56,49 @@ def test_the_trial_needs_no_more_memory_than_it_reports(optimizer):
 
     assert (trial._peak_bytes() - findings["workerBytes"]) / copy_bytes < 1
     assert findings["traits"]["adaptive"] == (optimizer is torch.optim.AdamW)
+
+
+@pytest.mark.long
+@pytest.mark.parametrize(("frozen", "copies"), [(False, 4), (True, 1)])
+def test_the_trial_holds_what_a_plain_loop_does(frozen, copies):
+    def model():
+        layers = nn.ModuleList(nn.Linear(64, 140_000, bias=False) for _ in range(10))
+        return layers.requires_grad_(not frozen).append(nn.Linear(64, 1))
+
+    tried(5)  # for its imports
+    with open("/proc/self/clear_refs", "w") as peak:
+        peak.write("5")
+    before = trial._peak_bytes()
+
+    tried(
+        5,
+        model=model,
+        loss=lambda model, rows: sum(layer(rows["pixels"]).mean() for layer in model),
+        predict=None,
+        optimizer=lambda model: torch.optim.AdamW(model.parameters(), fused=True),
+    )
+
+    assert (trial._peak_bytes() - before) / (4 * 64 * 1_400_000) < copies + 0.5
+
+
+def test_a_gradient_in_parts_has_the_norm_and_the_clipping_of_the_joined_one():
+    parts = [torch.randn(length, generator=torch.manual_seed(length)) for length in (7, 65_529, 200_001, 1)]
+    vectors = Vectors(CPU)
+    vectors.copy(0, torch.cat(parts))
+    vectors.zeros(1, len(vectors.values(0)))
+    vectors.flat(1).parts = parts
+
+    for each in (0, 1):
+        vectors.scale(each, 0.3, 5, 70_000)
+
+    assert vectors.dot(1, 1) == vectors.dot(0, 0)
+    assert vectors.flat(1).parts is parts
+    assert vectors.same_bits(0, 1)
+
+
+def test_a_full_disk_is_named_in_one_line():
+    with pytest.raises(RejectedError, match=r"^Invalid spark\.local\.dir: .*No space left on device\)$"):
+        VectorFile(4, "/dev/full").write([torch.ones(4)])
 
 
 def test_columns_become_tensors_or_lists():
@@ -210,7 +254,7 @@ def test_a_restored_optimiser_takes_the_same_steps(name):
 
     first, second = Stepper(network), Stepper(network)
     half_way = after(first, position, gradients[:2])
-    second.load(first.save())
+    second.load(VectorFile.of(*first.parts()))
     end = after(first, half_way, gradients[2:])
     assert torch.equal(after(second, half_way, gradients[2:]), end)
     first.load(torch.empty(0))

@@ -5,6 +5,8 @@ from typing import Any, BinaryIO
 
 import torch
 
+from quorumsgd.torch.files import VectorFile
+
 
 class Channel:
     """Reads calls, and writes the results that the executor waits for."""
@@ -23,11 +25,13 @@ class Channel:
         return bool(line)
 
     def _argument(self, value: Any) -> Any:
-        if isinstance(value, dict) and "floats" in value:
+        if isinstance(value, dict) and isinstance(value.get("floats"), int):
             floats = torch.empty(value["floats"], dtype=torch.float32, device="cpu")
             self._requests.readinto(floats.numpy())
             return floats
-        if isinstance(value, dict) and "bytes" in value:
+        if isinstance(value, dict) and isinstance(value.get("file"), str):
+            return VectorFile(value["length"], value["file"])
+        if isinstance(value, dict) and isinstance(value.get("bytes"), int):
             return self._requests.read(value["bytes"])
         return value
 

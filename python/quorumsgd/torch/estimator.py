@@ -183,6 +183,7 @@ class QuorumTorch(TorchStage, Estimator[QuorumTorchModel], HasInputCols, HasLabe
         code = self._pickled_functions()
         warnings = FitWarnings()
         with calling(dataset) as package:
+            _require_room(code, dataset)
             arguments = self.uid, self._given("resume"), self._given("validationIndicatorCol")
             fit = package.PythonFit(dataset._jdf, code, settings, *arguments)
             fitted = QuorumTorchModel(follow(fit.start, warnings.issue, self.progress))
@@ -222,3 +223,14 @@ class QuorumTorch(TorchStage, Estimator[QuorumTorchModel], HasInputCols, HasLabe
             for name in params.keys() & _FUNCTIONS:
                 params[name] = pickle.loads(base64.b64decode(params[name]))
         return cls().setParams(**params)
+
+
+def _require_room(code: bytes, dataset: DataFrame) -> None:
+    """Refuses pickled weights that would fill the driver's heap on their way through Py4J."""
+    jvm: Any = dataset.sparkSession._jvm
+    most = jvm.java.lang.Runtime.getRuntime().maxMemory() // 10
+    if len(code) > most:
+        raise ParameterError(
+            f"Invalid model: its pickled functions take {len(code) >> 20} MiB (expected at most {most >> 20} MiB,"
+            " a tenth of spark.driver.memory; let model() load the weights, and refer to no module that holds them)"
+        )

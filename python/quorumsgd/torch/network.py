@@ -116,6 +116,10 @@ class Network:
                 parameter.data = view
             self._bound = parameters
 
+    @property
+    def bound(self) -> Flat | None:
+        return self._bound
+
     def take_steps(self, position: Flat) -> None:
         """Drops the gradients after an optimiser's step, and makes sure that the step is in the vector."""
         for parameter, view in zip(self.parameters, self.views(position), strict=True):
@@ -186,12 +190,15 @@ class Network:
 
     def gradient(self, rows: Rows, key: int, parameters: Flat, buffers: Flat, gradient: Flat) -> float:
         """Returns the loss, writes its gradient, and moves the buffers on."""
+        if gradient.parts:
+            gradient.parts.clear()  # The new gradient needs their memory.
         self.load(parameters, buffers, training=True)
         norms = self._norms()
         loss = (self._scaled_backward if self.scales_loss else self.backward)(rows, key).item()
         self._require_norms(norms)
         self._collect(rows, parameters, buffers, gradient)
-        if math.isnan(loss) and bool(gradient.values.isfinite().all()):  # A plain loop goes on then.
+        if math.isnan(loss) and all(each.isfinite().all() for each in gradient.parts or [gradient.values]):
+            # A plain loop goes on then.
             seed_all(key, self.device)
             return sum(self.defined_loss(part) * part.size for part in self._micro_batches(rows)) / rows.size
         return loss
@@ -213,7 +220,7 @@ class Network:
         return loss.to(self.device).masked_fill(changed, math.nan)
 
     def _collect(self, rows: Rows, parameters: Flat, buffers: Flat, gradient: Flat) -> None:
-        """Copies the module's gradients and buffers into their vectors."""
+        """Moves the module's gradients and buffers into their vectors."""
         for name, parameter, view in zip(self._trained, self.parameters, self.views(parameters), strict=True):
             if parameter.data_ptr() != view.data_ptr():  # as after flatten_parameters() of a recurrent layer
                 if not torch.equal(parameter, view):
@@ -226,15 +233,7 @@ class Network:
                     f"unfrozen at step {rows.step}",
                     "model() to decide what is trained; detach() leaves a trained one out of some steps",
                 )
-        unused = []
-        for index, (parameter, view) in enumerate(zip(self.parameters, self.views(gradient), strict=True)):
-            if parameter.grad is None:
-                unused.append(index)
-                view.zero_()
-            else:
-                view.copy_(parameter.grad.to_dense())
-                parameter.grad = None
-        gradient.unused = frozenset(unused)
+        self._take_gradients(gradient)
         for place, view in zip(self._buffers, _views(buffers, self._buffer_shapes), strict=True):
             buffer = getattr(*place)
             if buffer.shape != view.shape:
@@ -249,6 +248,19 @@ class Network:
                     f"changed at step {rows.step}",
                     "a large buffer to change from the first step on or never; register a cache with persistent=False",
                 )
+
+    def _take_gradients(self, gradient: Flat) -> None:
+        gradient.unused = frozenset(index for index, each in enumerate(self.parameters) if each.grad is None)
+        storages = set()
+        for index, parameter in enumerate(self.parameters):
+            values = torch.zeros_like(parameter) if parameter.grad is None else parameter.grad.detach().to_dense()
+            parameter.grad = None
+            if gradient.parts is None:
+                self.views(gradient)[index].copy_(values)
+            else:  # Gradients that share memory would be clipped twice.
+                storage = values.untyped_storage().data_ptr()
+                gradient.parts.append((values.clone() if storage in storages else values).contiguous())
+                storages.add(storage)
 
     def defined_loss(self, rows: Rows) -> float:
         """Returns the loss, in which a mean over no labels counts as 0 instead of NaN."""

@@ -4,15 +4,17 @@ import inspect
 import json
 import math
 import warnings
-from collections.abc import Iterator
+from collections.abc import Callable
 from typing import Any
 from unittest import mock
 
 import torch
 from torch import Tensor
 from torch.optim.lr_scheduler import LRScheduler, ReduceLROnPlateau
+from torch.optim.optimizer import _global_optimizer_post_hooks, _global_optimizer_pre_hooks
 
 from quorumsgd.torch.definition import Definition
+from quorumsgd.torch.files import VectorFile
 from quorumsgd.torch.network import Network
 from quorumsgd.torch.rejection import RejectedError
 from quorumsgd.torch.vectors import Flat
@@ -44,6 +46,19 @@ def require_no_hidden_scheduler(definition: Definition) -> None:
         create(definition)
 
 
+def is_plain(optimizer: torch.optim.Optimizer) -> bool:
+    """Returns whether it is PyTorch's Adam, AdamW or SGD without additions, whose traits are known."""
+    hooks = [each for name, each in vars(optimizer).items() if name.endswith("_hooks")]
+    hooks += [_global_optimizer_pre_hooks, _global_optimizer_post_hooks]
+    known = type(optimizer) in (torch.optim.Adam, torch.optim.AdamW, torch.optim.SGD)
+    return known and "step" not in vars(optimizer) and not any(hooks)
+
+
+def least_state(optimizer: torch.optim.Optimizer) -> int:
+    """Returns how many copies of the parameters its state is sure to have."""
+    return 2 if isinstance(optimizer, torch.optim.Adam | torch.optim.AdamW) else 0
+
+
 def _rate(group: dict[str, Any]) -> float:
     return float(group.get("lr") or 0)
 
@@ -61,11 +76,12 @@ class Stepper:
         self._periods = math.ceil(steps / self._every)
         self._begin()
         self.name = type(self._optimizer).__name__
-        self._initial = self.save()
+        self._initial = VectorFile.of(*self.parts())
 
     def _begin(self) -> None:
         definition = self._network.definition
         self._optimizer = create(definition)
+        self.is_plain = is_plain(self._optimizer)
         self._rates = [_rate(group) for group in self._optimizer.param_groups]
         self._first = next((index for index, rate in enumerate(self._rates) if rate > 0), 0)
         self.first_rate = self._rates[self._first] or 1.0
@@ -117,7 +133,9 @@ class Stepper:
         rated = [(group, each) for group, each in zip(groups, own, strict=True) if each]
         for group, each in rated:
             group["lr"] = each * scale
-        for index, (parameter, view) in enumerate(zip(network.parameters, network.views(gradient), strict=True)):
+        # Other optimisers may sum in an order that depends on where a gradient lies in memory.
+        gradients = (self.is_plain and gradient.parts) or network.views(gradient)
+        for index, (parameter, view) in enumerate(zip(network.parameters, gradients, strict=True)):
             parameter.grad = None if index in gradient.unused else view
         self._optimizer.step()
         network.take_steps(position)
@@ -127,7 +145,11 @@ class Stepper:
         self._advance(self._steps + 1)
 
     def save(self) -> Tensor:
-        """Returns the state as floats: the length of a JSON text, its characters, and the tensors that it describes.
+        """Returns the `parts` as one vector on the CPU."""
+        return torch.cat([part.cpu().float() for part in self.parts()])
+
+    def parts(self) -> list[Tensor]:
+        """Returns the state: the length of a JSON text, its characters, and the tensors that it describes.
 
         Float32 tensors are stored as they are. Of all others each byte becomes a float, so no bit is lost.
         """
@@ -135,16 +157,23 @@ class Stepper:
         state = self._optimizer.state_dict() | ({"scheduled_steps": self._steps} if self._scheduler else {})
         text = json.dumps(_describe(state, parts), separators=(",", ":")).encode()
         header = torch.tensor(divmod(len(text), 1 << 16), dtype=torch.float32)
-        return torch.cat([header, torch.frombuffer(bytearray(text), dtype=torch.uint8).float(), *parts])
+        return [header, torch.frombuffer(bytearray(text), dtype=torch.uint8), *parts]
 
-    def load(self, state: Tensor) -> None:
+    def load(self, state: Tensor | VectorFile) -> None:
         """Restores what `save` returned; an empty state is that before the first step."""
-        state = state if len(state) else self._initial
-        end = 2 + (int(state[0]) << 16) + int(state[1])
-        lengths: list[int] = []
-        description = json.loads(state[2:end].to(torch.uint8).numpy().tobytes())
-        _lengths(description, lengths)
-        restored = _restore(description, iter(state[end:].split(lengths) if lengths else ()))
+        source, end = state if len(state) else self._initial, 0
+
+        def take(length: int) -> Tensor:
+            nonlocal end
+            begin, end = end, end + length
+            if isinstance(source, Tensor):
+                return source[begin:end].clone()
+            return source.read(torch.empty(length, dtype=torch.float32, device="cpu"), begin)
+
+        if type(self._optimizer).load_state_dict is torch.optim.Optimizer.load_state_dict:
+            self._optimizer.state.clear()  # The new state needs its memory.
+        high, low = map(int, take(2))
+        restored = _restore(json.loads(take((high << 16) + low).to(torch.uint8).numpy().tobytes()), take)
         if (steps := restored.pop("scheduled_steps", self._steps)) != self._steps:
             self._begin()
             with warnings.catch_warnings():
@@ -155,8 +184,8 @@ class Stepper:
 
 def _describe(value: Any, parts: list[Tensor]) -> Any:
     if isinstance(value, Tensor):
-        flat = value.detach().cpu().reshape(-1)
-        parts.append(flat if flat.dtype == torch.float32 else flat.view(torch.uint8).float())
+        flat = value.detach().reshape(-1)
+        parts.append(flat if flat.dtype == torch.float32 else flat.cpu().view(torch.uint8))
         return {"tensor": str(value.dtype).removeprefix("torch."), "shape": list(value.shape), "length": len(parts[-1])}
     if isinstance(value, dict):
         return {"dict": [[_describe(key, parts), _describe(item, parts)] for key, item in value.items()]}
@@ -169,22 +198,14 @@ def _describe(value: Any, parts: list[Tensor]) -> Any:
     raise RejectedError("state of the optimizer", type(value).__name__, "tensors, numbers, text, lists and dicts")
 
 
-def _lengths(description: Any, lengths: list[int]) -> None:
-    if isinstance(description, dict) and "tensor" in description:
-        lengths.append(description["length"])
-    elif isinstance(description, dict | list):
-        for item in description.values() if isinstance(description, dict) else description:
-            _lengths(item, lengths)
-
-
-def _restore(description: Any, parts: Iterator[Tensor]) -> Any:
+def _restore(description: Any, take: Callable[[int], Tensor]) -> Any:
     if isinstance(description, list):
-        return [_restore(item, parts) for item in description]
+        return [_restore(item, take) for item in description]
     if not isinstance(description, dict):
         return description
     if "dict" in description:
-        return dict(_restore(description["dict"], parts))
+        return dict(_restore(description["dict"], take))
     if "tuple" in description:
-        return tuple(_restore(description["tuple"], parts))
-    dtype, part = getattr(torch, description["tensor"]), next(parts)
-    return (part.clone() if dtype == torch.float32 else part.to(torch.uint8).view(dtype)).reshape(description["shape"])
+        return tuple(_restore(description["tuple"], take))
+    dtype, part = getattr(torch, description["tensor"]), take(description["length"])
+    return (part if dtype == torch.float32 else part.to(torch.uint8).view(dtype)).reshape(description["shape"])

@@ -1,5 +1,6 @@
 """Runs the user's `prepare` in other processes, ahead of the steps that need its results."""
 
+import gc
 import multiprocessing
 import os
 import pickle
@@ -129,12 +130,16 @@ class Preparer:
                 yield waiting.popleft()
         yield from waiting
 
-    def _submit(self, task: _Task) -> _Started:
+    def fork(self) -> None:
+        """Starts the missing processes. Each keeps what this one holds now, so call it before the first step."""
         for dead in [each for each in self._running if not each.is_alive()]:
             dead.end()
             self._running.remove(dead)
         while len(self._running) < self._processes:
             self._running.append(_Process(self._compute))
+
+    def _submit(self, task: _Task) -> _Started:
+        self.fork()
         process = min(self._running, key=lambda each: len(each.pending))
         return _Started(process.submit(task), process)
 
@@ -182,6 +187,7 @@ def _end_all(processes: list[_Process]) -> None:
 
 def _serve(pipe: Connection, compute: Callable[[_Task], Prepared]) -> None:
     try:
+        gc.freeze()  # Freeing inherited CUDA events or pinned tensors would crash this process.
         torch.set_num_threads(1)
         os.environ["TOKENIZERS_PARALLELISM"] = "false"
         threading.Thread(target=_end_with_worker, daemon=True).start()

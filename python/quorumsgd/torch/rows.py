@@ -73,7 +73,7 @@ class Rows(Mapping[str, Any]):
         if not isinstance(value, torch.Tensor):  # such as a tokenizer's BatchEncoding, which moves in place
             return copy.deepcopy(value).to(self.device) if hasattr(value, "to") else value
         if self.device.type == "cuda":  # A copy from pinned memory does not wait for earlier steps.
-            return value.pin_memory().to(self.device, non_blocking=True)
+            return _without_overlap(value).pin_memory().to(self.device, non_blocking=True)
         return value.to(self.device, copy=True)
 
     def _fresh(self) -> "Rows":
@@ -104,6 +104,11 @@ class Rows(Mapping[str, Any]):
 
     def __len__(self) -> int:
         return len(self._names)
+
+
+def _without_overlap(value: torch.Tensor) -> torch.Tensor:
+    """A result of `expand` or `unfold` cannot be pinned. A clone makes it dense, and keeps other memory formats."""
+    return value if value.layout != torch.strided or value.is_contiguous() else value.clone()
 
 
 class Table:

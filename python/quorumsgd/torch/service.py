@@ -11,13 +11,14 @@ import torch
 from torch import Tensor
 
 from quorumsgd.torch import evaluation, predictions, traits, trial
-from quorumsgd.torch.definition import Definition, require_layout
+from quorumsgd.torch.definition import Definition, require_layout, tensors
+from quorumsgd.torch.files import VectorFile
 from quorumsgd.torch.network import Network
 from quorumsgd.torch.notes import WAITING, Notes
 from quorumsgd.torch.optimizer import Stepper
 from quorumsgd.torch.rejection import RejectedError
 from quorumsgd.torch.rows import Rows, Table
-from quorumsgd.torch.vectors import Operand, Vectors
+from quorumsgd.torch.vectors import Flat, Operand, Vectors
 
 
 class Service(Vectors):
@@ -56,27 +57,38 @@ class Service(Vectors):
     def build(self, reference: str, content: bytes, arguments: list[str], seed: int) -> None:
         self._build = partial(Definition.build, reference, content, arguments, seed)
         vars(self).pop("_definition", None)
+        vars(self).pop("_network", None)
 
     @cached_property
     def _definition(self) -> Definition:
         return self._build()
+
+    def size(self) -> dict[str, Any]:
+        return trial.size(self._definition, self.device)
+
+    def _unused_definition(self) -> Definition:
+        """Gives away the module that `size` has built, or builds another."""
+        return vars(self).pop("_definition", None) or self._build()
 
     def trial(
         self, sample: bytes, batch_size: int, label: str, shapes: dict[str, list[int]], behaviour: int
     ) -> dict[str, Any]:
         rows = Table().add(sample)
         self._network, findings = trial.run(
-            self._build, self.device, rows, batch_size, label, shapes, behaviour, self._processes
+            self._unused_definition, self.device, rows, batch_size, label, shapes, behaviour, self._processes
         )
         self._definition = self._network.definition
         return findings
 
-    def initial(self, described: list[dict[str, Any]]) -> Tensor:
-        return trial.joined(self._definition.module, described)
+    def write_initial(self, file: VectorFile, described: list[dict[str, Any]]) -> None:
+        found = tensors(self._definition.module)
+        file.write(found[tensor["name"]] for tensor in described)
 
     def adopt(self, layout: dict[str, Any]) -> None:
         require_layout(self._definition.module, layout)
         self._network = Network(self._definition, layout, self.device, self._processes)
+        if self._network.preparer:
+            self._network.preparer.fork()
 
     def map_rows(self, name: str, path: str) -> int:
         return len(self._tables.setdefault(name, Table()).add(pa.memory_map(path)))
@@ -167,15 +179,29 @@ class Service(Vectors):
     def save_optimizer(self) -> Tensor:
         return self._stepper.save()
 
-    def load_optimizer(self, state: Tensor) -> None:
+    def optimizer_length(self) -> int:
+        return sum(map(len, self._stepper.parts()))
+
+    def write_optimizer(self, file: VectorFile) -> None:
+        file.write(self._stepper.parts())
+
+    def load_optimizer(self, state: Tensor | VectorFile) -> None:
         self._stepper.load(state)
 
     def restore(self, parameters: Operand, buffers: Operand) -> None:
-        self._network.load(self.flat(parameters), self.flat(buffers), training=False)
+        self._network.load(self._visiting(parameters), self.flat(buffers), training=False)
+
+    def _visiting(self, parameters: Operand) -> Flat:
+        """Returns the parameters of a model to evaluate, in the memory of the last such model if that is still held."""
+        last = self._network.bound
+        if isinstance(parameters, VectorFile) and last is not None and last not in self._held.values():
+            parameters.read(last.values)
+            return last
+        return self.flat(parameters)
 
     def settled(self, parameters: Operand, buffers: Operand, sample: bytes, batch_size: int) -> Tensor:
         batch = next(Table().add(sample).minibatches(self._definition.at_once(batch_size)))
-        return self._network.settled(self.flat(parameters), self.flat(buffers), batch).values
+        return self._network.settled(self._visiting(parameters), self.flat(buffers), batch).values
 
     def evaluate(self, name: str, batch_size: int, key: int) -> tuple[float, int, int, dict[str, tuple[float, float]]]:
         """Evaluates what `restore` has loaded, and also returns the parts of its loss."""

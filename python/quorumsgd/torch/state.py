@@ -1,5 +1,6 @@
 """Finds what a module has changed about itself."""
 
+import zlib
 from collections.abc import Collection, Iterator
 from types import ModuleType
 from typing import Any
@@ -23,6 +24,11 @@ def _bytes(tensor: Tensor) -> Tensor:
         entries = tensor.detach().to_sparse_coo().coalesce()
         return torch.cat([_bytes(entries.indices()), _bytes(entries.values())])
     return tensor.detach().contiguous().reshape(-1).view(torch.uint8)
+
+
+def digest(tensor: Tensor) -> int:
+    """Returns a CRC of a tensor's bits, which stands in for a copy in a comparison."""
+    return zlib.crc32(_bytes(tensor.cpu()).numpy())
 
 
 def checksum(tensor: Tensor) -> tuple[int, ...]:

@@ -1,8 +1,8 @@
 """Finds out how a model's optimiser behaves, for OptimiserTraits.java, and lets it follow an exchange."""
 
 import copy
+import gc
 from collections.abc import Sequence
-from contextlib import suppress
 from typing import Any
 
 import torch
@@ -10,43 +10,83 @@ from torch import Tensor
 from torch.optim import Optimizer
 
 from quorumsgd.torch.definition import seed_all
+from quorumsgd.torch.files import VectorFile
 from quorumsgd.torch.network import Network
-from quorumsgd.torch.optimizer import create
+from quorumsgd.torch.optimizer import create, is_plain
+from quorumsgd.torch.position import Position
+from quorumsgd.torch.rejection import RejectedError
 from quorumsgd.torch.vectors import Flat
 
 # RAdam is not adaptive before its sixth step.
 _STEPS = 6
 
 
-def of(network: Network, start: Tensor) -> dict[str, Any]:
-    """Steps fresh optimisers on made-up gradients. The network must be bound anew afterwards."""
+def of(network: Network, position: Position) -> dict[str, Any]:
+    """Steps fresh optimisers on made-up gradients. The position must be reset afterwards."""
     traits: dict[str, Any] = {"adaptive": True, "projects": False, "copies": [], "detached": False}
     if network.definition.optimizer is None or network.behaviour < 5:
         return traits
-    noise = torch.randn(len(start), generator=torch.Generator().manual_seed(0)).to(start.device)
-    with suppress(Exception):  # An optimiser need not cope with made-up values.
-        # Short gradients pass through clipping. Each vector has the size of the model, so none is kept for long.
-        still = _stepped(network, start, 0 * noise)[0]
-        small_move = (_stepped(network, start, noise / noise.norm() * 0.01)[0] - still).norm()
-        large, optimizer = _stepped(network, start, noise / noise.norm() * 0.5)
-        traits["adaptive"] = bool((large - still).norm() < 10 * small_move)
-        del still
-
-        def followed(position: Tensor) -> Tensor:
-            result = Flat(position.clone())
-            follow(network, optimizer, result, traits["copies"], True)
-            return result.values
-
-        if all(group.get("lr") for group in optimizer.param_groups):
-            near, copies = large + noise / 1000, _copies(optimizer, network.parameters)
-            # An average of the parameters, as in ASGD, may equal them too, but never replaces them.
-            if torch.equal(followed(near), large):
-                traits["copies"] = copies
-                traits["detached"] = torch.equal(followed(near), large)
-            del near
-            far = large + 10 * noise
-            traits["projects"] = not traits["detached"] and not torch.equal(followed(far), far)
+    if network.behaviour > 5 and is_plain(create(network.definition)):
+        return traits | {"adaptive": not isinstance(create(network.definition), torch.optim.SGD)}
+    try:
+        _Probe(network, position).find(traits)
+    except RejectedError:
+        raise
+    except Exception:
+        pass  # An optimiser need not cope with made-up values.
     return traits
+
+
+class _Probe:
+    """Keeps only a position, a gradient and one optimiser in memory, as training does. Other vectors are files."""
+
+    def __init__(self, network: Network, position: Position) -> None:
+        self._network, self._position = network, position
+        noise = torch.randn(len(position.values), generator=torch.Generator().manual_seed(0)).to(position.values)
+        self._noise, self._norm, self._gradient = VectorFile.of(noise), noise.norm(), Flat(noise)
+
+    def find(self, traits: dict[str, Any]) -> None:
+        values = self._position.values
+        self._stepped(0)
+        still = VectorFile.of(values)
+        self._stepped(0.01)  # Short gradients pass through clipping.
+        small_move = self._distance(still)
+        optimizer = self._stepped(0.5)
+        traits["adaptive"] = self._distance(still) < 10 * small_move
+        has_rates = all(group.get("lr") for group in optimizer.param_groups)
+        copies = _copies(optimizer, self._network.parameters)
+        del optimizer, still
+        if has_rates:
+            large = VectorFile.of(values)
+            # An average of the parameters, as in ASGD, may equal them too, but never replaces them.
+            if self._ends_at(large, 1e-3, []):
+                traits["copies"] = copies
+                traits["detached"] = self._ends_at(large, 1e-3, copies)
+            traits["projects"] = not traits["detached"] and not self._ends_at(None, 10, traits["copies"])
+
+    def _stepped(self, gradient_norm: float) -> Optimizer:
+        gc.collect()  # An earlier optimiser may refer to itself.
+        self._network.bind(self._position.reset())
+        optimizer = create(self._network.definition)
+        for _ in range(_STEPS):
+            self._noise.read(self._gradient.values).div_(self._norm).mul_(gradient_norm)
+            _step(self._network, optimizer, self._position, self._gradient)
+        return optimizer
+
+    def _distance(self, other: VectorFile) -> float:
+        return float(other.read(self._gradient.values).sub_(self._position.values).norm())
+
+    def _ends_at(self, expected: VectorFile | None, move: float, copies: Sequence[str]) -> bool:
+        """Moves the parameters as an exchange would, and takes a step of length 0. None expects them to stay."""
+        optimizer, values = self._stepped(0.5), self._position.values
+        values.add_(self._noise.read(self._gradient.values), alpha=move)
+        expected = expected or VectorFile.of(values)
+        _write_copies(optimizer, copies)
+        for group in optimizer.param_groups:
+            group["lr"] = 0.0
+        self._gradient.values.zero_()
+        _step(self._network, optimizer, self._position, self._gradient)
+        return torch.equal(values, expected.read(self._gradient.values))
 
 
 def follow(network: Network, optimizer: Optimizer, position: Flat, copies: Sequence[str], projects: bool) -> None:
@@ -64,15 +104,6 @@ def follow(network: Network, optimizer: Optimizer, position: Flat, copies: Seque
         optimizer.state.clear()
         optimizer.state.update(memory)
     _write_copies(optimizer, copies)
-
-
-def _stepped(network: Network, start: Tensor, gradient: Tensor) -> tuple[Tensor, Optimizer]:
-    position = Flat(start.clone())
-    network.bind(position)
-    optimizer = create(network.definition)
-    for _ in range(_STEPS):
-        _step(network, optimizer, position, Flat(gradient.clone()))
-    return position.values, optimizer
 
 
 def _step(network: Network, optimizer: Optimizer, position: Flat, gradient: Flat) -> None:

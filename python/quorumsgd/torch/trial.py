@@ -1,11 +1,13 @@
 """Tries a model on a few rows before training, and describes it for Trial.java."""
 
 import gc
+import math
 import pickle
 import platform
 import resource
 import time
-from collections.abc import Callable
+from collections import ChainMap
+from collections.abc import Callable, Mapping
 from contextlib import suppress
 from pathlib import Path
 from typing import Any, NamedTuple
@@ -18,11 +20,13 @@ from torch.utils._pytree import tree_leaves
 
 from quorumsgd.torch import evaluation, loss_scale, optimizer, state, traits
 from quorumsgd.torch.definition import Definition, frozen_sha256, require_layout, seed_all, tensors
+from quorumsgd.torch.files import TensorFile, VectorFile
 from quorumsgd.torch.network import Network, changed_parameter
 from quorumsgd.torch.notes import Notes
+from quorumsgd.torch.position import Position
 from quorumsgd.torch.rejection import RejectedError
 from quorumsgd.torch.rows import Rows, Table
-from quorumsgd.torch.vectors import Flat
+from quorumsgd.torch.vectors import Flat, zeros
 
 # A buffer up to this size is exchanged even if the trial does not change it, because a later step may.
 _SMALL_BUFFER = 4096
@@ -41,6 +45,21 @@ def joined(module: torch.nn.Module, described: list[dict[str, Any]]) -> Tensor:
     found = tensors(module)
     parts = [found[tensor["name"]].detach().reshape(-1).float().cpu() for tensor in described]
     return torch.cat(parts) if parts else torch.empty(0, dtype=torch.float32)
+
+
+def size(definition: Definition, device: torch.device) -> dict[str, Any]:
+    """Describes a module that has only been built, for ModelSize.java."""
+    trained = sum(math.prod(each["shape"]) for each in _trained(definition))
+    state_floats = trained * optimizer.least_state(optimizer.create(definition)) if definition.optimizer else 0
+    on_host = device.type == "cpu"
+    return {
+        "parameters": trained,
+        "hasOptimiser": definition.optimizer is not None,
+        "optimiserFloats": state_floats,
+        "frozenBytes": sum(each.numel() * each.element_size() for each in definition.module.parameters()) - 4 * trained,
+        "onHost": on_host,
+        "workerBytes": _peak_bytes() + 4 * (trained + state_floats) * on_host,
+    }
 
 
 def run(
@@ -65,29 +84,36 @@ def run(
     network = Network(definition, layout, device)
     module = network.module
     unsaved = state.unsaved(module) if behaviour > 1 else {}
-    start, buffers = (Flat(joined(module, layout[kind]).to(device)) for kind in ("parameters", "buffers"))
-    expected = _outputs(network, batches[1], start, buffers)
-    _gradient(network, network.minibatch(batches[1], 1), reference.start, reference.buffers)
-    began = time.perf_counter()
-    repeated = [_gradient(network, network.minibatch(batches[0]), reference.start, reference.buffers) for _ in range(2)]
-    row_seconds = (time.perf_counter() - began) / len(repeated) / batch_size
-    reproducible = all(state.same_bits(result, reference.result) for _, result in repeated)
-    first = repeated[0][0]
+    position, buffers = Position(network), Flat(joined(module, layout["buffers"]).to(device))
+    gradient = zeros(len(position.values), device)
+    expected = _outputs(network, batches[1], position, buffers)
+    _gradient(network, network.minibatch(batches[1], 1), position.reset(reference.start), reference.buffers, gradient)
+    reproducible = True
+    for _ in range(2):
+        began = time.perf_counter()
+        rest = _gradient(network, network.minibatch(batches[0]), position, reference.buffers, gradient)
+        row_seconds = (time.perf_counter() - began) / batch_size
+        reproducible &= _digests(network, gradient, rest) == reference.result
     if definition.optimizer and behaviour > 1 and not getattr(definition.optimizer, "builds_scheduler", False):
         optimizer.require_no_hidden_scheduler(definition)
     stepper = optimizer.Stepper(network, 1000) if definition.optimizer else None
     if stepper:
         trained = [each["name"] for each in layout["parameters"]]
         before = state.checksums(module, trained)
-        stepper.step(Flat(_perturbed(start.values, 1)), first, stepper.first_rate)
+        stepper.step(position.reset().perturb(1), gradient, stepper.first_rate)
         for name in state.differing(before, state.checksums(module, trained)) if behaviour > 1 else ():
             raise RejectedError(f"tensor {name}", "changed by the optimiser's step", "the loss to update it")
-        stepper.load(stepper.save())
+        if not stepper.is_plain:
+            stepper.load(VectorFile.of(*stepper.parts()))
     if behaviour > 1:
-        _gradient(network, network.minibatch(batches[1], 2), _perturbed(reference.start, 2), reference.buffers)
+        position.reset(reference.start).perturb(2)
+        _gradient(network, network.minibatch(batches[1], 2), position, reference.buffers, gradient)
         changed = state.differing(unsaved, state.unsaved(module))
-        reproducible &= not changed or state.same_bits(expected, _outputs(network, batches[1], start, buffers))
-    network.load(start, buffers, training=False)
+        reproducible &= not changed or state.same_bits(
+            expected, _outputs(network, batches[1], position.reset(), buffers)
+        )
+    del gradient
+    network.load(position.reset(), buffers, training=False)
     layout |= _predicted(network, batches[0], label)
     evaluation.sums(network, sample, batch_size, 0, parts := Notes())
     names, metrics = list(parts.take()), evaluation.early_metrics(network, sample, batch_size, 0)
@@ -97,17 +123,17 @@ def run(
     of_optimizer = {
         "optimiser": stepper.name if stepper else None,
         "learningRate": stepper.first_rate if stepper else 0,
-        "optimiserFloats": len(stepper.save()) if stepper else 0,
+        "optimiserFloats": sum(map(len, stepper.parts())) if stepper else 0,
     }
-    del reference, repeated, first, stepper  # The next step needs their memory.
-    found = traits.of(network, start.values)
-    network.load(start, buffers, training=False)
+    del reference, stepper  # The next step needs their memory.
+    found = traits.of(network, position)
+    network.load(position.reset(), buffers, training=False)
     return network, {
         "layout": layout,
         "versions": versions(),
         "name": type(module).__name__,
         "device": torch.cuda.get_device_name(device) if device.type == "cuda" else device.type,
-        "frozen": sum(parameter.numel() for parameter in module.parameters()) - len(start.values),
+        "frozen": sum(parameter.numel() for parameter in module.parameters()) - len(position.values),
         **of_optimizer,
         "workerBytes": worker_bytes,
         "rowSeconds": row_seconds,
@@ -141,22 +167,18 @@ def _preparing_bytes(network: Network, batch: pa.RecordBatch, processes: int) ->
         size = len(pickle.dumps(values)) + batch.nbytes
     except Exception as error:
         raise RejectedError("result of prepare", error, "values that can be pickled") from None
-    return int(processes * (_PROCESS_BYTES + 3 * size) + (processes + 2) * size)
+    # Together they keep the parameters of model(), which the worker frees after it has forked them.
+    inherited = sum(each.nbytes for each in network.parameters if each.is_cpu and processes)
+    return int(inherited + processes * (_PROCESS_BYTES + 3 * size) + (processes + 2) * size)
 
 
-def _computes_in_float16(network: Network, batch: pa.RecordBatch, layout: dict[str, Any]) -> bool:
-    start, buffers = (joined(network.module, layout[kind]).to(network.device) for kind in ("parameters", "buffers"))
-    network.load(Flat(start), Flat(buffers), training=True)
+def _computes_in_float16(network: Network, batch: pa.RecordBatch, position: Flat, buffers: Tensor) -> bool:
+    network.load(position, Flat(buffers.to(network.device)), training=True)
     # torch.func does not allow the hooks.
     with suppress(RuntimeError), loss_scale.saved_types() as types:
         network.loss(network.rows(batch.slice(0, network.definition.at_once(batch.num_rows)), training=True))
     network.reset_buffers()
     return torch.float16 in types
-
-
-def _perturbed(values: Tensor, seed: int) -> Tensor:
-    """Returns parameters as after some training. At the start, a moving average equals them and does not move."""
-    return values + 0.01 * torch.randn(len(values), generator=torch.Generator().manual_seed(seed)).to(values.device)
 
 
 @torch.no_grad()
@@ -172,9 +194,9 @@ def _outputs(network: Network, batch: pa.RecordBatch, start: Flat, buffers: Flat
 
 
 class _Reference(NamedTuple):
-    start: Tensor
+    start: VectorFile
     buffers: Tensor
-    result: Tensor
+    result: list[int]
 
 
 def _first_module(
@@ -188,22 +210,28 @@ def _first_module(
         "buffers": [],
         "label": None,
     }
-    start = joined(module, layout["parameters"])
-    layout |= _changing(Network(definition, layout, device), batches, start.to(device))
-    if layout["behaviour"] >= 5 and _computes_in_float16(Network(definition, layout, device), batches[0], layout):
+    network = Network(definition, layout, device)
+    position = Position(network)
+    layout |= _changing(network, batches, position)
+    buffers = joined(module, layout["buffers"])
+    if layout["behaviour"] >= 5 and _computes_in_float16(
+        Network(definition, layout, device), batches[0], position, buffers
+    ):
         layout["scalesLoss"] = True
     layout["frozenSha256"] = frozen_sha256(module, [each["name"] for each in layout["parameters"] + layout["buffers"]])
-    buffers = joined(module, layout["buffers"])
-    network = Network(definition, layout, device)
-    _, result = _gradient(network, network.minibatch(batches[0]), start, buffers)
-    return layout, _Reference(start, buffers, result)
+    network, gradient = Network(definition, layout, device), zeros(len(position.values), device)
+    rest = _gradient(network, network.minibatch(batches[0]), position, buffers, gradient)
+    return layout, _Reference(position.initial, buffers, _digests(network, gradient, rest))
 
 
-def _gradient(network: Network, rows: Rows, start: Tensor, buffers: Tensor) -> tuple[Flat, Tensor]:
-    """Returns the gradient, and one vector of it, the new buffers and the loss."""
-    position, moved, gradient = (Flat(each.to(network.device, copy=True)) for each in (start, buffers, start))
-    loss = network.gradient(rows, rows.step, position, moved, gradient)
-    return gradient, torch.cat([gradient.values.cpu(), moved.values.cpu(), torch.tensor([loss])])
+def _gradient(network: Network, rows: Rows, position: Flat, buffers: Tensor, gradient: Flat) -> list[Tensor]:
+    """Writes the gradient, and returns the new buffers and the loss."""
+    moved = Flat(buffers.to(network.device, copy=True))
+    return [moved.values, torch.tensor([network.gradient(rows, rows.step, position, moved, gradient)])]
+
+
+def _digests(network: Network, gradient: Flat, rest: list[Tensor]) -> list[int]:
+    return [state.digest(each) for each in (gradient.parts or network.views(gradient)) + rest]
 
 
 def _trained(definition: Definition) -> list[dict[str, Any]]:
@@ -230,28 +258,32 @@ def _trained(definition: Definition) -> list[dict[str, Any]]:
     return [{"name": name, "shape": list(parameter.shape)} for name, parameter in trained.items()]
 
 
-def _watch(network: Network, batch: pa.RecordBatch, position: Tensor, step: int) -> None:
+def _watch(network: Network, batch: pa.RecordBatch, position: Position, step: int) -> None:
     """Computes a gradient, and rejects a module that writes to its trained parameters in that."""
-    network.bind(Flat(position.clone()))
+    position.reset()
+    network.bind(Flat((position.perturb(step) if step else position).values))
+    digests = [state.digest(each) for each in network.parameters]
     network.backward(network.minibatch(batch, step, step), step)
     network.module.zero_grad()
     names = {id(each): name for name, each in network.module.named_parameters()}
-    for parameter, before in zip(network.parameters, network.views(Flat(position)), strict=True):
-        if id(parameter) not in names or not state.same_bits(parameter, before):
+    for parameter, before in zip(network.parameters, digests, strict=True):
+        if id(parameter) not in names or state.digest(parameter) != before:
             raise changed_parameter(names.get(id(parameter), "that was replaced"))
 
 
-def _changing(network: Network, batches: list[pa.RecordBatch], start: Tensor) -> dict[str, Any]:
+def _changing(network: Network, batches: list[pa.RecordBatch], position: Position) -> dict[str, Any]:
     """Describes the tensors that are part of an agent's state. Masks, tables and caches stay out of the exchange."""
     module, later = network.module, network.behaviour > 1
-    before = {name: buffer.clone() for name, buffer in module.named_buffers() if not buffer.is_sparse}
+    copies = {name: buffer.clone() for name, buffer in module.named_buffers() if not buffer.is_sparse}
     trained = {id(each) for each in network.parameters}
     frozen = {name: each for name, each in module.named_parameters() if id(each) not in trained and later}
-    # A copy on the host: the frozen part of a large model may fill the device.
-    before |= {name: each.detach().to("cpu", copy=True) for name, each in frozen.items() if each.is_floating_point()}
-    _watch(network, batches[0], start, 0)
-    for step in range(1, _WATCHED_STEPS if later else 1):
-        _watch(network, batches[step % 2], _perturbed(start, step), step)
+    frozen = {name: each for name, each in frozen.items() if each.is_floating_point()}
+    # The frozen part of a large model may fill the memory, so it is copied to a file.
+    in_file = TensorFile({name: each for name, each in frozen.items() if _is_dense(each)})
+    copies |= {name: each.detach().to("cpu", copy=True) for name, each in frozen.items() if name not in in_file}
+    before: Mapping[str, Tensor] = ChainMap(in_file, copies)  # type: ignore[arg-type]
+    for step in range(_WATCHED_STEPS if later else 1):
+        _watch(network, batches[step % 2], position, step)
     found = tensors(module)
     directions: list[dict[str, Any]] = [
         {"name": name, "axes": axes}
@@ -261,7 +293,7 @@ def _changing(network: Network, batches: list[pa.RecordBatch], start: Tensor) ->
     changing = _described(module, before)
 
     def moved(batch: pa.RecordBatch) -> list[Tensor]:
-        _watch(network, batch, start, 0)
+        _watch(network, batch, position, 0)
         results = [tensors(module)[each["name"]].clone() for each in directions]
         _described(module, before)
         return results
@@ -269,11 +301,16 @@ def _changing(network: Network, batches: list[pa.RecordBatch], start: Tensor) ->
     if directions:
         for direction, one, other in zip(directions, moved(batches[0]), moved(batches[1]), strict=True):
             direction["iterated"] = state.same_bits(one, other)
-    network.bind(Flat(start.clone()))
+    network.bind(position.reset())
     return {"buffers": changing, "directions": directions}
 
 
-def _described(module: torch.nn.Module, before: dict[str, Tensor]) -> list[dict[str, Any]]:
+def _is_dense(tensor: Tensor) -> bool:
+    """Quantized weights are often subclasses without values of their own."""
+    return tensor.layout == torch.strided and type(tensor.detach()) is Tensor
+
+
+def _described(module: torch.nn.Module, before: Mapping[str, Tensor]) -> list[dict[str, Any]]:
     """Describes what differs from these values or may do so later, and restores it."""
     persistent = module.state_dict()
     changing = []

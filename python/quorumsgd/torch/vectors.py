@@ -1,23 +1,47 @@
 """An agent's flat vectors on the worker's device, with the operations of Vector.java."""
 
-from dataclasses import dataclass
+from collections.abc import Iterator
+from functools import cached_property
 
 import torch
 from torch import Tensor
 
+from quorumsgd.torch.files import VectorFile
+
 # The number of a resident vector, or the values of one that the executor has sent.
-Operand = int | Tensor
+Operand = int | Tensor | VectorFile
 
 
-@dataclass
 class Flat:
     """A float32 vector of shape (n,)."""
 
-    values: Tensor
     # Of a gradient: the parameters on which the loss did not depend. torch.optim skips them, which a zero would not do.
     unused: frozenset[int] = frozenset()
     # The vector cut into the model's tensors, once that was needed.
     views: list[Tensor] | None = None
+    # The separate tensors that make up the vector, as long as nobody has asked for its `values`.
+    parts: list[Tensor] | None = None
+
+    def __init__(self, values: Tensor) -> None:
+        self.values = values
+
+
+class Unjoined(Flat):
+    """A vector on the CPU that starts as zeros without memory. As a gradient, it takes autograd's own tensors."""
+
+    def __init__(self, length: int) -> None:
+        self._length, self.parts = length, []
+
+    @cached_property
+    def values(self) -> Tensor:  # type: ignore[override]
+        parts, self.parts = self.parts, None
+        if parts:
+            return torch.cat([part.view(-1) for part in parts])
+        return torch.zeros(self._length, dtype=torch.float32, device="cpu")
+
+
+def zeros(length: int, device: torch.device) -> Flat:
+    return Unjoined(length) if device.type == "cpu" else Flat(torch.zeros(length, dtype=torch.float32, device=device))
 
 
 class Vectors:
@@ -30,30 +54,41 @@ class Vectors:
         self._block = 1 << (16 if device.type == "cpu" else 24)
 
     def flat(self, x: Operand) -> Flat:
+        if isinstance(x, VectorFile):
+            return Flat(x.read(torch.empty(len(x), dtype=torch.float32, device=self.device)))
         return self._held[x] if isinstance(x, int) else Flat(x.to(self.device))
 
     def values(self, x: Operand) -> Tensor:
         return self.flat(x).values
 
     def zeros(self, y: int, length: int) -> None:
-        self._held[y] = Flat(torch.zeros(length, dtype=torch.float32, device=self.device))
+        self._held[y] = zeros(length, self.device)
 
     def copy(self, y: int, x: Operand) -> None:
         self._held[y] = Flat(self.values(x).clone()) if isinstance(x, int) else self.flat(x)
+
+    def write(self, file: VectorFile, y: int) -> None:
+        file.write(self._held[y].parts or [self.values(y)])
 
     def free(self, y: int) -> None:
         del self._held[y]
 
     def assign(self, y: int, x: Operand) -> None:
+        if isinstance(x, VectorFile):
+            x.read(self.values(y))
+            return
         source = self.flat(x)
         self.values(y).copy_(source.values)
         self._held[y].unused = source.unused
 
     def scale(self, y: int, a: float, begin: int, end: int) -> None:
-        self.values(y)[begin:end].mul_(a)
+        for part in self._held[y].parts or [self.values(y)]:
+            part.view(-1)[max(begin, 0) : max(end, 0)].mul_(a)
+            begin, end = begin - part.numel(), end - part.numel()
 
     def axpy(self, y: int, a: float, x: Operand) -> None:
-        self.values(y).add_(self.values(x), alpha=a)
+        for own, other in self._pieces(y, x, a):
+            own.add_(other, alpha=a)
 
     def axpby(self, y: int, a: float, x: Operand, b: float) -> None:
         self.values(y).mul_(b).add_(self.values(x), alpha=a)
@@ -66,15 +101,41 @@ class Vectors:
         self.values(y).addcdiv_(self.values(x), self.values(squares).sqrt().add_(epsilon), value=a)
 
     def move_towards(self, y: int, target: Operand, a: float) -> None:
-        values = self.values(y)
-        values.sub_(values - self.values(target), alpha=a)
+        for own, other in self._pieces(y, target, a):
+            own.sub_(own - other, alpha=a)
+
+    def _pieces(self, y: int, x: Operand, factor: float) -> Iterator[tuple[Tensor, Tensor]]:
+        """Reads a file in blocks, unless threads would cut them elsewhere, where a product may round differently."""
+        if isinstance(x, VectorFile) and (abs(factor) == 1 or torch.get_num_threads() == 1):
+            return self._blocks(y, x)
+        return iter([(self.values(y), self.values(x))])
+
+    def _blocks(self, y: int, x: Operand) -> Iterator[tuple[Tensor, Tensor]]:
+        if isinstance(x, VectorFile):
+            return x.beside(self.values(y), self._block)
+        return zip(self.values(y).split(self._block), self.values(x).split(self._block), strict=True)
 
     def dot(self, y: int, x: Operand) -> float:
+        if isinstance(x, int) and x == y and (parts := self._held[y].parts):
+            return self._squares(parts)
         return self._dot(self.values(y), self.values(x)).item()
+
+    def _squares(self, parts: list[Tensor]) -> float:
+        """Sums in the blocks of the joined vector, and so with its rounding."""
+        block = torch.empty(self._block, dtype=torch.float64, device="cpu")
+        doubles, total, filled = block.numpy(), 0.0, 0
+        for part in parts:
+            rest = part.numpy().ravel()
+            while count := min(len(rest), self._block - filled):
+                doubles[filled : filled + count], rest = rest[:count], rest[count:]
+                filled = (filled + count) % self._block
+                if not filled:
+                    total += torch.dot(block, block).item()
+        return total + torch.dot(block[:filled], block[:filled]).item()
 
     def squared_distance(self, y: int, x: Operand) -> float:
         total = torch.zeros((), dtype=torch.float64, device=self.device)
-        for one, other in zip(self.values(y).split(self._block), self.values(x).split(self._block), strict=True):
+        for one, other in self._blocks(y, x):
             block = (one - other).double()
             total += torch.dot(block, block)
         return total.item()

@@ -67,6 +67,8 @@ final class ArchitectureTest {
             .resideOutsideOfPackages(
                     "..quorumsgd.engine..",
                     "..quorumsgd.sharding..",
+                    "..quorumsgd.disk..",
+                    "..quorumsgd.resources..",
                     "..quorumsgd.table..",
                     "..quorumsgd.split..",
                     "..quorumsgd.gate..",

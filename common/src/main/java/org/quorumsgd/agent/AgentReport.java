@@ -4,6 +4,7 @@ import java.io.Serializable;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.coupling.Coupled;
 import org.quorumsgd.vector.HeapVector;
+import org.quorumsgd.vector.Vector;
 
 /**
  * What an agent tells the driver at the end of a round.
@@ -86,6 +87,17 @@ public record AgentReport(
                 0,
                 result.deviceBytes(),
                 result.notes());
+    }
+
+    /** Makes the report of an agent whose long vectors stay where they are, without reading them. */
+    public static AgentReport withoutPosition(RoundResult result, double seconds, Place place) {
+        AgentState state = result.state();
+        Vector none = HeapVector.zeros(0);
+        return of(
+                result.endingAt(new AgentState(state.agent(), state.step(), none, none, state.statistics()), 0),
+                Coupled.POSITION,
+                seconds,
+                place);
     }
 
     /** The report of an agent that has not done anything yet. */

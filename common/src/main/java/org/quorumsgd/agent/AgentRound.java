@@ -137,8 +137,8 @@ public final class AgentRound {
         boolean fromQuorum = plan.fromQuorum() && first == 0;
         Vector position = fromQuorum
                 ? ErrorFeedback.atQuorum(state, at.position(), signal.position(), here)
-                : at.position().copy();
-        Moments moments = Moments.of(at, plan, rules.optimiser(), objective);
+                : here.writable(at.position());
+        Moments moments = Moments.of(at, plan, rules.optimiser(), objective, here);
         Vector velocity = moments.velocity();
         RoundPlan.Steered steered = fromQuorum ? plan.steered() : null;
         Vector statistics =
@@ -163,7 +163,7 @@ public final class AgentRound {
             double gradientNorm = sums == null ? support.norm(gradient) : 0;
             Divergence early = firstNonFinite(step, "training loss", loss, "gradient norm", gradientNorm);
             if (early != null) {
-                Divergence where = early.in(NonFiniteBlocks.of(gradient, objective.blocks()));
+                Divergence where = early.in(NonFiniteBlocks.of(here.readable(gradient), objective.blocks()));
                 return new PartialRound(state, loss, gradientNorm, where);
             }
             if (sums == null) {
@@ -229,7 +229,9 @@ public final class AgentRound {
         boolean wasDelayed = plan.fromQuorum()
                 && rules.compression().isNone()
                 && state.estimate().length() > 0;
-        double updateNorm = Math.sqrt(position.squaredDistance(wasDelayed ? state.estimate() : start));
+        boolean isOverwritten = start == position;
+        double updateNorm =
+                Math.sqrt(position.squaredDistance(wasDelayed || isOverwritten ? state.knownPosition() : start));
         // Sums in double precision cannot overflow, so a finite distance saves the pass for the norm.
         boolean surelyFinite =
                 (position instanceof HeapVector || here.sumsInDoublePrecision()) && Double.isFinite(updateNorm);
@@ -240,7 +242,7 @@ public final class AgentRound {
                 "norm of the running statistics",
                 done.state().statistics().norm());
         if (divergence != null) {
-            Divergence where = divergence.in(NonFiniteBlocks.of(position, objective.blocks()));
+            Divergence where = divergence.in(NonFiniteBlocks.of(here.readable(position), objective.blocks()));
             return new RoundResult(state, loss, gradientNorm, Double.NaN, where, here.crossedBytes());
         }
 

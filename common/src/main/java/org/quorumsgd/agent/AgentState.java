@@ -3,6 +3,7 @@ package org.quorumsgd.agent;
 import java.io.Serializable;
 import org.quorumsgd.vector.HeapVector;
 import org.quorumsgd.vector.Vector;
+import org.quorumsgd.vector.VectorStore;
 
 /**
  * All that an agent carries from round to round. Immutable: no one writes to its vectors.
@@ -46,6 +47,20 @@ public record AgentState(
     /** Of an agent without squares. */
     public AgentState(int agent, long step, Vector position, Vector velocity, Vector statistics) {
         this(agent, step, position, velocity, HeapVector.zeros(0), statistics);
+    }
+
+    /** Returns this state with its stored vectors read onto the heap. */
+    public AgentState onHeap() {
+        VectorStore heap = VectorStore.HEAP;
+        return new AgentState(
+                agent,
+                step,
+                heap.hold(position),
+                heap.hold(velocity),
+                heap.hold(squares),
+                heap.hold(statistics),
+                heap.hold(estimate),
+                heap.hold(optimiserState));
     }
 
     /** Where the others take it to be. */

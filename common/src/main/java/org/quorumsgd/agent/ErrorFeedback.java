@@ -33,15 +33,15 @@ public final class ErrorFeedback {
     }
 
     /**
-     * Returns q + e in a new vector.
+     * Returns q + e in a vector that the steps may write.
      *
      * @param position the agent's, in the memory where it computes
      */
     static Vector atQuorum(AgentState before, Vector position, Vector quorum, Residence here) {
         if (before.estimate().length() == 0) {
-            return here.copyLike(position, quorum);
+            return here.overwritten(position, quorum);
         }
-        Vector sum = position.copy();
+        Vector sum = here.writable(position);
         sum.axpy(-1f, before.estimate());
         sum.axpy(1f, quorum);
         return sum;

@@ -14,7 +14,7 @@ import org.quorumsgd.vector.VersionedVector;
  */
 record Moments(Vector velocity, Vector squares, List<VersionedVector.Edit> edits) {
 
-    static Moments of(AgentState state, RoundPlan plan, Optimiser optimiser, Objective objective) {
+    static Moments of(AgentState state, RoundPlan plan, Optimiser optimiser, Objective objective, Residence here) {
         boolean isFirst = optimiser.keepsSquares() && state.squares().length() == 0;
         Vector squares = isFirst ? state.position().zeros() : state.squares();
         if (optimiser.isSparse()
@@ -28,8 +28,8 @@ record Moments(Vector velocity, Vector squares, List<VersionedVector.Edit> edits
         }
         boolean velocityMoves = optimiser.keepsVelocity() || plan.velocityStrength() != 0;
         return new Moments(
-                velocityMoves ? state.velocity().copy() : state.velocity(),
-                optimiser.keepsSquares() && !isFirst ? squares.copy() : squares,
+                velocityMoves ? here.writable(state.velocity()) : state.velocity(),
+                optimiser.keepsSquares() && !isFirst ? here.writable(squares) : squares,
                 List.of());
     }
 

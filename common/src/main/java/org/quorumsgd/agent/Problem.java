@@ -14,6 +14,11 @@ public interface Problem extends Serializable {
     /** An agent's state before its first step; a pure function of the agent's index. */
     AgentState start(int agent);
 
+    /** Returns the same state, whose long vectors may lie elsewhere than on the heap. */
+    default AgentState storedStart(int agent) {
+        return start(agent);
+    }
+
     /** What agents that live in this process compute on, for people: {@code cpu}, or a GPU and its memory. */
     default String device() {
         return "cpu";

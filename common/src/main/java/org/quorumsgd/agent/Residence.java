@@ -46,6 +46,16 @@ public interface Residence {
         return leave(next);
     }
 
+    /** Returns a vector of the arrived state for the steps to write: a copy, or the vector itself if its values are safe elsewhere. */
+    default Vector writable(Vector arrived) {
+        return arrived.copy();
+    }
+
+    /** Does the same, and replaces its values. */
+    default Vector overwritten(Vector arrived, Vector values) {
+        return copyLike(arrived, values);
+    }
+
     /** Returns values in a new vector of this memory, of which {@code kind} is one. */
     default Vector copyLike(Vector kind, Vector values) {
         if (kind instanceof HeapVector && values instanceof HeapVector) {
@@ -54,6 +64,11 @@ public interface Residence {
         Vector copy = kind.copy();
         copy.assign(values);
         return copy;
+    }
+
+    /** Returns the values of a vector of this memory, to be read by slices until the next state arrives. */
+    default Vector readable(Vector vector) {
+        return HeapVector.owning(vector.hostValues());
     }
 
     /** Returns whether its vectors compute norms and distances in double precision. */

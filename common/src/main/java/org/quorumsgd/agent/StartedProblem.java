@@ -25,6 +25,11 @@ public record StartedProblem(Problem problem, Starts starts) implements Problem 
 
     @Override
     public AgentState start(int agent) {
+        return storedStart(agent).onHeap();
+    }
+
+    @Override
+    public AgentState storedStart(int agent) {
         try {
             return starts.of(agent);
         } catch (IOException e) {

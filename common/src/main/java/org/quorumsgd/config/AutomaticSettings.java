@@ -16,7 +16,8 @@ public class AutomaticSettings {
             case V1, V2 -> new FormerSettings.V2();
             case V3 -> new FormerSettings.V3();
             case V4 -> new FormerSettings.V4();
-            case V5, V6 -> new AutomaticSettings();
+            case V5 -> new FormerSettings.V5();
+            case V6 -> new AutomaticSettings();
         };
     }
 
@@ -76,6 +77,10 @@ public class AutomaticSettings {
 
     boolean delaysExchanges() {
         return true;
+    }
+
+    boolean probesLargeModels() {
+        return false;
     }
 
     boolean steersPython() {

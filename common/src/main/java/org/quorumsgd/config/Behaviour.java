@@ -36,7 +36,7 @@ public enum Behaviour {
      * PyTorch model is steered by the run. Commands and fits choose alike.
      */
     V5,
-    /** The version that is in development. It gives the results of the one before. */
+    /** A large PyTorch model has no probes, and the traits of PyTorch's unmodified Adam, AdamW and SGD are known instead of measured. */
     V6;
 
     /** The version of new runs. */

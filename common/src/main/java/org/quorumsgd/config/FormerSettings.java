@@ -6,7 +6,14 @@ import java.util.Map;
 final class FormerSettings {
     private FormerSettings() {}
 
-    static class V4 extends AutomaticSettings {
+    static class V5 extends AutomaticSettings {
+        @Override
+        boolean probesLargeModels() {
+            return true;
+        }
+    }
+
+    static class V4 extends V5 {
         @Override
         boolean steersPython() {
             return false;

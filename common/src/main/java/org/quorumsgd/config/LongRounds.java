@@ -13,8 +13,10 @@ import java.util.Map;
  * @param hasBatchNorm whether the model has running statistics, which would not suit a moving average of its parameters
  * @param hasAdaptiveOptimiser whether the model's own optimiser, if it has one, takes steps whose length does not follow the gradient's
  * @param suitsDelay whether the model is large enough for its exchanges to take time, and of a kind that hardly suffers from a delay
+ * @param isLarge whether it is a PyTorch model whose vectors are kept off the heap
  */
-public record LongRounds(long examples, boolean hasBatchNorm, boolean hasAdaptiveOptimiser, boolean suitsDelay) {
+public record LongRounds(
+        long examples, boolean hasBatchNorm, boolean hasAdaptiveOptimiser, boolean suitsDelay, boolean isLarge) {
     private static final int SHORTEST = 20;
     private static final int LONGEST = 500;
 
@@ -36,6 +38,11 @@ public record LongRounds(long examples, boolean hasBatchNorm, boolean hasAdaptiv
         this(examples, hasBatchNorm, true, false);
     }
 
+    /** Makes the coupling of a model whose vectors may be on the heap. */
+    public LongRounds(long examples, boolean hasBatchNorm, boolean hasAdaptiveOptimiser, boolean suitsDelay) {
+        this(examples, hasBatchNorm, hasAdaptiveOptimiser, suitsDelay, false);
+    }
+
     /** Returns whether a key says how agents are coupled, or counts in rounds that must then keep their length. */
     public static boolean yieldsTo(Key<?> key) {
         return key.name().matches("(coupling|outer|quorum)\\..*")
@@ -44,6 +51,9 @@ public record LongRounds(long examples, boolean hasBatchNorm, boolean hasAdaptiv
     }
 
     String reason(Key<?> key, int agents) {
+        if (isLarge && key.equals(Keys.PROBE_EVERY_EPOCHS)) {
+            return "Probes would bring whole vectors of so large a model onto the heap.";
+        }
         if (key.equals(Keys.EXCHANGE_DELAY)) {
             return "The agents of so large a model keep computing while it is exchanged.";
         }
@@ -59,6 +69,12 @@ public record LongRounds(long examples, boolean hasBatchNorm, boolean hasAdaptiv
     /** Returns the stated values and the chosen ones. */
     Map<Key<?>, Object> choose(Map<Key<?>, Object> stated, AutomaticSettings rules) {
         Map<Key<?>, Object> given = coupling(stated, rules);
+        if (isLarge
+                && !rules.probesLargeModels()
+                && value(given, Keys.CLOCK) == ClockName.NONE
+                && value(given, Keys.ALGORITHM).runsWithoutClock()) {
+            given.putIfAbsent(Keys.PROBE_EVERY_EPOCHS, 0.0);
+        }
         if (suitsDelay && isAdaptive(stated) && rules.delaysExchanges() && allowsDelay(given)) {
             given.putIfAbsent(Keys.EXCHANGE_DELAY, DELAY);
         }

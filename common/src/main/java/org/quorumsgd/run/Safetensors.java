@@ -63,16 +63,25 @@ public final class Safetensors {
     /** Does the same for a vector in several parts. */
     public static void write(OutputStream out, List<Tensor> tensors, Map<String, String> metadata, List<float[]> parts)
             throws IOException {
-        byte[] json = Json.compact(header(
-                tensors, metadata, parts.stream().mapToLong(part -> part.length).sum()));
+        begin(
+                out,
+                tensors,
+                metadata,
+                parts.stream().mapToLong(part -> part.length).sum());
+        for (float[] each : parts) {
+            Npy.append(out, each);
+        }
+    }
+
+    /** Writes the header; {@link Npy#append} calls with so many numbers in all have to follow. */
+    public static void begin(OutputStream out, List<Tensor> tensors, Map<String, String> metadata, long numbers)
+            throws IOException {
+        byte[] json = Json.compact(header(tensors, metadata, numbers));
         byte[] header = Arrays.copyOf(json, (json.length + ALIGNMENT - 1) / ALIGNMENT * ALIGNMENT);
         Arrays.fill(header, json.length, header.length, (byte) ' ');
         ByteBuffer length = ByteBuffer.allocate(Long.BYTES).order(ByteOrder.LITTLE_ENDIAN);
         out.write(length.putLong(header.length).array());
         out.write(header);
-        for (float[] part : parts) {
-            Npy.append(out, part);
-        }
     }
 
     /**
@@ -99,6 +108,20 @@ public final class Safetensors {
      * @throws InvalidInputException if the file has other tensors or is incomplete
      */
     public static Map<String, float[]> read(String file, InputStream in, List<Tensor> tensors) throws IOException {
+        Map<String, float[]> values = new LinkedHashMap<>();
+        read(file, in, tensors, Integer.MAX_VALUE, (tensor, begin, all) -> values.put(tensor.name(), all));
+        return values;
+    }
+
+    /** Takes the numbers of a tensor from an index on. */
+    @FunctionalInterface
+    public interface Pieces {
+        void take(Tensor tensor, int begin, float[] values);
+    }
+
+    /** Reads such a file in pieces of at most so many numbers. */
+    public static void read(String file, InputStream in, List<Tensor> tensors, int pieceLength, Pieces pieces)
+            throws IOException {
         JsonNode header = readHeader(file, in);
         for (Tensor tensor : tensors) {
             JsonNode entry = header.path(tensor.name());
@@ -112,7 +135,7 @@ public final class Safetensors {
         }
         ToLongFunction<Tensor> begin = tensor ->
                 header.path(tensor.name()).path("data_offsets").path(0).asLong(-1);
-        Map<String, float[]> values = new LinkedHashMap<>();
+
         long position = 0;
         for (Tensor tensor :
                 tensors.stream().sorted(Comparator.comparingLong(begin)).toList()) {
@@ -120,14 +143,16 @@ public final class Safetensors {
                 throw InvalidInputException.of("Invalid offset of " + tensor.name() + " in " + file + ": "
                         + begin.applyAsLong(tensor) + " (expected " + position + ", with no other tensors in between)");
             }
-            values.put(tensor.name(), Npy.readFloats(file, in, Math.toIntExact(tensor.length())));
+            for (long done = 0; done < tensor.length(); done += pieceLength) {
+                pieces.take(tensor, Math.toIntExact(done), Npy.readFloats(file, in, (int)
+                        Math.min(pieceLength, tensor.length() - done)));
+            }
             position += Float.BYTES * tensor.length();
         }
         if (in.read() >= 0) {
             throw InvalidInputException.of("Invalid " + file + ": more than " + position
                     + " bytes of data (expected the model's tensors alone)");
         }
-        return values;
     }
 
     private static JsonNode readHeader(String file, InputStream in) throws IOException {

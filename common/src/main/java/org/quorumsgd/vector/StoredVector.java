@@ -31,7 +31,20 @@ public interface StoredVector extends Vector {
 
     @Override
     default double squaredDistance(Vector x) {
-        return HeapVector.owning(hostValues()).squaredDistance(x);
+        if (!(x instanceof StoredVector other) || x.length() != length()) {
+            return HeapVector.owning(hostValues()).squaredDistance(x);
+        }
+        double[][] partial = {new double[Sums.LANES]};
+        for (int slice = 0; slice < Slices.count(length()); slice++) {
+            Sums.of(length())
+                    .addSquaredDistances(
+                            new Window[] {Window.of(slice(slice))},
+                            other.slice(slice),
+                            0,
+                            Slices.length(length(), slice),
+                            partial);
+        }
+        return Sums.total(partial[0]);
     }
 
     @Override

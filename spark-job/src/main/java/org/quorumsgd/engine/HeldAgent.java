@@ -1,6 +1,7 @@
 package org.quorumsgd.engine;
 
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.AgentQuestion;
 import org.quorumsgd.agent.AgentRound;
@@ -26,16 +27,22 @@ public record HeldAgent(String runId, Problem problem, int agent, long step) {
      * @param stays whether it is held afterwards; the result's state is then that of the moment of sending
      */
     public Optional<ExecutorObjectives.Timed<RoundResult>> round(
-            @Nullable AgentState from, RoundPlan plan, CommonSignal signal, AgentRules rules, boolean stays) {
+            @Nullable AgentState from,
+            RoundPlan plan,
+            CommonSignal signal,
+            AgentRules rules,
+            boolean stays,
+            ExecutorObjectives.Turn turn) {
         return ExecutorObjectives.use(runId, agent, problem, objective -> {
             objective.beginRound();
             long begin = System.nanoTime();
             return (from == null ? objective.held(step) : Optional.of(RoundResult.ofStart(from))).map(before -> {
+                Supplier<RoundResult> steps = () -> stays
+                        ? AgentRound.untilSent(before.state(), plan, signal, rules, objective)
+                        : AgentRound.run(before.state(), plan, signal, rules, objective);
                 RoundResult result = before.divergence() != null
                         ? before
-                        : objective.onOneThread(() -> stays
-                                ? AgentRound.untilSent(before.state(), plan, signal, rules, objective)
-                                : AgentRound.run(before.state(), plan, signal, rules, objective));
+                        : turn == ExecutorObjectives.Turn.ROUND ? objective.onOneThread(steps) : steps.get();
                 double seconds = objective.workSeconds(System.nanoTime() - begin);
                 if (stays) {
                     objective.hold(

@@ -146,6 +146,16 @@ public final class Placement {
         return moved;
     }
 
+    /** Returns whether {@link #level} would move no agent. */
+    public synchronized boolean isLevel() {
+        List<Executor> executors = living.get();
+        double most = executors.stream()
+                .mapToDouble(executor -> load(executor, 0))
+                .max()
+                .orElse(0);
+        return executors.stream().allMatch(executor -> load(executor, 1) >= most);
+    }
+
     /** Agents a slot, with some more. */
     private double load(Executor executor, int more) {
         long agents = Arrays.stream(homes).filter(executor.id()::equals).count();

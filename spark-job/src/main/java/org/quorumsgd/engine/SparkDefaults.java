@@ -102,8 +102,8 @@ public final class SparkDefaults {
     /** What tables need, in every context that reads some. */
     public static SparkConf forTables(SparkConf conf) {
         TABLES.forEach(conf::setIfMissing);
-        // A vocabulary of millions of categories is one result of a task, and so are a PyTorch model's initial values.
-        conf.setIfMissing(ResultLimit.KRYO_BUFFER, ResultLimit.LARGEST_KRYO_BUFFER);
+        // A vocabulary of millions of categories is one result of a task.
+        conf.setIfMissing("spark.kryoserializer.buffer.max", "2047m");
         // Where there is a metastore its tables are meant, as in Spark's own shells.
         if (ClassLoader.getSystemResource("hive-site.xml") != null && SparkLine.hasHive()) {
             conf.setIfMissing("spark.sql.catalogImplementation", "hive");

@@ -11,8 +11,6 @@ import org.apache.spark.SparkContext;
 public final class UnlimitedResults implements AutoCloseable {
     public static final String LIMIT = "spark.driver.maxResultSize";
 
-    private static final long DEFAULT_BYTES = 1L << 30;
-
     /** The number of fits for which each context's limit is lifted. */
     private static final Map<SparkContext, Integer> FITS = new HashMap<>();
 
@@ -25,15 +23,6 @@ public final class UnlimitedResults implements AutoCloseable {
                 FITS.merge(context, 1, Integer::sum);
                 context.conf().set(LIMIT, "0"); // the scheduler reads it for each stage
             }
-        }
-    }
-
-    /** Returns the most bytes that a single task can return. Executors keep the limit with which they have started. */
-    static long bytesOfOneTask(SparkContext context) {
-        synchronized (FITS) {
-            long limit =
-                    FITS.containsKey(context) ? DEFAULT_BYTES : context.conf().getSizeAsBytes(LIMIT, DEFAULT_BYTES);
-            return limit > 0 ? limit : Long.MAX_VALUE;
         }
     }
 

@@ -1,7 +1,6 @@
 package org.quorumsgd.files;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
@@ -10,9 +9,10 @@ import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
 import org.quorumsgd.agent.AgentState;
 import org.quorumsgd.config.InvalidInputException;
-import org.quorumsgd.run.Npy;
 import org.quorumsgd.run.QuorumHash;
 import org.quorumsgd.vector.HeapVector;
+import org.quorumsgd.vector.Slices;
+import org.quorumsgd.vector.Vector;
 
 /** One agent's state as .npy files, one a vector, in a checkpoint's directory, written and read where the agent lives. */
 public final class AgentStateFiles {
@@ -24,14 +24,14 @@ public final class AgentStateFiles {
         Path path = new Path(directory);
         FileSystem fileSystem = PlainFileSystem.of(path, hadoop);
         Map<String, String> hashes = new TreeMap<>();
-        for (Map.Entry<String, float[]> vector : vectors(state).entrySet()) {
-            AtomicFile.write(fileSystem, new Path(path, vector.getKey()), out -> Npy.write(out, vector.getValue()));
-            hashes.put(vector.getKey(), QuorumHash.sha256(vector.getValue()));
+        for (Map.Entry<String, Vector> vector : vectors(state).entrySet()) {
+            hashes.put(
+                    vector.getKey(), VectorFile.write(fileSystem, new Path(path, vector.getKey()), vector.getValue()));
         }
         return hashes;
     }
 
-    /** Reads the state of an agent after so many local steps. */
+    /** Reads the state of an agent after so many local steps. Its long vectors stay in their files. */
     public static AgentState read(Configuration hadoop, String directory, int agent, long step) throws IOException {
         Path path = new Path(directory);
         FileSystem fileSystem = PlainFileSystem.of(path, hadoop);
@@ -58,25 +58,25 @@ public final class AgentStateFiles {
         }
     }
 
-    private static Map<String, float[]> vectors(AgentState state) {
-        Map<String, float[]> vectors = new TreeMap<>();
-        vectors.put(name(state.agent(), "position"), state.position().hostValues());
-        vectors.put(name(state.agent(), "velocity"), state.velocity().hostValues());
-        vectors.put(name(state.agent(), "statistics"), state.statistics().hostValues());
+    private static Map<String, Vector> vectors(AgentState state) {
+        Map<String, Vector> vectors = new TreeMap<>();
+        vectors.put(name(state.agent(), "position"), state.position());
+        vectors.put(name(state.agent(), "velocity"), state.velocity());
+        vectors.put(name(state.agent(), "statistics"), state.statistics());
         if (state.squares().length() > 0) {
-            vectors.put(name(state.agent(), "squares"), state.squares().hostValues());
+            vectors.put(name(state.agent(), "squares"), state.squares());
         }
         if (state.estimate().length() > 0) {
-            vectors.put(name(state.agent(), "estimate"), state.estimate().hostValues());
+            vectors.put(name(state.agent(), "estimate"), state.estimate());
         }
         if (state.optimiserState().length() > 0) {
-            vectors.put(name(state.agent(), "optimiser"), state.optimiserState().hostValues());
+            vectors.put(name(state.agent(), "optimiser"), state.optimiserState());
         }
         return vectors;
     }
 
     /** Not every agent has squares, an estimate or an optimiser with a state of its own. */
-    private static HeapVector ifWritten(FileSystem fileSystem, Path file) throws IOException {
+    private static Vector ifWritten(FileSystem fileSystem, Path file) throws IOException {
         return fileSystem.exists(file) ? vector(fileSystem, file) : HeapVector.zeros(0);
     }
 
@@ -84,9 +84,8 @@ public final class AgentStateFiles {
         return String.format(Locale.ROOT, "agent-%05d-%s.npy", agent, what);
     }
 
-    private static HeapVector vector(FileSystem fileSystem, Path file) throws IOException {
-        try (InputStream in = fileSystem.open(file)) {
-            return HeapVector.owning(Npy.read(file.toString(), in));
-        }
+    private static Vector vector(FileSystem fileSystem, Path file) throws IOException {
+        VectorFile vector = VectorFile.open(fileSystem, file);
+        return vector.length() > Slices.LENGTH ? vector : vector.copy();
     }
 }

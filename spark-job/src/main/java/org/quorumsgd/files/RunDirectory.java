@@ -25,13 +25,13 @@ import org.quorumsgd.config.Problems;
 import org.quorumsgd.config.WholeFile;
 import org.quorumsgd.run.Forecast;
 import org.quorumsgd.run.Manifest;
-import org.quorumsgd.run.Npy;
 import org.quorumsgd.run.Row;
 import org.quorumsgd.run.RunIds;
 import org.quorumsgd.run.Summary;
 import org.quorumsgd.run.TableReader;
 import org.quorumsgd.run.TableSchema;
 import org.quorumsgd.run.TableWriter;
+import org.quorumsgd.vector.Vector;
 
 /** The directory {@code <out>/<run-id>} of one run, on any Hadoop file system; one driver writes it. */
 public final class RunDirectory {
@@ -217,9 +217,10 @@ public final class RunDirectory {
         write(SUMMARY, out -> out.write(summary.toJson()));
     }
 
-    /** Writes the final quorum vector, float32 of shape (n,), as quorum.npy. */
-    public void write(float[] quorum) throws IOException {
-        write(QUORUM, out -> Npy.write(out, quorum));
+    /** Writes the final quorum vector, float32 of shape (n,), as quorum.npy, and returns its hash. */
+    public String write(Vector quorum) throws IOException {
+        checkWriter();
+        return VectorFile.write(fileSystem, file(QUORUM), quorum);
     }
 
     /** Writes or replaces a whole file, such as model.zip; a reader never finds a part of it. */

@@ -1,7 +1,6 @@
 package org.quorumsgd.files;
 
 import java.io.IOException;
-import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -22,9 +21,8 @@ import org.quorumsgd.vector.Vector;
  * A vector in a .npy file, which is written, checked and read without being in memory as a whole.
  *
  * @param offset of its values in the file, in bytes
- * @param sha256 their {@link QuorumHash}
  */
-record VectorFile(FileSystem fileSystem, Path file, long offset, int length, String sha256) implements StoredVector {
+record VectorFile(FileSystem fileSystem, Path file, long offset, int length) implements StoredVector {
 
     /** Answers with the vector's hash. */
     static String write(FileSystem fileSystem, Path file, Vector vector) throws IOException {
@@ -44,15 +42,21 @@ record VectorFile(FileSystem fileSystem, Path file, long offset, int length, Str
         try (FSDataInputStream in = fileSystem.open(file)) {
             int length = Npy.readLength(file.toString(), in);
             long offset = in.getPos();
-            MessageDigest digest = QuorumHash.sha256();
-            long bytes = in.transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), digest));
+            long bytes = fileSystem.getFileStatus(file).getLen() - offset;
             long expected = (long) length * Float.BYTES;
             if (bytes != expected) {
                 throw InvalidInputException.of("Invalid " + file + ": " + bytes + " bytes of data (expected " + expected
                         + " for shape (" + length + ",))");
             }
-            return new VectorFile(
-                    fileSystem, file, offset, length, HexFormat.of().formatHex(digest.digest()));
+            return new VectorFile(fileSystem, file, offset, length);
+        }
+    }
+
+    /** Reads all values, and returns their {@link QuorumHash}. */
+    String sha256() throws IOException {
+        try (FSDataInputStream in = fileSystem.open(file)) {
+            in.skipNBytes(offset);
+            return QuorumHash.sha256(in);
         }
     }
 

@@ -1,10 +1,8 @@
 package org.quorumsgd.ml;
 
-import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.lang.ref.Cleaner;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -12,39 +10,36 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.FileSystem;
+import org.quorumsgd.disk.TemporaryFile;
 
 /** Copies of a run's large files on the driver's disk, which outlast the run's directory. No array could hold the largest. */
 final class LargeFiles {
     private static final long LEAST_BYTES = 16 << 20;
-    private static final Cleaner CLEANER = Cleaner.create();
 
-    private final Map<String, Path> copies = new TreeMap<>();
+    private final Map<String, TemporaryFile> copies = new TreeMap<>();
 
     /** Copies a file if it is large, and returns whether it was. The copy is deleted with this object, or with the JVM. */
-    boolean take(FileSystem system, FileStatus file) throws IOException {
+    boolean take(FileSystem system, FileStatus file, String name) throws IOException {
         if (file.getLen() < LEAST_BYTES) {
             return false;
         }
-        File copy = Files.createTempFile("quorum-model-", "").toFile();
-        copy.deleteOnExit();
-        CLEANER.register(this, copy::delete);
-        try (InputStream in = system.open(file.getPath());
-                OutputStream out = Files.newOutputStream(copy.toPath())) {
-            in.transferTo(out);
+        TemporaryFile copy = TemporaryFile.create();
+        try (InputStream in = system.open(file.getPath())) {
+            copy.write(in);
         }
-        copies.put(file.getPath().getName(), copy.toPath());
+        copies.put(name, copy);
         return true;
     }
 
     Optional<Path> find(String name) {
-        return Optional.ofNullable(copies.get(name));
+        return Optional.ofNullable(copies.get(name)).map(TemporaryFile::path);
     }
 
     void write(String directory, org.apache.hadoop.conf.Configuration hadoop) throws IOException {
-        for (Map.Entry<String, Path> copy : copies.entrySet()) {
+        for (Map.Entry<String, TemporaryFile> copy : copies.entrySet()) {
             var to = new org.apache.hadoop.fs.Path(directory, copy.getKey());
             try (OutputStream out = to.getFileSystem(hadoop).create(to, true)) {
-                Files.copy(copy.getValue(), out);
+                Files.copy(copy.getValue().path(), out);
             }
         }
     }

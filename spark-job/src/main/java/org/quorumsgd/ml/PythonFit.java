@@ -127,7 +127,7 @@ public final class PythonFit {
         Planner planner = training.planner(hadoop);
         planner.processor(configuration);
         training.register(rows, TableOpener.DATA_FRAME);
-        try {
+        try (TemporaryRun temporary = kept ? null : new TemporaryRun(files, output)) {
             try (OutputStream out = files.create(codePath(), true)) {
                 out.write(code);
             }
@@ -141,7 +141,7 @@ public final class PythonFit {
             EstimatorFit.complete(training, run);
             return PythonRun.read(new Path(output, id).toString(), hadoop);
         } finally {
-            files.delete(kept ? codePath() : output, !kept);
+            files.delete(codePath(), false);
         }
     }
 

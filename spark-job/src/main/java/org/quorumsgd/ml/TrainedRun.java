@@ -81,40 +81,35 @@ record TrainedRun(
      * Reads the files of a run. After a final training on all rows they are those of its model, with the figures of the first one. The models
      * that came before it are kept in folders, for a warm start.
      *
-     * @param large takes the large files of the delivered model, which are then left out
+     * @param large takes the large files, which are then left out
      */
     static Map<String, byte[]> filesOf(SavedRun run, @Nullable LargeFiles large) throws IOException {
         SavedRun last = run.finalRun(List.of());
         SavedRun first = run.firstRun(List.of());
-        Map<String, byte[]> files = filesIn(last, name -> true, large);
+        Map<String, byte[]> files = filesIn(last, name -> true, "", large);
         if (!first.directory().path().equals(last.directory().path())) {
-            files.putAll(filesIn(run, FIGURES::contains));
-            filesIn(first, TO_CONTINUE)
-                    .forEach((name, content) -> files.put(DeliveredModel.FIRST + "/" + name, content));
+            files.putAll(filesIn(run, FIGURES::contains, "", null));
+            files.putAll(filesIn(first, TO_CONTINUE, DeliveredModel.FIRST + "/", large));
         }
         Optional<SavedRun> tuning = run.inner(DeliveredModel.TUNING, List.of());
         if (tuning.isPresent()) {
-            filesIn(tuning.get(), TO_CONTINUE)
-                    .forEach((name, content) -> files.put(DeliveredModel.TUNING + "/" + name, content));
+            files.putAll(filesIn(tuning.get(), TO_CONTINUE, DeliveredModel.TUNING + "/", large));
         }
         return files;
     }
 
-    private static Map<String, byte[]> filesIn(SavedRun saved, Predicate<String> wanted) throws IOException {
-        return filesIn(saved, wanted, null);
-    }
-
-    private static Map<String, byte[]> filesIn(SavedRun saved, Predicate<String> wanted, @Nullable LargeFiles large)
-            throws IOException {
+    private static Map<String, byte[]> filesIn(
+            SavedRun saved, Predicate<String> wanted, String folder, @Nullable LargeFiles large) throws IOException {
         Path path = new Path(saved.directory().path());
         FileSystem system = path.getFileSystem(saved.hadoop());
         Map<String, byte[]> files = new TreeMap<>();
         for (FileStatus file : system.listStatus(path)) {
+            String name = folder + file.getPath().getName();
             if (file.isFile()
                     && wanted.test(file.getPath().getName())
-                    && (large == null || !large.take(system, file))) {
+                    && (large == null || !large.take(system, file, name))) {
                 try (InputStream in = system.open(file.getPath())) {
-                    files.put(file.getPath().getName(), in.readAllBytes());
+                    files.put(name, in.readAllBytes());
                 }
             }
         }

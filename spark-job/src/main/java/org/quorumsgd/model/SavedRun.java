@@ -294,8 +294,8 @@ public record SavedRun(
 
     /** Returns the SHA-256 of a file in the run's directory. */
     public String sha256(String file) {
-        try {
-            return QuorumHash.sha256(bytes(directory, file));
+        try (InputStream in = directory.open(file)) {
+            return QuorumHash.sha256(in);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -7,9 +7,9 @@ import org.quorumsgd.config.AutomaticSettings;
 import org.quorumsgd.config.ChosenSetting;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.TableSize;
-import org.quorumsgd.preflight.ClusterSize;
 import org.quorumsgd.preflight.MemoryPreflight;
-import org.quorumsgd.preflight.Processor;
+import org.quorumsgd.resources.ClusterSize;
+import org.quorumsgd.resources.Processor;
 import org.quorumsgd.workload.MemoryEstimate;
 
 /**

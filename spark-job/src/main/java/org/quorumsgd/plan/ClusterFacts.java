@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.spark.SparkConf;
 import org.apache.spark.SparkContext;
-import org.quorumsgd.preflight.ClusterSize;
-import org.quorumsgd.preflight.DynamicAllocation;
+import org.quorumsgd.resources.ClusterSize;
+import org.quorumsgd.resources.DynamicAllocation;
 
 /**
  * What the choices depend on in the cluster.

@@ -23,7 +23,7 @@ import org.quorumsgd.data.image.DataSettings;
 import org.quorumsgd.data.image.ImageSurvey;
 import org.quorumsgd.data.io.HadoopFiles;
 import org.quorumsgd.init.FirstLook;
-import org.quorumsgd.preflight.Processor;
+import org.quorumsgd.resources.Processor;
 import org.quorumsgd.workload.TableSession;
 import org.quorumsgd.workload.Workload;
 

@@ -13,7 +13,7 @@ import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.data.PerCommand;
 import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.preflight.GpuRequest;
-import org.quorumsgd.preflight.Processor;
+import org.quorumsgd.resources.Processor;
 import org.quorumsgd.workload.CpuFallback;
 
 /**

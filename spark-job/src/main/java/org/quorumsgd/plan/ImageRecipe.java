@@ -22,7 +22,7 @@ import org.quorumsgd.data.image.ImageShape;
 import org.quorumsgd.data.image.ImageSurvey;
 import org.quorumsgd.network.Architecture;
 import org.quorumsgd.network.Presets;
-import org.quorumsgd.preflight.Processor;
+import org.quorumsgd.resources.Processor;
 import org.quorumsgd.workload.ImageWorkload;
 import org.quorumsgd.workload.NoiseWorkload;
 

@@ -18,9 +18,9 @@ import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.files.Scratch;
 import org.quorumsgd.files.UnbegunRun;
 import org.quorumsgd.preflight.ChosenPlacement;
-import org.quorumsgd.preflight.GrantedCompute;
 import org.quorumsgd.preflight.MemoryPreflight;
-import org.quorumsgd.preflight.SparkSettings;
+import org.quorumsgd.resources.GrantedCompute;
+import org.quorumsgd.resources.SparkSettings;
 import org.quorumsgd.run.RunStatus;
 
 /**

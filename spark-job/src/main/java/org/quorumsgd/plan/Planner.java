@@ -27,11 +27,11 @@ import org.quorumsgd.experiment.Experiment;
 import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.files.UnbegunRun;
 import org.quorumsgd.preflight.ChosenPlacement;
-import org.quorumsgd.preflight.ClusterSize;
 import org.quorumsgd.preflight.GpuRequest;
-import org.quorumsgd.preflight.Processor;
-import org.quorumsgd.preflight.SparkSettings;
 import org.quorumsgd.reading.TaskErrors;
+import org.quorumsgd.resources.ClusterSize;
+import org.quorumsgd.resources.Processor;
+import org.quorumsgd.resources.SparkSettings;
 import org.quorumsgd.run.Manifest;
 import org.quorumsgd.workload.Workload;
 

@@ -18,7 +18,9 @@ import org.quorumsgd.config.ProblemName;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.engine.UnlimitedResults;
 import org.quorumsgd.experiment.Experiment;
+import org.quorumsgd.resources.GrantedCompute;
 import org.quorumsgd.workload.ByteSizes;
+import org.quorumsgd.workload.WorkerNeeds;
 
 /**
  * Where the agents of a run live.
@@ -125,6 +127,15 @@ public record ChosenPlacement(Place place, String reason, boolean possible) impl
     private static ChosenPlacement byMemory(Experiment experiment, SparkConf conf) {
         Configuration configuration = experiment.configuration();
         ChosenPlacement anySize = of(configuration, conf);
+        if (configuration.value(Keys.PLACEMENT) == AgentPlacement.AUTO
+                && obstacleToShards(configuration).isEmpty()
+                && experiment
+                        .workload()
+                        .workers()
+                        .filter(WorkerNeeds::prefersFiles)
+                        .isPresent()) {
+            return new ChosenPlacement(Place.SHARDS, "no heap then holds the parameters of a PyTorch model", true);
+        }
         if (anySize.place != Place.TASKS
                 || configuration.value(Keys.PLACEMENT) != AgentPlacement.AUTO
                 || !obstacleToShards(configuration).isEmpty()) {

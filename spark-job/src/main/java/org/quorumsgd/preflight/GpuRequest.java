@@ -6,6 +6,7 @@ import java.util.Optional;
 import org.apache.spark.SparkConf;
 import org.quorumsgd.agent.Place;
 import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.resources.GrantedCompute;
 import org.quorumsgd.workload.CpuFallback;
 
 /**

@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.apache.spark.SparkConf;
 import org.apache.spark.SparkContext$;
+import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.Algorithm;
 import org.quorumsgd.config.ClockName;
 import org.quorumsgd.config.Configuration;
@@ -16,8 +17,12 @@ import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.OptimiserName;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.experiment.Experiment;
+import org.quorumsgd.resources.GrantedCompute;
+import org.quorumsgd.resources.GrantedMemory;
+import org.quorumsgd.resources.SparkSettings;
 import org.quorumsgd.workload.ByteSizes;
 import org.quorumsgd.workload.MemoryEstimate;
+import org.quorumsgd.workload.WorkerNeeds;
 
 /**
  * Whether a run fits into the memory that Spark grants, told before any work. What certainly does not fit is a problem; what
@@ -27,6 +32,7 @@ import org.quorumsgd.workload.MemoryEstimate;
  * @param driverVectors vectors that the driver holds at once
  * @param vocabularyBytes the driver's heap for a table's categories; a generous estimate, which therefore only leads to warnings
  * @param cacheBytes the heap that an executor needs so that Spark can cache its agents; 0 where it need not
+ * @param workers null unless agents compute in Python
  */
 public record MemoryPreflight(
         int agents,
@@ -35,7 +41,8 @@ public record MemoryPreflight(
         double vocabularyBytes,
         MemoryEstimate agent,
         GrantedMemory granted,
-        double cacheBytes) {
+        double cacheBytes,
+        @Nullable WorkerNeeds workers) {
     /** Spark reserves this much of a heap for itself. */
     private static final double SPARK_BYTES = 300 << 20;
 
@@ -64,7 +71,7 @@ public record MemoryPreflight(
             double vocabularyBytes,
             MemoryEstimate agent,
             GrantedMemory granted) {
-        this(agents, vectorBytes, driverVectors, vocabularyBytes, agent, granted, 0);
+        this(agents, vectorBytes, driverVectors, vocabularyBytes, agent, granted, 0, null);
     }
 
     public static MemoryPreflight of(Experiment experiment, ChosenPlacement placement) {
@@ -101,7 +108,7 @@ public record MemoryPreflight(
         }
         double states = (granted.agents() * 2 + CACHED_STATES - 2) * experiment.stateBytes();
         double heap = SPARK_BYTES + states / conf.getDouble("spark.memory.fraction", 0.6);
-        return new MemoryPreflight(agents, vectorBytes, driverVectors, vocabularyBytes, agent, granted, heap);
+        return new MemoryPreflight(agents, vectorBytes, driverVectors, vocabularyBytes, agent, granted, heap, workers);
     }
 
     /** Returns whether Spark can cache the agents of a run that is spread. */
@@ -113,15 +120,33 @@ public record MemoryPreflight(
 
     /** The driver holds no vector, and only agents that are at work have theirs on the heap. */
     private static MemoryPreflight sharded(Experiment experiment, GrantedMemory granted, int atWork) {
-        int parameters = experiment.workload().parameters();
+
         double resting = Math.max(0, 1 - (double) atWork / granted.agents());
+        WorkerNeeds workers = experiment.workload().workers().orElse(null);
+        // The buffers of a PyTorch model come with each report, and go out with each order.
+        double buffers = workers == null ? 0 : workers.statisticsBytes();
         return new MemoryPreflight(
                 experiment.agents(),
-                (double) parameters * Float.BYTES,
-                0,
+                buffers,
+                buffers == 0 ? 0 : VECTORS_OF_A_GROUP * (experiment.agents() + 1L),
                 experiment.workload().vocabularyBytes(),
-                ofAnAgent(experiment).resting(resting),
-                granted);
+                ofAShardedAgent(experiment, granted).resting(resting),
+                granted,
+                0,
+                workers);
+    }
+
+    /** Returns the needs of an agent of a sharded run. */
+    public static MemoryEstimate ofAShardedAgent(Experiment experiment, GrantedMemory granted) {
+        Configuration configuration = experiment.configuration();
+        boolean readsWholeVectors = experiment.compresses()
+                || configuration.value(Keys.PROBE_EVERY_EPOCHS) > 0
+                || configuration.value(Keys.THEORY_LANCZOS_STEPS) > 0;
+        return experiment
+                .workload()
+                .workers()
+                .map(workers -> workers.inFiles(granted, readsWholeVectors))
+                .orElseGet(() -> ofAnAgent(experiment));
     }
 
     private static MemoryPreflight of(Experiment experiment, GrantedMemory granted) {
@@ -132,7 +157,9 @@ public record MemoryPreflight(
                 driverVectors(configuration) + deliveredVectors(configuration),
                 experiment.workload().vocabularyBytes(),
                 ofAnAgent(experiment),
-                granted);
+                granted,
+                0,
+                experiment.workload().workers().orElse(null));
     }
 
     /** At work an agent also has on the heap Adam's old and new squares; one that compresses or delays, its two estimates and a message. */
@@ -223,17 +250,35 @@ public record MemoryPreflight(
                 + (countedRowBytes() > 0 ? " and memory-mapped rows" : "");
     }
 
-    /** What certainly cannot fit. */
+    /** Adds what cannot fit. A PyTorch model gets one line with all settings, and must leave Spark its own part of each heap. */
     public void check(Problems problems) {
-        if (!granted.local() && driverBytes() > granted.driverHeapBytes()) {
+        if (workers == null) {
+            check(problems, 0);
+            return;
+        }
+        Problems all = new Problems();
+        check(all, SPARK_BYTES);
+        workers.check(granted, all);
+        if (!granted.local()) {
+            workers.checkDriver(all);
+        }
+        if (!all.isEmpty()) {
+            problems.add(String.join("; ", all.lines()));
+        }
+    }
+
+    private void check(Problems problems, double reservedBytes) {
+        if (!granted.local() && driverBytes() + reservedBytes > granted.driverHeapBytes()) {
             problems.add(sentence(GrantedMemory.DRIVER, granted.driverHeapBytes(), driverWanted(), "driver"));
         }
-        if (Math.max(heapBytes(), cacheBytes) > granted.heapBytes()) {
+        if (Math.max(heapBytes() + reservedBytes, cacheBytes) > granted.heapBytes()) {
             problems.add(sentence(granted.heapSetting(), granted.heapBytes(), heapWanted(), "heap"));
         }
         boolean rowsOverflow = countedRowBytes() > 0
                 && countedRowBytes() + Math.min(heapBytes(), granted.heapBytes()) > granted.containerBytes();
-        if (nativeBytes() / NATIVE_ERROR > granted.nativeBytes() || rowsOverflow) {
+        if (nativeBytes() / NATIVE_ERROR > granted.nativeBytes()
+                || rowsOverflow
+                || (workers != null && granted.isExceededBy(nativeBytes()))) {
             problems.add(sentence(granted.nativeSetting(), granted.nativeBytes(), offHeapWanted(), offHeap()));
         }
     }
@@ -277,6 +322,9 @@ public record MemoryPreflight(
         }
         if (agent.workerBytes() > 0) {
             rows.put("agent worker", "about " + ByteSizes.text((long) agent.workerBytes()) + " in a Python process");
+        }
+        if (workers != null) {
+            rows.put("local disk", "up to " + ByteSizes.text((long) workers.diskBytes(granted)) + " for vectors");
         }
         if (agent.mappedBytes() > 0) {
             rows.put(

@@ -5,6 +5,9 @@ import java.util.function.IntPredicate;
 import org.apache.spark.SparkConf;
 import org.apache.spark.SparkContext;
 import org.quorumsgd.experiment.Experiment;
+import org.quorumsgd.resources.ClusterSize;
+import org.quorumsgd.resources.DynamicAllocation;
+import org.quorumsgd.resources.GrantedCompute;
 
 /**
  * The executors that a run needs under dynamic allocation.

@@ -3,6 +3,7 @@ package org.quorumsgd.preflight;
 import org.apache.spark.SparkConf;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.experiment.Experiment;
+import org.quorumsgd.resources.GrantedCompute;
 import org.quorumsgd.workload.Workload;
 
 /**

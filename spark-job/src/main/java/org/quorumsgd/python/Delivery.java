@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.apache.spark.api.java.JavaSparkContext;
-import org.apache.spark.broadcast.Broadcast;
 import org.quorumsgd.agent.EvaluationSums;
 import org.quorumsgd.agent.Model;
 import org.quorumsgd.agent.Split;
@@ -35,15 +34,10 @@ public record Delivery(PythonProblem problem) implements Serializable {
     /** The share of rows whose best two scores may be so close that this rounding decides between them. */
     private static final double TIES = 0.01;
 
-    /** @param buffers as they were evaluated; only the first task returns them and the metrics */
+    /** @param buffers as they were evaluated, if they were settled; only the first task returns them and the metrics */
     @SuppressWarnings("ArrayRecordComponent") // nobody compares them
     private record Found(EvaluationSums validation, float[] buffers, Map<String, Double> metrics)
             implements Serializable {}
-
-    /** Leaves out the initial values, because tasks get this object in their closure. */
-    public static Delivery of(PythonProblem problem) {
-        return new Delivery(problem.withoutStarts());
-    }
 
     /**
      * Returns lines for the user.
@@ -63,19 +57,12 @@ public record Delivery(PythonProblem problem) implements Serializable {
         }
         int tasks = (int) Math.min(problem.rows().agents(), 1 + reported.count() / ROWS_PER_TASK);
         context.setJobDescription("quorum · checking the saved Python model");
-        Broadcast<float[]> sent = context.broadcast(saved.parameters().hostValues());
-        float[] buffers = saved.statistics().hostValues();
-        List<Found> found;
-        try {
-            found = Tasks.run(
-                    context,
-                    problem.interpreter(),
-                    tasks,
-                    "held-out rows",
-                    (worker, task) -> here(worker, sent.value(), buffers, task, tasks));
-        } finally {
-            sent.destroy();
-        }
+        List<Found> found = Tasks.run(
+                context,
+                problem.interpreter(),
+                tasks,
+                "held-out rows",
+                (worker, task) -> here(worker, saved, task, tasks));
         Found first = found.get(0);
         if (problem.settles()) {
             Model settled = new Model(saved.parameters(), HeapVector.owning(first.buffers));
@@ -120,11 +107,11 @@ public record Delivery(PythonProblem problem) implements Serializable {
         return Notice.warning("The saved model is not the one that was evaluated: " + found);
     }
 
-    private Found here(Worker worker, float[] parameters, float[] saved, int task, int tasks) {
+    private Found here(Worker worker, Model saved, int task, int tasks) {
         HeldOutRows rows = new HeldOutRows(problem, worker);
         problem.trial().model().open(worker);
-        float[] buffers = problem.settles() ? rows.settled(parameters, saved) : saved;
-        worker.send("restore", parameters, buffers);
+        float[] buffers = problem.settles() ? rows.settled(saved.parameters(), saved.statistics()) : new float[0];
+        worker.send("restore", saved.parameters(), problem.settles() ? buffers : saved.statistics());
         EvaluationSums sums = EvaluationSums.ZERO;
         for (int agent = task; agent < problem.rows().agents(); agent += tasks) {
             String name = Split.VALIDATION.label() + agent;

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.Behaviour;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.Keys;
+import org.quorumsgd.disk.TemporaryFile;
 import org.quorumsgd.engine.AssignedGpu;
 import org.quorumsgd.engine.SparkDefaults;
 
@@ -112,7 +113,7 @@ public record Interpreter(
     }
 
     /** Returns how many processes run a worker's {@code prepare}: one for each of the task's cores that the worker leaves, and at least one. */
-    int preparers() {
+    public int preparers() {
         return Integer.parseInt(environment.getOrDefault(PREPARERS, "0"));
     }
 
@@ -146,6 +147,7 @@ public record Interpreter(
         variables.put("QUORUM_FALLBACK_PATH", joined(Stream.concat(fallbackPath.stream(), pyspark)));
         variables.put("QUORUM_DEVICE", deviceWith(gpu));
         variables.put("QUORUM_DETERMINISM", determinism);
+        variables.put("QUORUM_LOCAL_DIR", TemporaryFile.directory().toString());
         variables.put("QUORUM_SPARK_FILES", sparkFiles.getAbsolutePath());
         Stream.of("OMP_NUM_THREADS", "MKL_NUM_THREADS", "OPENBLAS_NUM_THREADS")
                 .forEach(name -> variables.put(name, Integer.toString(threads)));

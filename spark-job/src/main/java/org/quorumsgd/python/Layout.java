@@ -8,15 +8,21 @@ import java.io.Serializable;
 import java.nio.FloatBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.Model;
 import org.quorumsgd.agent.ParameterBlock;
+import org.quorumsgd.disk.FileVector;
+import org.quorumsgd.run.Npy;
 import org.quorumsgd.run.QuorumHash;
 import org.quorumsgd.run.Safetensors;
-import org.quorumsgd.vector.HeapVector;
+import org.quorumsgd.sharding.DriverVector;
+import org.quorumsgd.vector.Slices;
+import org.quorumsgd.vector.ZeroVector;
 
 /**
  * What a PyTorch model consists of, as the trial has found it. Every later worker must build the same model.
@@ -46,6 +52,7 @@ public record Layout(
         @Nullable List<Direction> directions,
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean scalesLoss)
         implements Serializable {
+    private static final int PIECE_LENGTH = 1 << 14;
 
     /**
      * A buffer that has the length 1 along some axes, which a mean of agents' buffers has not.
@@ -54,9 +61,9 @@ public record Layout(
      */
     public record Direction(String name, List<Integer> axes, boolean iterated) implements Serializable {}
 
-    /** Returns the running statistics of an agent that starts with these buffers. The state of {@code loss_scale.py} follows them, and is not saved. */
-    HeapVector statistics(float[] ofBuffers) {
-        return HeapVector.owning(scalesLoss ? Arrays.copyOf(ofBuffers, ofBuffers.length + 2) : ofBuffers);
+    /** Returns the length of an agent's running statistics. The state of {@code loss_scale.py} follows the buffers; it starts at 0 and is not saved. */
+    public int statisticsLength() {
+        return length(buffers) + (scalesLoss ? 2 : 0);
     }
 
     /** Returns the buffers that are not those of batch normalisation, and so may count or remember single steps. */
@@ -106,23 +113,44 @@ public record Layout(
     /** Writes parameters and buffers as safetensors, under their names in the module. */
     void write(OutputStream out, Model model) throws IOException {
         float[] ofBuffers = Arrays.copyOf(model.statistics().hostValues(), length(buffers));
-        Safetensors.write(
+        Safetensors.begin(
                 out,
                 tensors(),
                 Map.of("format", "pt"),
-                List.of(model.parameters().hostValues(), ofBuffers));
+                (long) model.parameters().length() + ofBuffers.length);
+        for (int slice = 0; slice < Slices.count(dimension()); slice++) {
+            Npy.append(out, Slices.of(model.parameters(), slice));
+        }
+        Npy.append(out, ofBuffers);
     }
 
-    /** @throws InvalidInputException if the file holds other tensors */
+    /**
+     * Reads such a file into {@link DriverVector}s.
+     *
+     * @throws InvalidInputException if it holds other tensors
+     */
     Model read(String file, InputStream in) throws IOException {
-        Map<String, float[]> values = Safetensors.read(file, in, tensors());
-        return new Model(
-                joined(parameters, values), statistics(joined(buffers, values).hostValues()));
+        try (FileVector ofParameters = FileVector.unfilled(dimension());
+                FileVector statistics = FileVector.of(new ZeroVector(statisticsLength()))) {
+            Map<String, Destination> places = new HashMap<>(destinations(parameters, ofParameters));
+            places.putAll(destinations(buffers, statistics));
+            Safetensors.read(file, in, tensors(), PIECE_LENGTH, (tensor, begin, values) -> {
+                Destination place = Objects.requireNonNull(places.get(tensor.name()));
+                place.vector.write(place.begin + begin, FloatBuffer.wrap(values));
+            });
+            return new Model(DriverVector.of(ofParameters), DriverVector.of(statistics));
+        }
     }
 
-    private static HeapVector joined(List<Safetensors.Tensor> tensors, Map<String, float[]> values) {
-        FloatBuffer joined = FloatBuffer.allocate(length(tensors));
-        tensors.forEach(tensor -> joined.put(values.get(tensor.name())));
-        return HeapVector.owning(joined.array());
+    private record Destination(FileVector vector, int begin) {}
+
+    private static Map<String, Destination> destinations(List<Safetensors.Tensor> tensors, FileVector vector) {
+        Map<String, Destination> places = new HashMap<>();
+        int begin = 0;
+        for (Safetensors.Tensor tensor : tensors) {
+            places.put(tensor.name(), new Destination(vector, begin));
+            begin += Math.toIntExact(tensor.length());
+        }
+        return places;
     }
 }

@@ -20,10 +20,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.NamedMeans;
 import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.disk.FileVector;
 
 /**
  * The format of the messages to and from a worker, whose other half is {@code channel.py}. A message is one line of JSON. An array of
  * floats or bytes stands in it as {@code {"floats": n}} or {@code {"bytes": n}}, and its values follow the line in native byte order.
+ * A {@link FileVector} stands in it as {@code {"file": path, "length": n}}.
  */
 final class Messages {
     static final ObjectMapper JSON = JsonMapper.builder()
@@ -48,9 +50,11 @@ final class Messages {
         List<@Nullable Object> line = new ArrayList<>(List.of(function, answered));
         for (Object argument : arguments) {
             line.add(
-                    argument instanceof float[] floats
-                            ? Map.of("floats", floats.length)
-                            : argument instanceof byte[] bytes ? Map.of("bytes", bytes.length) : argument);
+                    argument instanceof FileVector file
+                            ? Map.of("file", file.path().toString(), "length", file.length())
+                            : argument instanceof float[] floats
+                                    ? Map.of("floats", floats.length)
+                                    : argument instanceof byte[] bytes ? Map.of("bytes", bytes.length) : argument);
         }
         out.write(JSON.writeValueAsBytes(line));
         out.write('\n');

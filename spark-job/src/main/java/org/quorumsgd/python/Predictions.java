@@ -3,9 +3,11 @@ package org.quorumsgd.python;
 import com.esotericsoftware.kryo.DefaultSerializer;
 import com.esotericsoftware.kryo.serializers.JavaSerializer;
 import java.io.Serializable;
+import java.lang.ref.Cleaner;
 import java.util.List;
 import java.util.UUID;
 import org.apache.spark.TaskContext;
+import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.broadcast.Broadcast;
 import org.apache.spark.sql.catalyst.expressions.UnsafeProjection;
 import org.apache.spark.sql.catalyst.expressions.UnsafeRow;
@@ -22,6 +24,7 @@ import org.quorumsgd.engine.AssignedGpu;
  * @param values the columns that a worker gets
  */
 public record Predictions(Broadcast<Sent> sent, Interpreter interpreter, StructType values) implements Serializable {
+    private static final Cleaner CLEANER = Cleaner.create();
     private static final IdleWorkers<Worker> IDLE = new IdleWorkers<>(Worker::isAlive, Worker::close);
 
     @DefaultSerializer(JavaSerializer.class) // Kryo by itself cannot make lists that do not change
@@ -29,6 +32,13 @@ public record Predictions(Broadcast<Sent> sent, Interpreter interpreter, StructT
         Sent(TrainedModule trained) {
             this(trained, UUID.randomUUID());
         }
+    }
+
+    /** Sends a model. The driver serves its values as long as a query refers to the result, even if Spark evicts the broadcast's object. */
+    static Broadcast<Sent> send(JavaSparkContext context, TrainedModule trained) {
+        Broadcast<Sent> sent = context.broadcast(new Sent(trained));
+        CLEANER.register(sent, () -> java.lang.ref.Reference.reachabilityFence(trained));
+        return sent;
     }
 
     /** Takes a worker until the current task ends. */
@@ -41,9 +51,7 @@ public record Predictions(Broadcast<Sent> sent, Interpreter interpreter, StructT
         return Worker.start(interpreter, worker -> {
             trained.model().build(worker);
             worker.send(
-                    "restore",
-                    trained.values().parameters().hostValues(),
-                    trained.values().statistics().hostValues());
+                    "restore", trained.values().parameters(), trained.values().statistics());
             AssignedGpu.warnIfUnused(worker.ask(String.class, "device_type"));
             return worker;
         });

@@ -178,5 +178,6 @@ final class PythonObjective implements Objective {
     @Override
     public void close() {
         worker.close();
+        residence.closeFilesExcept(List.of());
     }
 }

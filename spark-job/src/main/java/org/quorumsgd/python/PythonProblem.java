@@ -13,7 +13,7 @@ import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.OptimiserName;
-import org.quorumsgd.vector.HeapVector;
+import org.quorumsgd.vector.ZeroVector;
 
 /** A PyTorch model that is trained on Arrow rows, by one Python worker for each agent. */
 public record PythonProblem(
@@ -46,12 +46,6 @@ public record PythonProblem(
         return rows.agents() > 1 && trial.model().layout().hasDirections();
     }
 
-    /** Returns this problem without the initial values, for a task that starts no agent. */
-    PythonProblem withoutStarts() {
-        Trial light = new Trial(trial.model(), trial.findings(), List.of(), trial.sample());
-        return new PythonProblem(configuration, interpreter, light, scheduler, rows);
-    }
-
     @Override
     public boolean movesAgents() {
         return true;
@@ -73,13 +67,14 @@ public record PythonProblem(
 
     @Override
     public AgentState start(int agent) {
+        return storedStart(agent).onHeap();
+    }
+
+    @Override
+    public AgentState storedStart(int agent) {
         Model start = trial.starts().get(agent % trial.starts().size());
         return new AgentState(
-                agent,
-                0,
-                start.parameters(),
-                HeapVector.zeros(usesOwnOptimiser() ? 0 : dimension()),
-                start.statistics());
+                agent, 0, start.parameters(), new ZeroVector(usesOwnOptimiser() ? 0 : dimension()), start.statistics());
     }
 
     @Override

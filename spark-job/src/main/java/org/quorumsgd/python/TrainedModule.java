@@ -90,7 +90,7 @@ public record TrainedModule(Configuration configuration, PythonModel model, Mode
             throw InvalidInputException.of("Invalid threads: " + threads + " (expected at least 1)");
         }
         return new Predictions(
-                context.broadcast(new Predictions.Sent(this)),
+                Predictions.send(context, this),
                 Interpreter.of(context.sc(), configuration).forScoring(device, threads),
                 values);
     }

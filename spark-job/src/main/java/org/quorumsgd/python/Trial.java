@@ -19,22 +19,29 @@ import org.quorumsgd.arrow.ArrowTable;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
-import org.quorumsgd.config.Problems;
 import org.quorumsgd.config.StartPoint;
-import org.quorumsgd.engine.ResultLimit;
+import org.quorumsgd.disk.FileVector;
 import org.quorumsgd.model.SavedRun;
 import org.quorumsgd.random.Purpose;
 import org.quorumsgd.random.RandomStreams;
-import org.quorumsgd.vector.HeapVector;
+import org.quorumsgd.resources.Machine;
+import org.quorumsgd.run.Safetensors;
+import org.quorumsgd.sharding.DriverVector;
+import org.quorumsgd.sharding.ShardsLostException;
+import org.quorumsgd.vector.Vector;
 
 /**
  * What an executor finds when it builds the user's model and tries it on a few rows, before any training.
  *
  * @param starts the initial values: one for all agents, or one for each
  * @param sample the rows of the trial as an Arrow stream, if the model has unit vectors to repair; otherwise empty
+ * @param machine that of the executor
  */
 @SuppressWarnings("ArrayRecordComponent") // nobody compares them
-public record Trial(PythonModel model, Findings findings, List<Model> starts, byte[] sample) implements Serializable {
+public record Trial(
+        PythonModel model, Findings findings, List<Model> starts, byte[] sample, ModelSize size, Machine machine)
+        implements Serializable {
+    private static final int ATTEMPTS = 3;
 
     /**
      * The answer of {@code trial.py}.
@@ -122,32 +129,50 @@ public record Trial(PythonModel model, Findings findings, List<Model> starts, by
             Configuration configuration,
             Interpreter interpreter,
             PythonCode code,
-            ArrowTable table) {
+            ArrowTable table,
+            ModelSize.Admission admission) {
         byte[] sample = table.sample();
         StructType schema = table.schema();
         Map<String, List<Integer>> shapes = table.shapes();
-        List<ResultLimit> limits = ResultLimit.of(context.sc());
-        return Tasks.run(
-                        context,
-                        interpreter,
-                        1,
-                        Math.min(configuration.value(Keys.AGENTS), context.defaultParallelism()) - 1,
-                        "training rows",
-                        (worker, task) -> here(worker, configuration, code, sample, schema, shapes)
-                                .within(limits))
-                .get(0);
+        List<Integer> groups = Stream.generate(context.sc()::newRddId)
+                .limit(2L * starts(configuration))
+                .toList();
+        try {
+            for (int attempt = 1; ; attempt++) {
+                try {
+                    return Tasks.run(
+                                    context,
+                                    interpreter,
+                                    1,
+                                    Math.min(configuration.value(Keys.AGENTS), context.defaultParallelism()) - 1,
+                                    "training rows",
+                                    (worker, task) -> here(
+                                            worker, configuration, code, sample, schema, shapes, groups, admission))
+                            .get(0)
+                            .fetched();
+                } catch (ShardsLostException e) { // The executor has gone with the initial values.
+                    if (attempt == ATTEMPTS) {
+                        throw e;
+                    }
+                }
+            }
+        } finally {
+            groups.forEach(group -> context.env().blockManager().master().removeRdd(group, false));
+        }
     }
 
-    private Trial within(List<ResultLimit> limits) {
-        long bytes = starts.stream()
-                .mapToLong(start -> Float.BYTES
-                        * ((long) start.parameters().length()
-                                + start.statistics().length()))
-                .sum();
-        Problems problems = new Problems();
-        limits.forEach(limit -> limit.check("the model's initial values", bytes, problems));
-        problems.throwIfAny();
-        return this;
+    /** Returns this trial with its initial values on the driver. */
+    private Trial fetched() {
+        List<Model> here = starts.stream()
+                .map(start -> new Model(DriverVector.of(start.parameters()), DriverVector.of(start.statistics())))
+                .toList();
+        return new Trial(model, findings, here, sample, size, machine);
+    }
+
+    private static Vector initial(Worker worker, List<Safetensors.Tensor> tensors, int length, int group) {
+        try (FileVector values = worker.fill(length, "write_initial", tensors)) {
+            return DriverVector.offer(group, values);
+        }
     }
 
     private static Trial here(
@@ -156,12 +181,17 @@ public record Trial(PythonModel model, Findings findings, List<Model> starts, by
             PythonCode code,
             byte[] sample,
             StructType schema,
-            Map<String, List<Integer>> shapes) {
+            Map<String, List<Integer>> shapes,
+            List<Integer> groups,
+            ModelSize.Admission admission) {
         RandomStreams streams = new RandomStreams(configuration.value(Keys.SEED));
         int batchSize = configuration.value(Keys.BATCH_SIZES).stream()
                 .max(Integer::compare)
                 .orElse(configuration.value(Keys.BATCH_SIZE));
         worker.send("build", code.reference(), code.content(), code.arguments(), streams.key(Purpose.START, 0, 0));
+        ModelSize size = worker.ask(ModelSize.class, "size");
+        Machine machine = Machine.here();
+        admission.check(size, machine);
         Findings findings = worker.ask(
                 Findings.class,
                 "trial",
@@ -183,9 +213,10 @@ public record Trial(PythonModel model, Findings findings, List<Model> starts, by
                         code.arguments(),
                         streams.key(Purpose.START, agent, 0));
             }
+            Layout layout = findings.layout;
             starts.add(new Model(
-                    HeapVector.owning(worker.ask(float[].class, "initial", findings.layout.parameters())),
-                    findings.layout.statistics(worker.ask(float[].class, "initial", findings.layout.buffers()))));
+                    initial(worker, layout.parameters(), layout.dimension(), groups.get(2 * agent)),
+                    initial(worker, layout.buffers(), layout.statisticsLength(), groups.get(2 * agent + 1))));
         }
         List<String> localTimes = Stream.of(schema.fields())
                 .filter(field -> field.dataType().equals(DataTypes.TimestampNTZType))
@@ -199,7 +230,13 @@ public record Trial(PythonModel model, Findings findings, List<Model> starts, by
                 findings.versions,
                 localTimes,
                 ArrowOutput.bytes(schema, List.of()));
-        return new Trial(model, findings, starts, findings.layout.hasDirections() ? sample : new byte[0]);
+        return new Trial(
+                model,
+                findings,
+                starts,
+                findings.layout.hasDirections() ? sample : new byte[0],
+                size.measuredBy(findings),
+                machine);
     }
 
     /** Returns this trial with the trained values of an earlier run as the start of all agents. */
@@ -214,7 +251,7 @@ public record Trial(PythonModel model, Findings findings, List<Model> starts, by
                         + run.directory().path()
                         + " (expected a run with the same frozen parameters; random ones need the same seed)");
             }
-            return new Trial(model, findings, List.of(values), sample);
+            return new Trial(model, findings, List.of(values), sample, size, machine);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -1,18 +1,24 @@
 package org.quorumsgd.python;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.apache.spark.SparkEnv;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.data.io.DataFile;
+import org.quorumsgd.disk.FileVector;
+import org.quorumsgd.vector.StoredVector;
+import org.quorumsgd.vector.Vector;
 
 /**
  * A Python process that runs {@code worker.py} and is called through its standard input and output. It ends as soon as its input is
@@ -60,16 +66,48 @@ final class Worker implements AutoCloseable {
 
     /** Calls a function without waiting for it. If it fails, a later call throws. */
     synchronized void send(String function, @Nullable Object... arguments) {
-        write(function, false, arguments);
+        if (Stream.of(arguments).anyMatch(StoredVector.class::isInstance)) {
+            ask(JsonNode.class, function, arguments); // The worker must be done with a file before it is reused.
+            return;
+        }
+        write(function, false, sendable(arguments, List.of()));
         state.compareAndSet(State.CALLED, State.WAITING);
     }
 
     /** Calls a function and returns its result. */
     synchronized <T> T ask(Class<T> type, String function, @Nullable Object... arguments) {
-        write(function, true, arguments);
-        T result = read(type);
-        state.compareAndSet(State.CALLED, State.WAITING);
-        return result;
+        List<FileVector> files = new ArrayList<>();
+        try {
+            write(function, true, sendable(arguments, files));
+            T result = read(type);
+            state.compareAndSet(State.CALLED, State.WAITING);
+            return result;
+        } finally {
+            files.forEach(FileVector::close);
+        }
+    }
+
+    /** Calls a function that writes so many values into the file that is its first argument. The caller closes the result. */
+    FileVector fill(int length, String function, Object... arguments) {
+        FileVector file =
+                FileVector.unfilled(length); // It is not reused after a failure, because the worker may still write.
+        send(function, Stream.concat(Stream.of(file), Stream.of(arguments)).toArray());
+        return file;
+    }
+
+    /** A vector on the heap goes through the pipe, and a stored one through a file, which is added to a list. */
+    private static @Nullable Object[] sendable(@Nullable Object[] arguments, List<FileVector> files) {
+        @Nullable Object[] sent = arguments.clone();
+        for (int i = 0; i < sent.length; i++) {
+            if (sent[i] instanceof StoredVector stored) {
+                FileVector file = FileVector.of(stored);
+                files.add(file);
+                sent[i] = file;
+            } else if (sent[i] instanceof Vector vector) {
+                sent[i] = vector.hostValues();
+            }
+        }
+        return sent;
     }
 
     /** Copies files to Spark's local disk, lets the worker map them, and removes their names at once. Returns the rows in them. */

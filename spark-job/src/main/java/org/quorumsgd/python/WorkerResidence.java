@@ -3,8 +3,10 @@ package org.quorumsgd.python;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.UnaryOperator;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.AgentState;
 import org.quorumsgd.agent.Leaving;
@@ -12,12 +14,16 @@ import org.quorumsgd.agent.NamedMeans;
 import org.quorumsgd.agent.Residence;
 import org.quorumsgd.agent.StepSums;
 import org.quorumsgd.config.Behaviour;
+import org.quorumsgd.disk.FileVector;
 import org.quorumsgd.vector.HeapVector;
+import org.quorumsgd.vector.StoredVector;
 import org.quorumsgd.vector.Vector;
 
 /**
  * An agent's vectors and the state of its optimiser on a worker's device. The result of a round stays there beside what of it leaves. A
  * round that starts from any other state, for example after a failure, uploads that one.
+ *
+ * <p>A state leaves as it has arrived: on the heap, or in files. Steps overwrite a state from files, so the worker holds each vector once.
  */
 final class WorkerResidence implements Residence {
     /** The moves of a smaller model take less time than measuring them would. */
@@ -35,14 +41,14 @@ final class WorkerResidence implements Residence {
     private long movingSince;
     private @Nullable Kept kept;
 
-    /** The last position that left alone. A delayed agent needs it again after its next state has been kept. */
-    private @Nullable Sent sent;
-    /** Whether the optimiser has moved on from the kept state, which it does in place. */
+    private boolean inFiles;
+
+    /** What has left in files, until a state arrives that does not refer to it. */
+    private final Queue<FileVector> files = new ConcurrentLinkedQueue<>();
+    /** Whether the kept state or its optimiser has been changed in place. */
     private boolean stepped;
 
     private record Kept(AgentState host, AgentState here, Leaving left) {}
-
-    private record Sent(Vector host, WorkerVector here) {}
 
     /** @param ownOptimiser whether the model's own optimiser takes the steps */
     WorkerResidence(Worker worker, boolean ownOptimiser, Trial.Findings findings, Behaviour behaviour) {
@@ -57,6 +63,7 @@ final class WorkerResidence implements Residence {
     @Override
     public AgentState arrive(AgentState state) {
         movingSince = System.nanoTime();
+        closeFilesExcept(List.of(state.position(), state.estimate()));
         if (kept != null && !stepped && isSame(kept.host, state)) {
             AgentState known = kept.here;
             if (kept.host.statistics() != state.statistics()) { // after delayed steps
@@ -65,18 +72,26 @@ final class WorkerResidence implements Residence {
             }
             return known;
         }
+        inFiles = state.position() instanceof StoredVector;
         AgentState here = new AgentState(
                 state.agent(),
                 state.step(),
-                copyOf(state.position()),
-                copyOf(state.velocity()),
-                copyOf(state.squares()),
+                upload(state, AgentState::position),
+                upload(state, AgentState::velocity),
+                upload(state, AgentState::squares),
                 copyOf(state.statistics()));
         if (ownOptimiser) {
             worker.send("load_optimizer", operand(state.optimiserState()));
         }
         keep(state, here, Leaving.ALL);
         return here;
+    }
+
+    private Vector upload(AgentState state, Function<AgentState, Vector> part) {
+        Vector values = part.apply(state);
+        return kept != null && part.apply(kept.here).length() == values.length()
+                ? overwritten(part.apply(kept.here), values)
+                : copyOf(values);
     }
 
     @Override
@@ -86,13 +101,13 @@ final class WorkerResidence implements Residence {
 
     @Override
     public AgentState leave(AgentState next, Leaving what) {
-        UnaryOperator<Vector> rest = what == Leaving.ALL ? WorkerResidence::onHost : UnaryOperator.identity();
-        Vector position = what == Leaving.NOTHING ? staying(next.position()) : onHost(next.position());
+        Function<WorkerValues, Vector> rest = values -> what == Leaving.ALL ? values.downloaded() : values;
         AgentState left = new AgentState(
                 next.agent(),
                 next.step(),
-                position,
-                kept != null
+                what == Leaving.NOTHING ? staying(next.position()) : readable(next.position()),
+                !inFiles
+                                && kept != null
                                 && kept.left == Leaving.ALL
                                 && what == Leaving.ALL
                                 && next.velocity() == kept.here.velocity()
@@ -101,22 +116,54 @@ final class WorkerResidence implements Residence {
                 rest.apply(staying(next.squares())),
                 onHost(next.statistics()),
                 HeapVector.zeros(0),
-                ownOptimiser
-                        ? rest.apply(new WorkerValues(() -> crossed(worker.ask(float[].class, "save_optimizer"))))
-                        : HeapVector.zeros(0));
+                ownOptimiser ? rest.apply(new WorkerValues(null, this::optimiserState)) : HeapVector.zeros(0));
         keep(left, next, what);
-        if (what == Leaving.POSITION) {
-            if (sent != null) {
-                sent.here.free();
-            }
-            sent = new Sent(position, (WorkerVector) next.position());
-        }
         countMoves();
         return left;
     }
 
-    private static Vector staying(Vector vector) {
-        return new WorkerValues((WorkerVector) vector);
+    private WorkerValues staying(Vector vector) {
+        return new WorkerValues((WorkerVector) vector, () -> readable(vector));
+    }
+
+    @Override
+    public Vector readable(Vector vector) {
+        return inFiles && vector.length() > 0 ? written(vector.length(), "write", operand(vector)) : onHost(vector);
+    }
+
+    private Vector optimiserState() {
+        return inFiles
+                ? written(worker.ask(Integer.class, "optimizer_length"), "write_optimizer")
+                : crossed(HeapVector.owning(worker.ask(float[].class, "save_optimizer")));
+    }
+
+    private Vector written(int length, String function, Object... arguments) {
+        FileVector file = worker.fill(length, function, arguments);
+        files.add(file);
+        return crossed(file);
+    }
+
+    void closeFilesExcept(List<Vector> needed) {
+        for (FileVector file : files) {
+            if (!needed.contains(file) && files.remove(file)) {
+                file.close();
+            }
+        }
+    }
+
+    @Override
+    public Vector writable(Vector arrived) {
+        stepped |= inFiles;
+        return inFiles ? arrived : arrived.copy();
+    }
+
+    @Override
+    public Vector overwritten(Vector arrived, Vector values) {
+        if (!inFiles) {
+            return copyOf(values);
+        }
+        writable(arrived).assign(values);
+        return arrived;
     }
 
     @Override
@@ -202,7 +249,7 @@ final class WorkerResidence implements Residence {
     private void keep(AgentState host, AgentState here, Leaving left) {
         if (kept != null) {
             vectors(kept.here).stream()
-                    .filter(old -> !vectors(here).contains(old) && (sent == null || old != sent.here))
+                    .filter(old -> !vectors(here).contains(old))
                     .forEach(Vector::free);
         }
         kept = new Kept(host, here, left);
@@ -241,16 +288,12 @@ final class WorkerResidence implements Residence {
 
     /** Returns what stands for a vector in a call: its number if it is in this worker, and otherwise its values. */
     Object operand(Vector vector) {
-        Vector known = sent != null && vector == sent.host
-                ? sent.here
-                : vector instanceof WorkerValues values ? values.vector() : vector;
-        return known instanceof WorkerVector here && here.home() == this
-                ? (Object) here.number()
-                : crossed(vector.hostValues());
+        Vector known = vector instanceof WorkerValues values ? values.vector() : vector;
+        return known instanceof WorkerVector here && here.home() == this ? (Object) here.number() : crossed(vector);
     }
 
-    float[] crossed(float[] values) {
-        crossedBytes.addAndGet((long) Float.BYTES * values.length);
+    Vector crossed(Vector values) {
+        crossedBytes.addAndGet((long) Float.BYTES * values.length());
         return values;
     }
 

@@ -2,24 +2,20 @@ package org.quorumsgd.python;
 
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.quorumsgd.vector.HeapVector;
+import org.quorumsgd.disk.FileVector;
 import org.quorumsgd.vector.Slices;
 import org.quorumsgd.vector.StoredVector;
+import org.quorumsgd.vector.Vector;
 
 /** Values that stay in a worker until somebody reads them, and are valid as long as their agent does not step. */
-final class WorkerValues implements StoredVector {
+final class WorkerValues implements StoredVector, FileVector.Source {
     private final @Nullable WorkerVector vector;
-    private final Supplier<float[]> download;
-    private float @Nullable [] values;
+    private final Supplier<Vector> download;
+    private @Nullable Vector values;
 
-    WorkerValues(WorkerVector vector) {
+    /** @param vector null for values that are no vector there, so that even their length takes the download */
+    WorkerValues(@Nullable WorkerVector vector, Supplier<Vector> download) {
         this.vector = vector;
-        this.download = vector::hostValues;
-    }
-
-    /** Stands for values that are no vector there, so even their length takes the download. */
-    WorkerValues(Supplier<float[]> download) {
-        this.vector = null;
         this.download = download;
     }
 
@@ -28,13 +24,7 @@ final class WorkerValues implements StoredVector {
         return vector;
     }
 
-    @Override
-    public int length() {
-        return vector == null ? hostValues().length : vector.length();
-    }
-
-    @Override
-    public float[] hostValues() {
+    Vector downloaded() {
         if (values == null) {
             values = download.get();
         }
@@ -42,7 +32,22 @@ final class WorkerValues implements StoredVector {
     }
 
     @Override
+    public int length() {
+        return vector == null ? downloaded().length() : vector.length();
+    }
+
+    @Override
+    public float[] hostValues() {
+        return downloaded().hostValues();
+    }
+
+    @Override
     public float[] slice(int slice) {
-        return Slices.of(HeapVector.owning(hostValues()), slice);
+        return Slices.of(downloaded(), slice);
+    }
+
+    @Override
+    public FileVector inFile() {
+        return FileVector.of(downloaded());
     }
 }

@@ -104,7 +104,10 @@ final class WorkerVector implements Vector {
 
     @Override
     public float[] hostValues() {
-        return length == 0 ? new float[0] : home.crossed(worker.ask(float[].class, "values", number));
+        return length == 0
+                ? new float[0]
+                : home.crossed(HeapVector.owning(worker.ask(float[].class, "values", number)))
+                        .hostValues();
     }
 
     @Override

@@ -21,7 +21,7 @@ import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.files.WriterMark;
 import org.quorumsgd.plan.PlannedRun;
 import org.quorumsgd.preflight.ChosenPlacement;
-import org.quorumsgd.preflight.ClusterSize;
+import org.quorumsgd.resources.ClusterSize;
 import org.quorumsgd.sharding.ShardedEnsemble;
 import org.slf4j.LoggerFactory;
 

@@ -6,7 +6,7 @@ import java.util.concurrent.TimeUnit;
 import org.apache.spark.SparkConf;
 import org.apache.spark.SparkContext;
 import org.quorumsgd.config.InvalidInputException;
-import org.quorumsgd.preflight.ClusterSize;
+import org.quorumsgd.resources.ClusterSize;
 
 /** Cancels the jobs that have waited too long without any executor. Spark itself would wait for ever. */
 final class ExecutorTimeout implements AutoCloseable {

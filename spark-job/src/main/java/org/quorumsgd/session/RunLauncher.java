@@ -20,6 +20,7 @@ import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.Notice;
+import org.quorumsgd.disk.TemporaryFile;
 import org.quorumsgd.driver.EventLogs;
 import org.quorumsgd.driver.ExitCode;
 import org.quorumsgd.driver.Interruption;
@@ -35,9 +36,9 @@ import org.quorumsgd.files.ReportWriter;
 import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.files.Scratch;
 import org.quorumsgd.plan.PlannedRun;
-import org.quorumsgd.preflight.ClusterSize;
-import org.quorumsgd.preflight.GrantedMemory;
 import org.quorumsgd.preflight.NeededExecutors;
+import org.quorumsgd.resources.ClusterSize;
+import org.quorumsgd.resources.GrantedMemory;
 import org.quorumsgd.run.Manifest;
 import org.quorumsgd.run.NightlyFiles;
 import org.quorumsgd.run.RunStatus;
@@ -320,6 +321,9 @@ public record RunLauncher(JavaSparkContext context, Interruption interruption, R
             }
             LOG.warn("{} restarts from its newest checkpoint. {}", run.id(), lost.getMessage());
             return launch(home, run.begun(), loaded, Instant.now(), interruption, console);
+        } catch (Exception e) { // Spark's exceptions are checked but not declared
+            TemporaryFile.throwIfUnwritable(e);
+            throw e;
         }
     }
 }

@@ -13,7 +13,6 @@ import org.quorumsgd.engine.TaskHadoop;
 import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.files.UnwrittenException;
 import org.quorumsgd.model.ModelWriter;
-import org.quorumsgd.run.QuorumHash;
 import org.quorumsgd.vector.HeapVector;
 import org.quorumsgd.vector.Vector;
 import org.quorumsgd.vector.VectorStore;
@@ -46,8 +45,11 @@ final class SaveModel implements VectorStore.WholeWork<SaveModel.Saved> {
     public Saved get() {
         try {
             RunDirectory directory = opened != null ? opened : inTask(path);
-            Vector parameters = HeapVector.owning(model.parameters().hostValues());
-            directory.write(parameters.hostValues());
+            // A task leaves the slices where they are, and a writer that needs all values fetches them.
+            Vector parameters = opened == null
+                    ? model.parameters()
+                    : HeapVector.owning(model.parameters().hostValues());
+            String sha256 = directory.write(parameters);
             long values = (long) parameters.length() + model.statistics().length();
             for (Map.Entry<String, ModelWriter> file : files.entrySet()) {
                 Optional<String> obstacle = file.getValue().obstacle(values);
@@ -57,7 +59,7 @@ final class SaveModel implements VectorStore.WholeWork<SaveModel.Saved> {
                     directory.write(file.getKey(), out -> file.getValue().write(out, parameters, model.statistics()));
                 }
             }
-            return new Saved(QuorumHash.sha256(parameters.hostValues()), "");
+            return new Saved(sha256, "");
         } catch (UnwrittenException e) {
             return new Saved("", String.valueOf(e.getMessage()));
         } catch (IOException e) {

@@ -9,6 +9,7 @@ import org.quorumsgd.engine.JobLabels;
 import org.quorumsgd.ensemble.Ensemble;
 import org.quorumsgd.experiment.Experiment;
 import org.quorumsgd.preflight.MemoryPreflight;
+import org.quorumsgd.resources.GrantedMemory;
 import org.quorumsgd.sharding.AgentHeap;
 import org.quorumsgd.sharding.ShardedEnsemble;
 import org.quorumsgd.workload.MemoryEstimate;
@@ -28,8 +29,11 @@ record ShardedEnsembles(JavaSparkContext context, JobLabels labels, Experiment e
     }
 
     static AgentHeap heap(JavaSparkContext context, Experiment experiment) {
-        MemoryEstimate agent = MemoryPreflight.ofAnAgent(experiment);
+        MemoryEstimate agent = MemoryPreflight.ofAShardedAgent(
+                experiment, GrantedMemory.of(context.getConf(), 0, experiment.agents()));
         // In local mode the driver's estimate of the curvature may count on the whole heap.
-        return context.isLocal() ? AgentHeap.ALL : new AgentHeap(agent.heapBytes(), agent.restingBytes());
+        return context.isLocal() && experiment.workload().workers().isEmpty()
+                ? AgentHeap.ALL
+                : new AgentHeap(agent.heapBytes(), agent.restingBytes());
     }
 }

@@ -1,6 +1,7 @@
 package org.quorumsgd.sharding;
 
 import java.io.Serializable;
+import java.nio.FloatBuffer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -9,6 +10,7 @@ import java.util.stream.IntStream;
 import org.apache.spark.storage.RDDBlockId;
 import org.quorumsgd.compress.Change;
 import org.quorumsgd.compress.Compression;
+import org.quorumsgd.disk.FileVector;
 import org.quorumsgd.vector.HeapVector;
 import org.quorumsgd.vector.Slices;
 import org.quorumsgd.vector.Vector;
@@ -52,6 +54,27 @@ record QuorumChanges(String base, int group, Map<Integer, SliceBlocks.Holder> ho
                 .mapToObj(slice -> wanted(now, values, slice))
                 .toList());
         return HeapVector.owning(values);
+    }
+
+    /** Does the same from one file into another. */
+    FileVector fetchFile(ShardedVector now, FileVector before) {
+        return FileVector.filled(
+                now.length(),
+                file -> SliceBlocks.readInTurn(IntStream.range(0, Slices.count(now.length()))
+                        .mapToObj(slice -> wanted(now, before, file, slice))
+                        .toList()));
+    }
+
+    private SliceBlocks.Wanted wanted(ShardedVector now, FileVector before, FileVector file, int slice) {
+        SliceBlocks.Holder holder = holders.get(slice);
+        if (holder == null) {
+            return now.wanted(slice, SliceBlocks.into(file, slice));
+        }
+        return new SliceBlocks.Wanted(holder, new RDDBlockId(group, slice), data -> {
+            float[] values = before.slice(slice);
+            new Change(SliceBlocks.bytesOf(data)).applyTo(values, 0, values.length, compression);
+            file.write(slice * Slices.LENGTH, FloatBuffer.wrap(values));
+        });
     }
 
     private SliceBlocks.Wanted wanted(ShardedVector now, float[] values, int slice) {

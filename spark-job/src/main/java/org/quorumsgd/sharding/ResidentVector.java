@@ -1,6 +1,5 @@
 package org.quorumsgd.sharding;
 
-import java.util.Arrays;
 import java.util.stream.Stream;
 import org.apache.spark.storage.StorageLevel;
 import org.quorumsgd.vector.Slices;
@@ -37,8 +36,7 @@ record ResidentVector(int group, int agent, int length, SliceBlocks.Holder holde
 
     @Override
     public float[] slice(int slice) {
-        int begin = slice * Slices.LENGTH;
-        return Arrays.copyOfRange(value().hostValues(), begin, begin + Slices.length(length, slice));
+        return Slices.of(value(), slice);
     }
 
     @Override

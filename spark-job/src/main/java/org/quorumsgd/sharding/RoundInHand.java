@@ -12,6 +12,7 @@ import org.quorumsgd.vector.Vector;
 final class RoundInHand {
     private static final Map<String, RoundInHand> OF_RUN = new ConcurrentHashMap<>();
 
+    private static final Map<String, QuorumFile> FILES = new ConcurrentHashMap<>();
     private static final Map<String, RuntimeException> FAILURES = new ConcurrentHashMap<>();
 
     private final int group;
@@ -41,6 +42,11 @@ final class RoundInHand {
     static void forget(String runId) {
         OF_RUN.remove(runId);
         FAILURES.remove(runId);
+        Optional.ofNullable(FILES.remove(runId)).ifPresent(QuorumFile::close);
+    }
+
+    static QuorumFile quorumFile(String runId) {
+        return FILES.computeIfAbsent(runId, first -> new QuorumFile());
     }
 
     static void failed(String runId, RuntimeException failure) {

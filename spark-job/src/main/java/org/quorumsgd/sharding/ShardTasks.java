@@ -98,10 +98,10 @@ final class ShardTasks {
         return new Here(marks, SliceRoom.of(teams, heap));
     }
 
-    /** Dynamic allocation asks for executors by the number of tasks, so there each agent has its own. */
+    /** Dynamic allocation asks for executors by the number of tasks, so there each agent has its own. A worker's task must not wait for a slot, or Spark would move it. */
     private List<Placement.Team> teams() {
         List<Placement.Team> teams = placement.teams(localSlots());
-        return context.sc().executorAllocationManager().isDefined()
+        return context.sc().executorAllocationManager().isDefined() && !heap.usesFiles()
                 ? teams.stream().flatMap(Placement.Team::apart).toList()
                 : teams;
     }
@@ -111,12 +111,17 @@ final class ShardTasks {
                 context.sc().conf(), Runtime.getRuntime().availableProcessors());
     }
 
-    /** Returns whether each agent has a slot of its own, and Spark has no reason to run its task elsewhere. */
+    /** Returns whether the agents will stay where they are. Those on the heap must also have a slot each, or they would fill it. */
     boolean isSettled() {
-        SparkConf conf = context.sc().conf();
-        return context.sc().executorAllocationManager().isEmpty()
-                && !mayRepeatElsewhere(conf)
-                && teams().size() == agents;
+        return !mayRepeatElsewhere(context.sc().conf())
+                && (heap.usesFiles()
+                        ? placement.isLevel()
+                        : context.sc().executorAllocationManager().isEmpty() && teams().size() == agents);
+    }
+
+    /** Does work that leaves slices on the driver's disk. */
+    <R> R inDriver(Supplier<R> work) {
+        return heap.usesFiles() ? SliceRoom.FILES.during(work) : work.get();
     }
 
     static boolean mayRepeatElsewhere(SparkConf conf) {

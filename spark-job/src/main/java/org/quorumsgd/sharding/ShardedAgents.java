@@ -22,6 +22,7 @@ import org.quorumsgd.agent.Residence;
 import org.quorumsgd.agent.RoundPlan;
 import org.quorumsgd.agent.RoundResult;
 import org.quorumsgd.coupling.Coupled;
+import org.quorumsgd.disk.FileVector;
 import org.quorumsgd.engine.ExecutorObjectives;
 import org.quorumsgd.engine.ExecutorObjectives.Timed;
 import org.quorumsgd.engine.ExecutorObjectives.Turn;
@@ -82,7 +83,7 @@ record ShardedAgents(String runId, Broadcast<Problem> problem, AgentRules rules,
         RoundInHand.forget(runId); // of an earlier application, whose groups had the same numbers
 
         return leave(
-                new Computed(RoundResult.ofStart(problem.value().start(agent)), false, false),
+                new Computed(RoundResult.ofStart(problem.value().storedStart(agent)), false, false),
                 Double.NaN,
                 groups,
                 new boolean[0]);
@@ -114,25 +115,35 @@ record ShardedAgents(String runId, Broadcast<Problem> problem, AgentRules rules,
 
     /** @param turn how long the agent keeps a compute thread */
     Left round(Assignment assignment, Round round, Turn turn) {
-        AgentState stored = assignment.stored;
-        HeadStart headStart = assignment.headStart;
         RoundInHand inHand = RoundInHand.of(runId, round.groups.get(0));
-        return inHand.once(stored.agent(), () -> {
-            boolean felt = round.plan.fromQuorum() || round.plan.strength() != 0;
-            CommonSignal received = felt
-                    ? new CommonSignal(inHand.quorum(round.signal.position(), round.changes), round.signal.velocity())
-                    : round.signal;
-            if (assignment.held || round.holds) {
-                return conclude(stored, advanceHeld(assignment, round, received), round, received);
+        return inHand.once(assignment.stored.agent(), () -> {
+            Vector quorum = round.signal.position();
+            if (!round.plan.fromQuorum() && round.plan.strength() == 0) {
+                return towards(quorum, assignment, round, turn);
             }
-            Timed<PartialRound> begun = null;
-            if (headStart != null && headStart.helper() == stored.agent()) {
-                headStart.give(round.headStarts, () -> firstHalf(headStart.waiting(), round.plan, received));
-            } else if (headStart != null) {
-                begun = headStart.take(round.headStarts);
+            if (problem.value().movesAgents() && quorum instanceof ShardedVector sharded) {
+                try (FileVector file = RoundInHand.quorumFile(runId).of(sharded, round.changes)) {
+                    return towards(file, assignment, round, turn);
+                }
             }
-            return advance(stored, begun, round, received, turn);
+            return towards(inHand.quorum(quorum, round.changes), assignment, round, turn);
         });
+    }
+
+    private Left towards(Vector quorum, Assignment assignment, Round round, Turn turn) {
+        AgentState stored = assignment.stored;
+        CommonSignal received = new CommonSignal(quorum, round.signal.velocity());
+        if (assignment.held || round.holds || problem.value().movesAgents()) {
+            return conclude(stored, advanceHeld(assignment, round, received, turn), round, received);
+        }
+        HeadStart headStart = assignment.headStart;
+        Timed<PartialRound> begun = null;
+        if (headStart != null && headStart.helper() == stored.agent()) {
+            headStart.give(round.headStarts, () -> firstHalf(headStart.waiting(), round.plan, received));
+        } else if (headStart != null) {
+            begun = headStart.take(round.headStarts);
+        }
+        return advance(stored, begun, round, received, turn);
     }
 
     private Timed<PartialRound> firstHalf(AgentState stored, RoundPlan plan, CommonSignal received) {
@@ -170,15 +181,18 @@ record ShardedAgents(String runId, Broadcast<Problem> problem, AgentRules rules,
         return left;
     }
 
-    private Timed<Computed> advanceHeld(Assignment assignment, Round round, CommonSignal received) {
+    private Timed<Computed> advanceHeld(Assignment assignment, Round round, CommonSignal received, Turn turn) {
         AgentState stored = assignment.stored;
         ExecutorObjectives.forgetTheMoved(runId, stored.agent(), round.plan.round());
         AgentState from = assignment.held
                 ? null
-                : fetch(stored, new float[stored.position().length()]);
+                : problem.value().movesAgents()
+                        ? stored
+                        : fetch(stored, new float[stored.position().length()]);
         Timed<RoundResult> done =
-                withHeld(stored, agent -> agent.round(from, round.plan, received, rules, round.holds));
-        return new Timed<>(new Computed(done.value(), false, round.holds), done.seconds());
+                withHeld(stored, agent -> agent.round(from, round.plan, received, rules, round.holds, turn));
+        boolean stays = round.holds || done.value().divergence() != null; // The run needs no state after a divergence.
+        return new Timed<>(new Computed(done.value(), false, stays), done.seconds());
     }
 
     /** A failure takes the state with it. If the model's own code has failed, Spark's next attempts report that and not the loss. */
@@ -214,10 +228,14 @@ record ShardedAgents(String runId, Broadcast<Problem> problem, AgentRules rules,
 
     /** Fetches the position before the round, because its way here is not compute. Other slices are read where the round needs them. */
     private static AgentState fetch(AgentState stored, float[] position) {
+        return resolved(stored, ((ShardedVector) stored.position()).copyInto(position));
+    }
+
+    private static AgentState resolved(AgentState stored, Vector position) {
         return new AgentState(
                 stored.agent(),
                 stored.step(),
-                ((ShardedVector) stored.position()).copyInto(position),
+                position,
                 ResidentVector.resolve(stored.velocity()),
                 ResidentVector.resolve(stored.squares()),
                 stored.statistics(),
@@ -239,9 +257,18 @@ record ShardedAgents(String runId, Broadcast<Problem> problem, AgentRules rules,
     }
 
     <R> R answer(AgentState state, boolean held, AgentQuestion<R> question) {
-        return held && !(question instanceof ModelQuestion)
+        if (question instanceof ModelQuestion) {
+            return ExecutorObjectives.answer(runId, problem.value(), state, question);
+        }
+        // A checkpoint reads by slices, each of which would fetch a whole resident vector from where a moved agent has
+        // been.
+        boolean hasMoved = vectors(state).stream()
+                .anyMatch(each -> each instanceof ResidentVector resident
+                        && !resident.holder().equals(SliceBlocks.Holder.here()));
+        return held
                 ? withHeld(state, agent -> agent.answer(question))
-                : ExecutorObjectives.answer(runId, problem.value(), state, question);
+                : ExecutorObjectives.answer(
+                        runId, problem.value(), hasMoved ? resolved(state, state.position()) : state, question);
     }
 
     private Left leave(Computed computed, double seconds, List<Integer> groups, boolean[] patched) {
@@ -263,9 +290,9 @@ record ShardedAgents(String runId, Broadcast<Problem> problem, AgentRules rules,
             }
             renewed.add(vector instanceof ShardedVector ? AS_IT_WAS : vector.length());
         }
-        AgentReport report = PlacedResult.here(result, seconds, problem.value()).report(Coupled.POSITION);
+        AgentReport report = AgentReport.withoutPosition(result, seconds, PlacedResult.here(problem.value()));
         return new Left(
-                report.withoutPosition(),
+                report,
                 state.step(),
                 renewed,
                 resident,

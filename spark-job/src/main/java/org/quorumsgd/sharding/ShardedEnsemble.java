@@ -85,7 +85,8 @@ public final class ShardedEnsemble implements Ensemble {
         this.dimension = problem.dimension();
         this.coupled = coupled;
         this.isWorthHolding = problem.movesAgents() && dimension >= HELD_PARAMETERS;
-        this.workers = new ShardTasks(context, labels, agents, deadline, heap);
+        this.workers =
+                new ShardTasks(context, labels, agents, deadline, problem.movesAgents() ? heap.withFiles() : heap);
         this.store = new ShardedStore(workers);
         this.agents = new ShardedAgents(labels.runId(), context.broadcast(problem), rules, coupled);
     }

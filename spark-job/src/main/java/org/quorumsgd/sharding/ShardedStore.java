@@ -63,7 +63,9 @@ final class ShardedStore implements VectorStore {
     /** On the driver's disk, slice by slice. */
     @Override
     public Vector hold(Vector vector) {
-        return vector.length() == 0 ? vector : ShardedVector.leave(newGroups(1).get(0), 0, vector);
+        return vector.length() == 0
+                ? vector
+                : workers.inDriver(() -> ShardedVector.leave(newGroups(1).get(0), 0, vector));
     }
 
     @Override

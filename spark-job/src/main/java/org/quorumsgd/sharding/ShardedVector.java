@@ -8,13 +8,14 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.spark.storage.RDDBlockId;
 import org.jspecify.annotations.Nullable;
+import org.quorumsgd.disk.FileVector;
 import org.quorumsgd.vector.HeapVector;
 import org.quorumsgd.vector.Slices;
 import org.quorumsgd.vector.StoredVector;
 import org.quorumsgd.vector.Vector;
 
 /** A vector in slices, which may lie on several executors. */
-final class ShardedVector implements HeldVector {
+final class ShardedVector implements HeldVector, FileVector.Source {
     private static final long serialVersionUID = 1L;
 
     private final int group;
@@ -46,6 +47,12 @@ final class ShardedVector implements HeldVector {
     /** Leaves all slices of a vector in this JVM. */
     static ShardedVector leave(int group, int member, Vector vector) {
         ShardedVector left = new ShardedVector(group, member, vector.length(), List.of(SliceBlocks.Holder.here()));
+        if (SliceRoom.isInFiles()) {
+            try (FileVector file = FileVector.of(vector)) {
+                SliceFiles.here().adopt(left.block(0), file);
+            }
+            return left;
+        }
         for (int slice = 0; slice < Slices.count(left.length); slice++) {
             FloatBuffer values = vector instanceof StoredVector stored
                     ? FloatBuffer.wrap(stored.slice(slice))
@@ -97,6 +104,17 @@ final class ShardedVector implements HeldVector {
         return copyInto(new float[length]);
     }
 
+    @Override
+    public FileVector inFile() {
+        return SliceFiles.here()
+                .adopted(block(0))
+                .orElseGet(() -> FileVector.filled(
+                        length,
+                        file -> SliceBlocks.readInTurn(IntStream.range(0, Slices.count(length))
+                                .mapToObj(slice -> wanted(slice, SliceBlocks.into(file, slice)))
+                                .toList())));
+    }
+
     /** From all holders at once. */
     Vector copyInto(float[] values) {
         SliceBlocks.read(IntStream.range(0, Slices.count(length))
@@ -141,7 +159,7 @@ final class ShardedVector implements HeldVector {
                 into.asPatchOf(gatherBase.apply(patches.base())));
     }
 
-    private SliceBlocks.Wanted wanted(int slice, SliceBlocks.Reader into) {
+    SliceBlocks.Wanted wanted(int slice, SliceBlocks.Reader into) {
         return new SliceBlocks.Wanted(holder(slice), block(slice), into);
     }
 

@@ -35,15 +35,21 @@ import org.apache.spark.util.io.ChunkedByteBufferFileRegion;
 import org.apache.spark.util.io.ChunkedByteBufferInputStream;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.compat.SparkLine;
+import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.disk.FileRange;
+import org.quorumsgd.disk.FileVector;
+import org.quorumsgd.disk.TemporaryFile;
 import org.quorumsgd.vector.Slices;
 
 /**
  * Slices as blocks of Spark's block manager: bare floats, on the heap as far as there is {@link SliceRoom}, otherwise in its local
- * directories. They are fetched from their holder by Spark's own transport, without a question to the driver.
+ * directories or in {@link SliceFiles}. They are fetched from their holder by Spark's own transport, without a question to the driver.
  */
 final class SliceBlocks {
     /** Of a read, small enough for the processor's cache. */
     private static final int CHUNK_BYTES = 1 << 16;
+
+    private static final int IN_FLIGHT = 8;
 
     private static final ThreadLocal<ByteBuffer> OUTGOING =
             ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(Slices.LENGTH * Float.BYTES));
@@ -72,6 +78,11 @@ final class SliceBlocks {
 
     /** Zeros, as the velocities of plain SGD, are one byte. */
     static void write(RDDBlockId block, FloatBuffer values) {
+        if (SliceRoom.isInFiles()) {
+            endIfCancelled();
+            SliceFiles.here().write(block, values);
+            return;
+        }
         if (isZero(values)) {
             write(block, new byte[1]);
             return;
@@ -84,7 +95,18 @@ final class SliceBlocks {
         } else {
             ByteBuffer bytes = OUTGOING.get().clear().limit(length);
             floats(bytes).put(values);
+            writeToDisk(block, bytes);
+        }
+    }
+
+    static void writeToDisk(RDDBlockId block, ByteBuffer bytes) {
+        try {
             put(block, new ChunkedByteBuffer(bytes), StorageLevel.DISK_ONLY());
+        } catch (Exception e) { // Spark's exceptions are checked but not declared
+            if (e instanceof IOException && !Thread.currentThread().isInterrupted()) {
+                throw TemporaryFile.unwritable(e);
+            }
+            throw e;
         }
     }
 
@@ -119,7 +141,9 @@ final class SliceBlocks {
 
     /** Of this JVM. */
     static void remove(RDDBlockId block) {
-        blocks().removeBlock(block, false);
+        if (!SliceFiles.here().remove(block)) {
+            blocks().removeBlock(block, false);
+        }
     }
 
     /** The driver knows of no slice, and dynamic allocation would take their holder for idle: this leaves one block that it is told of. */
@@ -127,6 +151,17 @@ final class SliceBlocks {
         RDDBlockId mark = new RDDBlockId(group, 0);
         if (blocks().getStatus(mark).isEmpty()) {
             SparkLine.putKnown(blocks(), mark, new ChunkedByteBuffer(ByteBuffer.allocate(1)));
+        }
+    }
+
+    /**
+     * Reads blocks, a few at a time: those under way lie outside the heap.
+     *
+     * @throws ShardsLostException if one is not to be had
+     */
+    static void readInTurn(List<Wanted> slices) {
+        for (int begin = 0; begin < slices.size(); begin += IN_FLIGHT) {
+            read(slices.subList(begin, Math.min(slices.size(), begin + IN_FLIGHT)));
         }
     }
 
@@ -143,7 +178,8 @@ final class SliceBlocks {
 
     private static void readHere(Wanted slice) {
         try {
-            ManagedBuffer data = blocks().getLocalBlockData(slice.block);
+            ManagedBuffer data =
+                    SliceFiles.here().open(slice.block).orElseGet(() -> blocks().getLocalBlockData(slice.block));
             try {
                 slice.into.read(data);
             } finally {
@@ -156,6 +192,9 @@ final class SliceBlocks {
 
     /** The values where they lie, until the block is released; null unless that is this heap. */
     static @Nullable FloatBuffer onThisHeap(ManagedBuffer data) throws IOException {
+        if (data instanceof FileRange) {
+            return null;
+        }
         try (InputStream in = data.createInputStream()) {
             return data.size() > 1 && in instanceof ChunkedByteBufferInputStream ? floats(data.nioByteBuffer()) : null;
         }
@@ -164,6 +203,10 @@ final class SliceBlocks {
     /** @param into has room for exactly the block's values */
     static Reader floats(FloatBuffer into) {
         return data -> {
+            if (data instanceof FileRange range) {
+                range.read(into);
+                return;
+            }
             if (data.size() > 1 && data instanceof NettyManagedBuffer) {
                 received((ByteBuf) data.convertToNetty(), into.slice());
                 return;
@@ -182,6 +225,16 @@ final class SliceBlocks {
                     }
                 }
             }
+        };
+    }
+
+    /** Returns a reader that writes a block as one slice of a file. */
+    static Reader into(FileVector file, int slice) {
+        return data -> {
+            float[] values = SpareArrays.FLOATS.take(Slices.length(file.length(), slice));
+            floats(FloatBuffer.wrap(values)).read(data);
+            file.write(slice * Slices.LENGTH, FloatBuffer.wrap(values));
+            SpareArrays.FLOATS.giveBack(values);
         };
     }
 
@@ -232,7 +285,10 @@ final class SliceBlocks {
         }
     }
 
-    private static ShardsLostException lost(Holder holder, @Nullable Throwable cause) {
+    private static RuntimeException lost(Holder holder, @Nullable Throwable cause) {
+        if (cause instanceof InvalidInputException fullDisk) {
+            return fullDisk;
+        }
         return new ShardsLostException("The slices of executor " + holder.executor + " on " + holder.host
                 + " are lost (" + String.valueOf(cause).lines().findFirst().orElse("") + ")");
     }

@@ -1,10 +1,13 @@
 package org.quorumsgd.sharding;
 
 import java.io.Serializable;
+import java.nio.FloatBuffer;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.quorumsgd.disk.FileVector;
 import org.quorumsgd.vector.Patch;
 import org.quorumsgd.vector.Slices;
+import org.quorumsgd.vector.StoredVector;
 import org.quorumsgd.vector.Vector;
 import org.quorumsgd.vector.Window;
 
@@ -17,16 +20,20 @@ import org.quorumsgd.vector.Window;
  */
 @SuppressWarnings("ArrayRecordComponent") // no one compares them
 record SlicePatches(ShardedVector base, int group, boolean[] patched) implements Serializable {
+    private static final int SAMPLES = 16;
+
     /** Leaves the patches that are worthwhile in this JVM, and returns which slices have one. */
     static boolean[] leave(int group, int agent, Vector base, Vector position) {
         int length = position.length();
         boolean[] patched = new boolean[Slices.count(length)];
         for (int slice = 0; slice < patched.length; slice++) {
-            int begin = slice * Slices.LENGTH;
-            Optional<Patch> patch = Patch.between(
-                    new Window(base.hostValues(), begin),
-                    new Window(position.hostValues(), begin),
-                    Slices.length(length, slice));
+            if (base instanceof FileVector before
+                    && position instanceof FileVector after
+                    && looksDense(before, after, slice)) {
+                continue;
+            }
+            Optional<Patch> patch =
+                    Patch.between(window(base, slice), window(position, slice), Slices.length(length, slice));
             if (patch.isPresent()) {
                 SliceBlocks.write(
                         ShardedVector.block(group, agent, length, slice),
@@ -35,6 +42,25 @@ record SlicePatches(ShardedVector base, int group, boolean[] patched) implements
             }
         }
         return patched;
+    }
+
+    private static Window window(Vector vector, int slice) {
+        return vector instanceof StoredVector stored
+                ? Window.of(stored.slice(slice))
+                : new Window(vector.hostValues(), slice * Slices.LENGTH);
+    }
+
+    /** Saves reading a slice in which three quarters of a few samples have changed. */
+    private static boolean looksDense(FileVector before, FileVector after, int slice) {
+        float[] pair = new float[2];
+        int changes = 0;
+        for (int sample = 0; sample < SAMPLES; sample++) {
+            int at = slice * Slices.LENGTH + sample * Slices.length(before.length(), slice) / (SAMPLES + 1);
+            before.read(at, FloatBuffer.wrap(pair, 0, 1));
+            after.read(at, FloatBuffer.wrap(pair, 1, 1));
+            changes += pair[0] == pair[1] ? 0 : 1;
+        }
+        return 4 * changes >= 3 * SAMPLES;
     }
 
     boolean isEmpty() {

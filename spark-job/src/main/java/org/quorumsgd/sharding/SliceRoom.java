@@ -15,8 +15,12 @@ import org.quorumsgd.vector.Slices;
  * Spark's storage memory is free. So slices push no other block out of that memory.
  *
  * @param agentsBytes that estimate
+ * @param usesFiles whether slices go into {@link SliceFiles} instead
  */
-record SliceRoom(double agentsBytes) implements Serializable {
+record SliceRoom(double agentsBytes, boolean usesFiles) implements Serializable {
+    /** That of agents in Python workers, whose slices take no heap at all. */
+    static final SliceRoom FILES = new SliceRoom(Double.POSITIVE_INFINITY, true);
+
     private static final double SPARK_BYTES = 300 << 20;
 
     /** Of the storage memory, for broadcasts. */
@@ -25,8 +29,15 @@ record SliceRoom(double agentsBytes) implements Serializable {
     /** Of the work on this thread; none outside tasks: what the driver leaves goes to its disk. */
     private static final ThreadLocal<SliceRoom> CURRENT = new ThreadLocal<>();
 
+    SliceRoom(double agentsBytes) {
+        this(agentsBytes, false);
+    }
+
     /** By the executor that needs most, with an agent at work in each slot: one of another run may be. */
     static SliceRoom of(List<Placement.Team> teams, AgentHeap agent) {
+        if (agent.usesFiles()) {
+            return FILES;
+        }
         Map<String, Integer> residents = teams.stream()
                 .collect(Collectors.groupingBy(
                         Placement.Team::executor,
@@ -47,6 +58,11 @@ record SliceRoom(double agentsBytes) implements Serializable {
         } finally {
             CURRENT.remove();
         }
+    }
+
+    static boolean isInFiles() {
+        SliceRoom room = CURRENT.get();
+        return room != null && room.usesFiles && SliceFiles.here().isUsable();
     }
 
     static boolean holds(int moreBytes) {

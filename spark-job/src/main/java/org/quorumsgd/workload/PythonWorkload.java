@@ -36,6 +36,7 @@ import org.quorumsgd.model.SavedRun;
 import org.quorumsgd.python.Delivery;
 import org.quorumsgd.python.Interpreter;
 import org.quorumsgd.python.Layout;
+import org.quorumsgd.python.ModelSize;
 import org.quorumsgd.python.OptimiserTraits;
 import org.quorumsgd.python.PythonCode;
 import org.quorumsgd.python.PythonProblem;
@@ -43,6 +44,8 @@ import org.quorumsgd.python.Scheduler;
 import org.quorumsgd.python.Trial;
 import org.quorumsgd.quorum.Merging;
 import org.quorumsgd.reading.TableReading;
+import org.quorumsgd.resources.GrantedMemory;
+import org.quorumsgd.resources.SparkSettings;
 import org.quorumsgd.run.Manifest;
 import org.quorumsgd.run.Safetensors;
 import org.quorumsgd.run.SeenRows;
@@ -73,8 +76,6 @@ record PythonWorkload(
     /** The vectors in a worker beside those of the trial: the old position, velocity and squares twice, and the quorum variable. */
     private static final int WORKER_VECTORS = 6;
 
-    private static final int DELAYED_PARAMETERS = 1_000_000;
-
     private static final String HIDDEN_STATE = "the same minibatch gave two different gradients or predictions";
 
     /** Counts the table's rows and tries the model, each once for all runs of a command. */
@@ -93,14 +94,16 @@ record PythonWorkload(
             Trial trial = TRIALS.get(
                     hadoop,
                     List.of(look, Trial.keyOf(given)),
-                    keys -> Trial.run(context, given, interpreter, code, table));
+                    keys -> Trial.run(
+                            context, given, interpreter, code, table, WorkerNeeds.admission(given, granted(given))));
             Configuration configuration = given.with(
                     new LongRounds(
                             table.trainingRows(),
                             trial.findings().layout().buffers().stream()
                                     .anyMatch(buffer -> buffer.name().endsWith("running_var")),
                             trial.findings().traits().adaptive(),
-                            suitsDelay(trial.findings())),
+                            suitsDelay(trial.findings()),
+                            trial.size().parameters() >= WorkerNeeds.LARGE),
                     trial.findings().optimiser() == null
                             ? OptionalDouble.empty()
                             : OptionalDouble.of(trial.findings().learningRate()));
@@ -133,7 +136,7 @@ record PythonWorkload(
                 .filter(tensor -> findings.embeddings().contains(tensor.name()))
                 .mapToLong(Safetensors.Tensor::length)
                 .sum();
-        return layout.dimension() >= DELAYED_PARAMETERS
+        return layout.dimension() >= WorkerNeeds.LARGE
                 && embedded < 0.75 * layout.dimension()
                 && layout.buffers().isEmpty()
                 && !findings.traits().projects();
@@ -334,20 +337,51 @@ record PythonWorkload(
         return usesOwnOptimiser() ? trial.findings().optimiserFloats() : 0;
     }
 
-    /** The worker's memory was measured in the trial. The heap holds the optimiser's old and new state. */
+    /** Returns the needs of an agent that is not sharded. The heap holds the optimiser's old and new state. */
     @Override
     public MemoryEstimate agentMemory() {
         double state = 2.0 * Float.BYTES * optimiserFloats();
         double vectors = device().equals("cpu")
                 ? (WORKER_VECTORS + Math.signum(configuration.value(Keys.EXCHANGE_DELAY))) * Float.BYTES * parameters()
                 : 0;
-        return MemoryEstimate.of(parameters(), state, 0)
-                .withRows(
-                        configuration,
-                        table.trainingRows(),
-                        table.validationRows() + table.testRows(),
-                        table.rowBytes())
-                .withWorker(trial.findings().workerBytes() + vectors);
+        WorkerNeeds needs = needs();
+        return withRows(MemoryEstimate.of(parameters(), state + needs.sentBytes(), 0))
+                .withWorker(trial.findings().workerBytes() + needs.rows().workerBytes() + vectors + state / 2);
+    }
+
+    @Override
+    public Optional<WorkerNeeds> workers() {
+        return Optional.of(needs());
+    }
+
+    private WorkerNeeds needs() {
+        ModelSize size = trial.size();
+        // YARN adds up the resident sizes of processes, although the preparing ones share the module's pages.
+        double shared = trial.findings().prepares()
+                        && size.onHost()
+                        && granted(configuration).countsMappedFiles()
+                ? interpreter.preparers() * size.frozenBytes()
+                        + (interpreter.preparers() - 1.0) * Float.BYTES * parameters()
+                : 0;
+        return new WorkerNeeds(
+                configuration,
+                size,
+                trial.machine(),
+                (double) Float.BYTES * trial.findings().layout().statisticsLength(),
+                trial.model().code().content().length,
+                usesOwnOptimiser(),
+                trial.findings().traits().projects(),
+                withRows(new MemoryEstimate(0, 0, 0)).withWorker(shared));
+    }
+
+    private MemoryEstimate withRows(MemoryEstimate estimate) {
+        return estimate.withRows(
+                configuration, table.trainingRows(), table.validationRows() + table.testRows(), table.rowBytes());
+    }
+
+    private static GrantedMemory granted(Configuration configuration) {
+        return GrantedMemory.of(
+                SparkSettings.current(), (double) Runtime.getRuntime().maxMemory(), configuration.value(Keys.AGENTS));
     }
 
     /** It follows from a time, and so may decide where agents compute, but never a result. */
@@ -381,7 +415,7 @@ record PythonWorkload(
     public List<Notice> deliver(LoadedWorkload loaded, RunDirectory directory, EvaluationSums validation)
             throws IOException {
         JavaSparkContext context = JavaSparkContext.fromSparkContext(SparkContext.getOrCreate());
-        return Delivery.of((PythonProblem) loaded.problem()).complete(context, directory, validation);
+        return new Delivery((PythonProblem) loaded.problem()).complete(context, directory, validation);
     }
 
     /** Runs that have their scratch directory in common share the rows in it. */

@@ -114,6 +114,11 @@ public interface Workload {
     /** What an agent takes where it lives. */
     MemoryEstimate agentMemory();
 
+    /** Returns what its Python workers need, if it has any. */
+    default Optional<WorkerNeeds> workers() {
+        return Optional.empty();
+    }
+
     /** Returns the length of the state of the model's own optimiser. */
     default long optimiserFloats() {
         return 0;

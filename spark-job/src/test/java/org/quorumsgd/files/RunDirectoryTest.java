@@ -33,6 +33,7 @@ import org.quorumsgd.run.RoundsTable;
 import org.quorumsgd.run.Row;
 import org.quorumsgd.run.RunStatus;
 import org.quorumsgd.run.TableWriter;
+import org.quorumsgd.vector.HeapVector;
 
 class RunDirectoryTest {
     private static final Instant START = Instant.parse("2026-02-03T04:05:06Z");
@@ -245,7 +246,7 @@ class RunDirectoryTest {
     void theQuorumVectorComesBack() throws IOException {
         float[] quorum = {1f, -0f, Float.MIN_VALUE};
 
-        RunDirectory.create(hadoop, temporary.toString(), "x").write(quorum);
+        RunDirectory.create(hadoop, temporary.toString(), "x").write(HeapVector.of(quorum));
 
         try (InputStream in = Files.newInputStream(temporary.resolve("x/quorum.npy"))) {
             assertThat(Npy.read("quorum.npy", in)).isEqualTo(quorum);

@@ -31,7 +31,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorumsgd.config.InvalidInputException;
-import org.quorumsgd.engine.ResultLimit;
 import org.quorumsgd.session.GuestTraining;
 
 /** {@code fit} in a session that has settings, a job group and views of its own. */
@@ -108,9 +107,7 @@ final class CallersSessionTest {
         SparkConf conf = spark.sparkContext().conf();
         String afterAnotherFit = GuestTraining.run(spark, outer -> {
             GuestTraining.run(spark, inner -> "");
-            assertThat(ResultLimit.of(spark.sparkContext()).get(0).bytes())
-                    .as("the limit with which executors have started")
-                    .isEqualTo(1L << 30);
+
             return conf.get(limit);
         });
         assertThat(afterAnotherFit).isEqualTo("0");

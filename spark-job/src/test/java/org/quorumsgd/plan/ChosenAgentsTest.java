@@ -8,9 +8,9 @@ import org.apache.spark.SparkConf;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.quorumsgd.preflight.ClusterSize;
-import org.quorumsgd.preflight.DynamicAllocation;
-import org.quorumsgd.preflight.Processor;
+import org.quorumsgd.resources.ClusterSize;
+import org.quorumsgd.resources.DynamicAllocation;
+import org.quorumsgd.resources.Processor;
 
 final class ChosenAgentsTest {
     @ParameterizedTest

@@ -12,7 +12,7 @@ import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.preflight.GpuRequest;
-import org.quorumsgd.preflight.Processor;
+import org.quorumsgd.resources.Processor;
 import org.quorumsgd.workload.CpuFallback;
 
 final class GpuCheckTest {

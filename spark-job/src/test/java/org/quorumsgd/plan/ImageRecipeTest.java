@@ -17,8 +17,8 @@ import org.quorumsgd.data.image.ImageDataSet;
 import org.quorumsgd.data.image.ImageShape;
 import org.quorumsgd.data.image.ImageSurvey;
 import org.quorumsgd.data.image.NoiseImages;
-import org.quorumsgd.preflight.Processor;
 import org.quorumsgd.random.RandomStreams;
+import org.quorumsgd.resources.Processor;
 
 final class ImageRecipeTest {
     private static ImageSurvey photos() {

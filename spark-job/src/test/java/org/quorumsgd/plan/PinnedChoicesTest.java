@@ -28,9 +28,9 @@ import org.quorumsgd.data.image.ImageSurvey;
 import org.quorumsgd.data.image.NoiseImages;
 import org.quorumsgd.experiment.Experiment;
 import org.quorumsgd.preflight.ChosenPlacement;
-import org.quorumsgd.preflight.ClusterSize;
-import org.quorumsgd.preflight.Processor;
 import org.quorumsgd.random.RandomStreams;
+import org.quorumsgd.resources.ClusterSize;
+import org.quorumsgd.resources.Processor;
 
 /** The automatic settings of each entry point, workload, cluster and behaviour. A released behaviour's lines must never change. */
 final class PinnedChoicesTest {

@@ -10,6 +10,8 @@ import org.junit.jupiter.api.Test;
 import org.quorumsgd.agent.Place;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Problems;
+import org.quorumsgd.resources.GrantedCompute;
+import org.quorumsgd.resources.GrantedMemory;
 
 class GrantedComputeTest {
     @Test

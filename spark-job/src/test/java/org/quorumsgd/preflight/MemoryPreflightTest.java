@@ -17,6 +17,8 @@ import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.driver.ExitCode;
 import org.quorumsgd.experiment.Experiment;
+import org.quorumsgd.resources.DynamicAllocation;
+import org.quorumsgd.resources.GrantedMemory;
 import org.quorumsgd.workload.MemoryEstimate;
 import org.quorumsgd.workload.NoiseWorkload;
 

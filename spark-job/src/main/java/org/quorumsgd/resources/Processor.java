@@ -1,4 +1,4 @@
-package org.quorumsgd.preflight;
+package org.quorumsgd.resources;
 
 /** What the agents of a run will compute on. */
 public enum Processor {

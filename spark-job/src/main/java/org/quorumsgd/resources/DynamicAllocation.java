@@ -1,11 +1,11 @@
-package org.quorumsgd.preflight;
+package org.quorumsgd.resources;
 
 import java.util.Optional;
 import org.apache.spark.SparkConf;
 
 /** What the settings of dynamic allocation say about the size that an application can reach. */
 public final class DynamicAllocation {
-    static final String MAXIMUM = "spark.dynamicAllocation.maxExecutors";
+    public static final String MAXIMUM = "spark.dynamicAllocation.maxExecutors";
     private static final int ASSUMED_EXECUTORS = 8;
 
     private DynamicAllocation() {}
@@ -17,7 +17,7 @@ public final class DynamicAllocation {
     }
 
     /** Returns the most executors that the settings allow, or {@link Integer#MAX_VALUE}. */
-    static int maximum(SparkConf conf) {
+    public static int maximum(SparkConf conf) {
         boolean limitsCores = conf.get("spark.master", "").matches("(spark:|local-cluster).*")
                 && conf.contains("spark.cores.max")
                 && conf.contains("spark.executor.cores");

@@ -1,4 +1,4 @@
-package org.quorumsgd.preflight;
+package org.quorumsgd.resources;
 
 import java.util.List;
 import java.util.regex.Matcher;
@@ -43,7 +43,7 @@ public record ClusterSize(int executors, int slots, boolean hasGpus, double heap
                 .toList();
     }
 
-    static int tasksOfAnExecutor(SparkConf conf, List<Integer> running) {
+    public static int tasksOfAnExecutor(SparkConf conf, List<Integer> running) {
         return Math.max(1, running.stream().min(Integer::compare).orElseGet(() -> GrantedCompute.tasksAtATime(conf)));
     }
 

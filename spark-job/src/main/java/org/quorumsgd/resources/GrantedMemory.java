@@ -1,5 +1,6 @@
-package org.quorumsgd.preflight;
+package org.quorumsgd.resources;
 
+import java.io.Serializable;
 import java.util.Locale;
 import org.apache.spark.SparkConf;
 import org.apache.spark.deploy.SparkHadoopUtil;
@@ -23,8 +24,9 @@ public record GrantedMemory(
         String nativeSetting,
         int agents,
         boolean local,
-        boolean countsMappedFiles) {
-    static final String DRIVER = "spark.driver.memory";
+        boolean countsMappedFiles)
+        implements Serializable {
+    public static final String DRIVER = "spark.driver.memory";
     private static final String EXECUTOR = "spark.executor.memory";
     private static final String JAVA_OPTIONS = "spark.executor.defaultJavaOptions";
     private static final String OVERHEAD = "spark.executor.memoryOverhead";
@@ -32,6 +34,7 @@ public record GrantedMemory(
 
     private static final double MIB = 1 << 20;
     private static final double LEAST_OVERHEAD_MIB = 384;
+    private static final double LEAST_JVM_MIB = 500;
     private static final int USUAL_INSTANCES = 2;
 
     /**
@@ -53,7 +56,7 @@ public record GrantedMemory(
     }
 
     /** @param driverHeapBytes of this JVM, which is or will be the driver */
-    static GrantedMemory of(SparkConf conf, double driverHeapBytes, int agents) {
+    public static GrantedMemory of(SparkConf conf, double driverHeapBytes, int agents) {
         String master = conf.get("spark.master", "local[*]");
         if (master.equals("local") || master.startsWith("local[")) {
             return new GrantedMemory(
@@ -101,17 +104,22 @@ public record GrantedMemory(
     }
 
     /** The same where all agents live in one executor, with the loop around them. */
-    GrantedMemory together(int all) {
+    public GrantedMemory together(int all) {
         return new GrantedMemory(
                 driverHeapBytes, heapBytes, nativeBytes, heapSetting, nativeSetting, all, true, countsMappedFiles);
     }
 
     /** Whether agents live where YARN or Kubernetes counts all memory. */
-    boolean inContainer() {
+    public boolean inContainer() {
         return nativeSetting.equals(OVERHEAD);
     }
 
-    double containerBytes() {
+    /** Returns whether Python workers of this size would leave too little of their container to an executor, whose heap need not be full. */
+    public boolean isExceededBy(double workerBytes) {
+        return inContainer() && workerBytes + LEAST_JVM_MIB * MIB > containerBytes();
+    }
+
+    public double containerBytes() {
         return heapBytes + nativeBytes;
     }
 

@@ -1,4 +1,4 @@
-package org.quorumsgd.preflight;
+package org.quorumsgd.resources;
 
 import org.apache.spark.SparkConf;
 import org.apache.spark.SparkContext;

@@ -1,4 +1,4 @@
-package org.quorumsgd.preflight;
+package org.quorumsgd.resources;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -20,7 +20,7 @@ import org.quorumsgd.config.Problems;
  */
 public record GrantedCompute(String cores, int cpusAnAgent, int openMpThreads, int gpus, double gpusAnAgent) {
     private static final String TASK_CPUS = "spark.task.cpus";
-    static final String GPUS = "spark.executor.resource.gpu.amount";
+    public static final String GPUS = "spark.executor.resource.gpu.amount";
     private static final String GPUS_AN_AGENT = "spark.task.resource.gpu.amount";
     private static final String OPENMP_THREADS = "OMP_NUM_THREADS";
 
@@ -40,7 +40,7 @@ public record GrantedCompute(String cores, int cpusAnAgent, int openMpThreads, i
     }
 
     /** Of an executor; where nobody says how many cores it has, as many as there are here. */
-    static int tasksAtATime(SparkConf conf) {
+    public static int tasksAtATime(SparkConf conf) {
         GrantedCompute granted = of(conf);
         int cores = granted.cores.matches("\\d{1,6}")
                 ? Integer.parseInt(granted.cores)
@@ -67,7 +67,7 @@ public record GrantedCompute(String cores, int cpusAnAgent, int openMpThreads, i
     }
 
     /** Returns the task slots of an executor whose cores allow so many. Its GPUs may allow fewer. */
-    int slots(int byCores) {
+    public int slots(int byCores) {
         if (gpus == 0 || gpusAnAgent == 0) {
             return byCores;
         }

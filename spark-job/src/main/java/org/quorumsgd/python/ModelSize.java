@@ -1,0 +1,33 @@
+package org.quorumsgd.python;
+
+import java.io.Serializable;
+import org.quorumsgd.resources.Machine;
+
+/**
+ * What a PyTorch model takes in its worker.
+ *
+ * @param parameters the trained ones
+ * @param optimiserFloats the length of its own optimiser's state
+ * @param onHost whether it computes on the CPU
+ * @param workerBytes the resident memory during a step
+ */
+public record ModelSize(
+        long parameters,
+        boolean hasOptimiser,
+        long optimiserFloats,
+        double frozenBytes,
+        boolean onHost,
+        double workerBytes)
+        implements Serializable {
+    /** Refuses a model that has only been built, before the trial allocates its gradient and its optimiser's state. It runs on an executor. */
+    @FunctionalInterface
+    public interface Admission extends Serializable {
+        void check(ModelSize atLeast, Machine machine);
+    }
+
+    /** Returns the size that the trial has measured. */
+    ModelSize measuredBy(Trial.Findings findings) {
+        return new ModelSize(
+                parameters, hasOptimiser, findings.optimiserFloats(), frozenBytes, onHost, findings.workerBytes());
+    }
+}

@@ -1,0 +1,37 @@
+package org.quorumsgd.resources;
+
+import com.sun.management.OperatingSystemMXBean;
+import java.io.IOException;
+import java.io.Serializable;
+import java.lang.management.ManagementFactory;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.quorumsgd.disk.TemporaryFile;
+
+/**
+ * What the machine or container of a JVM has.
+ *
+ * @param directory Spark's local one
+ * @param isDiskInMemory whether that lies on a tmpfs, so that its files take memory
+ */
+public record Machine(double memoryBytes, String directory, double freeDiskBytes, boolean isDiskInMemory)
+        implements Serializable {
+    /** What cannot be found out counts as unlimited. */
+    public static Machine here() {
+        double memory = ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system
+                ? system.getTotalMemorySize()
+                : Double.POSITIVE_INFINITY;
+        Path directory = TemporaryFile.directory();
+        try {
+            FileStore disk = Files.getFileStore(directory);
+            return new Machine(
+                    memory,
+                    directory.toString(),
+                    disk.getTotalSpace() > 0 ? disk.getUsableSpace() : Double.POSITIVE_INFINITY,
+                    disk.type().equals("tmpfs"));
+        } catch (IOException e) {
+            return new Machine(memory, directory.toString(), Double.POSITIVE_INFINITY, false);
+        }
+    }
+}

@@ -1,0 +1,77 @@
+package org.quorumsgd.sharding;
+
+import java.io.Serializable;
+import java.lang.ref.Cleaner;
+import org.apache.spark.SparkContext;
+import org.apache.spark.SparkContext$;
+import org.apache.spark.storage.BlockManager;
+import org.jspecify.annotations.Nullable;
+import org.quorumsgd.disk.FileVector;
+import org.quorumsgd.vector.Slices;
+import org.quorumsgd.vector.StoredVector;
+import org.quorumsgd.vector.Vector;
+import org.quorumsgd.vector.VectorStore;
+
+/**
+ * A vector on the driver's disk, such as a model's initial or trained values. It lasts as long as it is reachable, even beyond its Spark context.
+ * A closure or a broadcast carries only its address, and executors fetch its slices.
+ */
+public final class DriverVector implements StoredVector, FileVector.Source, Serializable {
+    private static final long serialVersionUID = 1;
+    private static final Cleaner CLEANER = Cleaner.create();
+
+    private final transient FileVector file;
+    private transient @Nullable Served served;
+
+    private record Served(SparkContext context, Vector address) {}
+
+    private DriverVector(FileVector file) {
+        this.file = file;
+        CLEANER.register(this, file::close);
+    }
+
+    /** Keeps the values of any vector. Those of a single slice stay on the heap and travel by value. */
+    public static Vector of(Vector vector) {
+        return vector.length() <= Slices.LENGTH
+                ? VectorStore.HEAP.hold(vector)
+                : new DriverVector(FileVector.of(vector));
+    }
+
+    /**
+     * Returns what a task can answer in place of a vector, for {@link #of}.
+     *
+     * @param group a new RDD id, which the driver unpersists afterwards
+     */
+    public static Vector offer(int group, Vector vector) {
+        if (vector.length() <= Slices.LENGTH) {
+            return VectorStore.HEAP.hold(vector);
+        }
+        return SliceRoom.FILES.during(() -> ShardedVector.leave(group, 0, vector));
+    }
+
+    @Override
+    public int length() {
+        return file.length();
+    }
+
+    @Override
+    public synchronized float[] slice(int slice) {
+        return file.slice(slice);
+    }
+
+    @Override
+    public synchronized FileVector inFile() {
+        return file.retain();
+    }
+
+    private synchronized Object writeReplace() {
+        SparkContext context = SparkContext$.MODULE$.getActive().get();
+        if (served == null || !served.context.equals(context)) {
+            int group = context.newRddId();
+            BlockManager blocks = context.env().blockManager();
+            served = new Served(context, offer(group, file));
+            CLEANER.register(this, () -> blocks.removeRdd(group));
+        }
+        return served.address;
+    }
+}

@@ -1,0 +1,177 @@
+package org.quorumsgd.workload;
+
+import java.util.Locale;
+import org.quorumsgd.config.Configuration;
+import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.config.Keys;
+import org.quorumsgd.config.OptimiserName;
+import org.quorumsgd.config.Problems;
+import org.quorumsgd.python.ModelSize;
+import org.quorumsgd.resources.GrantedMemory;
+import org.quorumsgd.resources.Machine;
+import org.quorumsgd.vector.Slices;
+
+/**
+ * The memory and local disk of a PyTorch model's agents. docs/pytorch.md gives the formula.
+ *
+ * @param machine that of the trial's executor, which stands for all
+ * @param statisticsBytes the buffers that training changes, which pass through the heap whole
+ * @param codeBytes the user's code, with any values that were pickled into it
+ * @param projects whether the optimiser takes a step of length 0 after each exchange, on a copy of its state
+ * @param rows the needs of an agent's rows, and of the processes that prepare them
+ */
+public record WorkerNeeds(
+        Configuration configuration,
+        ModelSize size,
+        Machine machine,
+        double statisticsBytes,
+        double codeBytes,
+        boolean usesOwnOptimiser,
+        boolean projects,
+        MemoryEstimate rows) {
+    /** From so many parameters on, a model is large. */
+    static final int LARGE = 1_000_000;
+
+    private static final long LONGEST_VECTOR = Integer.MAX_VALUE - 8;
+
+    /** The slices of common vectors and intermediate results in an exchange. */
+    private static final int COMMON_SLICES = 16;
+
+    /** G1 rounds a slice up to whole regions. */
+    private static final double SLICE_BYTES = 1.5 * Slices.LENGTH * Float.BYTES;
+
+    /** The copies of an object that serializing, sending and reading it take. */
+    private static final int SENT_COPIES = 3;
+
+    /** The initial values, and the common vectors of a resumed run or the files of the fitted model. */
+    private static final int DRIVER_FILES = 5;
+
+    private static final double LIBRARY_BYTES = 250 << 20;
+
+    /** Returns the check of a model that has only been built. */
+    static ModelSize.Admission admission(Configuration configuration, GrantedMemory granted) {
+        boolean mayBeOwn = !configuration.states(Keys.OPTIMISER_NAME)
+                || configuration.value(Keys.OPTIMISER_NAME) == OptimiserName.PYTHON;
+        return (size, machine) -> {
+            WorkerNeeds needs = new WorkerNeeds(
+                    configuration,
+                    size,
+                    machine,
+                    0,
+                    0,
+                    mayBeOwn && size.hasOptimiser(),
+                    false,
+                    new MemoryEstimate(0, 0, 0));
+            Problems problems = new Problems();
+            if (granted.isExceededBy(size.workerBytes())) {
+                problems.invalid(
+                        granted.nativeSetting(),
+                        text(granted.nativeBytes()),
+                        "at least " + text(granted.agents() * needs.workerBytes(granted) + LIBRARY_BYTES)
+                                + " for the Python workers of " + agents(granted) + ", and more for the activations");
+            }
+            needs.check(granted, problems);
+            if (!problems.isEmpty()) {
+                throw InvalidInputException.of(String.join("; ", problems.lines()));
+            }
+        };
+    }
+
+    /** Returns whether the run is best sharded, whatever the cluster. The forecast and large buffers go through the driver in any case. */
+    public boolean prefersFiles() {
+        return size.parameters() >= LARGE
+                && statisticsBytes <= vectorBytes() / 8
+                && configuration.value(Keys.THEORY_LANCZOS_STEPS) == 0;
+    }
+
+    private double vectorBytes() {
+        return (double) Float.BYTES * size.parameters();
+    }
+
+    private double stateBytes() {
+        return usesOwnOptimiser()
+                ? (double) Float.BYTES * size.optimiserFloats()
+                : (configuration.value(Keys.OPTIMISER_NAME).isAdam() ? 2 : 1) * vectorBytes();
+    }
+
+    /**
+     * Returns the needs of an agent whose vectors lie in files.
+     *
+     * @param readsWholeVectors whether compression, probes or the forecast bring vectors onto the heap
+     */
+    public MemoryEstimate inFiles(GrantedMemory granted, boolean readsWholeVectors) {
+        int agents = configuration.value(Keys.AGENTS);
+        int ofAgents = agents * (configuration.value(Keys.COUPLING_VELOCITY_GAIN) > 0 ? 2 : 1);
+        double slicesEach = Math.min(1, (double) size.parameters() / Slices.LENGTH / granted.agents());
+        double resting = rows.heapBytes() + sentBytes() + (readsWholeVectors ? vectorBytes() : 0);
+        double atWork = (ofAgents + COMMON_SLICES) * SLICE_BYTES * slicesEach
+                + (readsWholeVectors ? MemoryEstimate.VECTORS * vectorBytes() : 0);
+        return new MemoryEstimate(resting + atWork, resting, 0, rows.mappedBytes(), workerBytes(granted));
+    }
+
+    double sentBytes() {
+        return SENT_COPIES * (2 * statisticsBytes + codeBytes);
+    }
+
+    /** Adds to the trial's peak a model under evaluation, and the vectors of optimisers that the trial does not run. */
+    private double workerBytes(GrantedMemory granted) {
+        double ofOptimiser = !usesOwnOptimiser() || projects ? stateBytes() + 2 * vectorBytes() : 0;
+        return size.workerBytes()
+                + rows.workerBytes()
+                + (size.onHost() ? vectorBytes() + ofOptimiser : 0)
+                + (machine.isDiskInMemory() ? diskBytes(granted) / granted.agents() : 0);
+    }
+
+    /** Returns the files of an executor: two states of each agent, the quorum variable, a model under evaluation, and its share of the old and new common vectors. */
+    public double diskBytes(GrantedMemory granted) {
+        int agents = configuration.value(Keys.AGENTS);
+        double ofAgent = 3 * vectorBytes() + 2 * stateBytes();
+        double common =
+                2 + (agents > 1 ? 10.0 : 3.0) * granted.agents() / agents + (granted.local() ? DRIVER_FILES : 0);
+        return Math.max(granted.agents() * ofAgent + common * vectorBytes(), size.frozenBytes() + vectorBytes());
+    }
+
+    /** Adds what the length of a vector, the memory of an executor's machine or its disk rule out. */
+    public void check(GrantedMemory granted, Problems problems) {
+        long longest = Math.max(size.parameters(), usesOwnOptimiser() ? size.optimiserFloats() : 0);
+        if (longest > LONGEST_VECTOR) {
+            problems.invalid(
+                    "model",
+                    String.format(Locale.ROOT, "%,d trained parameters", size.parameters()),
+                    String.format(Locale.ROOT, "at most %,d with its optimiser; freeze some, or train adapters", (long)
+                            ((double) LONGEST_VECTOR / longest * size.parameters())));
+        }
+        double held = (size.onHost() ? granted.agents() * (2 * vectorBytes() + stateBytes()) : 0)
+                + (machine.isDiskInMemory() ? diskBytes(granted) : 0);
+        if (!granted.inContainer() && held > machine.memoryBytes()) {
+            problems.invalid(
+                    "memory of the machine",
+                    text(machine.memoryBytes()),
+                    "more than " + text(held) + " for the vectors of " + agents(granted)
+                            + "; lower agents, use more machines, or freeze parameters");
+        }
+        requireDisk(machine, diskBytes(granted), agents(granted), problems);
+    }
+
+    /** Adds a problem if this JVM, as the driver, has too little disk. */
+    public void checkDriver(Problems problems) {
+        requireDisk(Machine.here(), (DRIVER_FILES - 1) * vectorBytes(), "the driver", problems);
+    }
+
+    private static void requireDisk(Machine of, double bytes, String whose, Problems problems) {
+        if (bytes > of.freeDiskBytes()) {
+            problems.invalid(
+                    "spark.local.dir",
+                    text(of.freeDiskBytes()) + " free in " + of.directory(),
+                    "at least " + text(bytes) + " for the vectors of " + whose);
+        }
+    }
+
+    private static String agents(GrantedMemory granted) {
+        return granted.agents() + (granted.agents() == 1 ? " agent" : " agents");
+    }
+
+    private static String text(double bytes) {
+        return ByteSizes.text((long) bytes);
+    }
+}

@@ -1,0 +1,42 @@
+package org.quorumsgd.workload;
+
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.List;
+import org.apache.spark.SparkConf;
+import org.junit.jupiter.api.Test;
+import org.quorumsgd.config.Configuration;
+import org.quorumsgd.config.ConfigurationLoader;
+import org.quorumsgd.python.ModelSize;
+import org.quorumsgd.resources.GrantedMemory;
+import org.quorumsgd.resources.Machine;
+
+final class WorkerNeedsTest {
+    private static final double MIB = 1 << 20;
+
+    /** A vector takes 400 MiB. */
+    private static final ModelSize SIZE = new ModelSize(100 << 20, true, 200 << 20, 0, true, 2000 * MIB);
+
+    private static void admit(String overhead, double freeMib, boolean isDiskInMemory) {
+        Configuration two = ConfigurationLoader.fromText(
+                "model.python = \"m.py:f\", data.path = t.csv, agents = 2", "test", List.of());
+        SparkConf conf = new SparkConf(false).setMaster("yarn").set("spark.executor.memoryOverhead", overhead);
+        WorkerNeeds.admission(two, GrantedMemory.of(conf, 0, 2))
+                .check(SIZE, new Machine(1e12, "/local", freeMib * MIB, isDiskInMemory));
+    }
+
+    @Test
+    void oneLineNamesAllSettingsWithValuesThatAreThenAccepted() {
+        assertThatThrownBy(() -> admit("384m", 1000, false))
+                .hasMessage(
+                        "Invalid spark.executor.memoryOverhead: 384.0 MiB (expected at least 2650.0 MiB for the Python workers of 1 agent, and more for the activations);"
+                                + " Invalid spark.local.dir: 1000.0 MiB free in /local (expected at least 5600.0 MiB for the vectors of 1 agent)");
+        assertThatCode(() -> admit("2650m", 5600, false)).doesNotThrowAnyException();
+    }
+
+    @Test
+    void filesOnATmpfsCountAsMemory() {
+        assertThatThrownBy(() -> admit("384m", 5600, true)).hasMessageContaining("at least 8250.0 MiB");
+    }
+}

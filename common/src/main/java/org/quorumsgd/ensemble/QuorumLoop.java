@@ -30,6 +30,7 @@ import org.quorumsgd.schedule.Pacing;
 import org.quorumsgd.schedule.Period;
 import org.quorumsgd.schedule.Plateau;
 import org.quorumsgd.schedule.Steering;
+import org.quorumsgd.vector.ExactSum;
 import org.quorumsgd.vector.HeapVector;
 import org.quorumsgd.vector.SliceFunction;
 import org.quorumsgd.vector.Vector;
@@ -67,6 +68,8 @@ public final class QuorumLoop implements TrainingLoop {
     private List<Vector> retained = List.of();
 
     private final ReportedModel reported;
+    private @Nullable SliceFunction measures;
+    private List<ExactSum> measured = List.of();
 
     /** Places the agents; q_0 is their centre. */
     public QuorumLoop(Ensemble ensemble, AgentRules agentRules, QuorumRules rules, int localSteps) {
@@ -209,7 +212,8 @@ public final class QuorumLoop implements TrainingLoop {
                         state.averaged(),
                         nextStep,
                         rules.merging(),
-                        agentRules.compression().back())
+                        agentRules.compression().back(),
+                        measures)
                 .take(ensemble.store(), vectors(members.get(group)), ofGroups.get(group)));
         if (!taken.stream().allMatch(group -> Double.isFinite(group.quorumNorm()))) {
             reports = List.of();
@@ -217,6 +221,7 @@ public final class QuorumLoop implements TrainingLoop {
                     "Diverged in round " + (state.rounds() + 1) + ": the quorum variable is not finite");
         }
 
+        measured = taken.get(0).measured();
         ofGroups = taken.stream().map(QuorumStep.Taken::vectors).toList();
         common = CommonVectors.join(ofGroups);
         RoundRecord record = new RoundRecord(
@@ -350,6 +355,16 @@ public final class QuorumLoop implements TrainingLoop {
                 .byCoordinate(() ->
                         ensemble.store().whole("lag of the quorum", () -> Math.sqrt(centre.squaredDistance(quorum))))
                 .pulledBy(nextPull().orElse(1));
+    }
+
+    /** Lets the following exchanges apply a function to the centre and the agents' positions, while they have them at hand; null for none. */
+    public void measureInExchange(@Nullable SliceFunction function) {
+        measures = function;
+    }
+
+    /** Returns the sums of that function for the first group in the last round, or none. */
+    public List<ExactSum> measured() {
+        return measured;
     }
 
     /** Keeps these vectors in the store until the next call, although the loop no longer needs them. */

@@ -25,6 +25,7 @@ import org.quorumsgd.vector.VectorStore;
  * @param averaged how many values the average holds so far
  * @param step local step with which the round ends
  * @param back that of the way to the agents, to which the quorum variable's moves are rounded
+ * @param measures see {@link QuorumLoop#measureInExchange}
  */
 @SuppressWarnings("ArrayRecordComponent") // no one compares steps
 record QuorumStep(
@@ -36,22 +37,30 @@ record QuorumStep(
         long averaged,
         long step,
         Merging merging,
-        Compression back)
+        Compression back,
+        @Nullable SliceFunction measures)
         implements SliceFunction {
 
     /** @param centreMove |xbar' - xbar| */
-    record Taken(CommonVectors vectors, double quorumNorm, double centreMove, Synchronization synchronization) {}
+    record Taken(
+            CommonVectors vectors,
+            double quorumNorm,
+            double centreMove,
+            Synchronization synchronization,
+            List<ExactSum> measured) {}
 
     /** @param agents p positions, then p velocities */
     Taken take(VectorStore store, List<Vector> agents, CommonVectors before) {
         List<Vector> inputs = new ArrayList<>(agents);
         inputs.addAll(before.list());
         Result result = store.map("exchange", inputs, this);
+        int own = 4 + gains.length;
         return new Taken(
                 CommonVectors.of(result.vectors()),
                 Math.sqrt(result.sum(0)),
                 Math.sqrt(result.sum(1)),
-                Synchronization.of(result.sums().subList(2, result.sums().size())));
+                Synchronization.of(result.sums().subList(2, own)),
+                result.sums().subList(own, result.sums().size()));
     }
 
     @Override
@@ -82,6 +91,11 @@ record QuorumStep(
         sums.add(quorum.quorum() == spread.centre() ? squares.get(0) : Slices.squaredNorm(quorum.quorum()));
         sums.add(Slices.squaredDistance(means.centre(), before.centre()));
         sums.addAll(squares);
+        if (measures != null) {
+            List<Vector> measured = new ArrayList<>(List.of(means.centre()));
+            measured.addAll(inputs.subList(0, agents));
+            sums.addAll(measures.apply(begin, measured).sums());
+        }
         return new Result(means.with(quorum, average.vector()).list(), sums);
     }
 }

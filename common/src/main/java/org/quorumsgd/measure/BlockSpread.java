@@ -36,6 +36,9 @@ public final class BlockSpread {
     }
 
     private static double over(int begin, int end, List<HeapVector> positions, Vector centre) {
+        if (begin >= end) {
+            return 0;
+        }
         double spread = 0;
         for (double square : Threads.over(positions, end - begin)
                 .map(x -> x.squaredDistance(centre, begin, end))

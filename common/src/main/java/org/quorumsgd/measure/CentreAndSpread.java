@@ -4,6 +4,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.quorumsgd.vector.ExactSum;
 import org.quorumsgd.vector.HeapVector;
+import org.quorumsgd.vector.SliceArrays;
 import org.quorumsgd.vector.Slices;
 import org.quorumsgd.vector.Sums;
 import org.quorumsgd.vector.Vector;
@@ -45,7 +46,7 @@ public record CentreAndSpread(Vector centre, List<ExactSum> squares) {
 
     private static CentreAndSpread inOnePass(List<Window.Source> positions, int n) {
         Sums sums = Sums.of(n);
-        float[] centre = new float[n];
+        float[] centre = SliceArrays.take(n);
         double[][] partial = new double[positions.size()][Sums.LANES];
         Window[] tile = new Window[positions.size()];
         for (int begin = 0; begin < n; begin += TILE) {

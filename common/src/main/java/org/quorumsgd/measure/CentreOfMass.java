@@ -1,8 +1,10 @@
 package org.quorumsgd.measure;
 
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.quorumsgd.vector.HeapVector;
+import org.quorumsgd.vector.SliceArrays;
 import org.quorumsgd.vector.Sums;
 import org.quorumsgd.vector.Window;
 
@@ -25,7 +27,7 @@ public final class CentreOfMass {
      */
     public static HeapVector of(List<float[]> positions) {
         int n = commonLength(positions);
-        float[] mean = new float[n];
+        float[] mean = SliceArrays.take(n);
         Window[] whole = positions.stream().map(Window::of).toArray(Window[]::new);
         IntStream blocks = IntStream.range(0, (n + BLOCK - 1) / BLOCK);
         // Each coordinate has a sum of its own, so no bit depends on who adds which block.
@@ -51,18 +53,22 @@ public final class CentreOfMass {
             return of(positions);
         }
         int n = commonLength(positions);
-        float[] mean = new float[n];
-        double[] sums = new double[n];
-        for (int i = 0; i < weights.length; i++) {
-            if (weights[i] > 0) {
-                float[] position = positions.get(i);
-                for (int j = 0; j < n; j++) {
-                    sums[j] += weights[i] * position[j];
+        float[] mean = SliceArrays.take(n);
+        double[] sums = new double[Math.min(n, BLOCK)];
+        for (int begin = 0; begin < n; begin += BLOCK) {
+            int length = Math.min(BLOCK, n - begin);
+            Arrays.fill(sums, 0);
+            for (int i = 0; i < weights.length; i++) {
+                if (weights[i] > 0) {
+                    float[] position = positions.get(i);
+                    for (int j = 0; j < length; j++) {
+                        sums[j] += weights[i] * position[begin + j];
+                    }
                 }
             }
-        }
-        for (int j = 0; j < n; j++) {
-            mean[j] = (float) (sums[j] / total);
+            for (int j = 0; j < length; j++) {
+                mean[begin + j] = (float) (sums[j] / total);
+            }
         }
         return HeapVector.owning(mean);
     }

@@ -3,6 +3,7 @@ package org.quorumsgd.quorum;
 import java.io.Serializable;
 import java.util.List;
 import org.quorumsgd.vector.HeapVector;
+import org.quorumsgd.vector.SliceArrays;
 import org.quorumsgd.vector.Vector;
 
 /**
@@ -13,6 +14,9 @@ import org.quorumsgd.vector.Vector;
  */
 public record Merging(List<Span> embeddings, List<Span> indivisible) implements Serializable {
     public static final Merging MEAN = new Merging(List.of(), List.of());
+
+    /** A short loop in a method of its own is compiled sooner and better. */
+    private static final int PIECE = 1024;
 
     /** The coordinates from {@code begin} until before {@code end}. */
     public record Span(int begin, int end) implements Serializable {}
@@ -47,26 +51,33 @@ public record Merging(List<Span> embeddings, List<Span> indivisible) implements 
         if (embeddings.isEmpty()) {
             return centre;
         }
-        float[] merged = centre.hostValues().clone();
+        float[] merged = SliceArrays.copyOf(centre.hostValues());
         float[] start = quorum.hostValues();
         float[][] agents = positions.stream().map(Vector::hostValues).toArray(float[][]::new);
         for (Span span : embeddings) {
             int end = Math.min(merged.length, span.end - begin);
-            for (int i = Math.max(0, span.begin - begin); i < end; i++) {
-                double sum = 0;
-                double distance = 0;
-                double longest = 0;
-                for (float[] agent : agents) {
-                    double move = (double) agent[i] - start[i];
-                    sum += move;
-                    distance += Math.abs(move);
-                    longest = Math.max(longest, Math.abs(move));
-                }
-                if (distance > 0) {
-                    merged[i] = (float) (start[i] + sum * longest / distance);
-                }
+            for (int i = Math.max(0, span.begin - begin); i < end; i += PIECE) {
+                undilute(merged, start, agents, i, Math.min(end, i + PIECE));
             }
         }
         return HeapVector.owning(merged);
+    }
+
+    private static void undilute(float[] merged, float[] start, float[][] agents, int begin, int end) {
+        for (int i = begin; i < end; i++) {
+            double sum = 0;
+            double distance = 0;
+            long longest = 0;
+            for (float[] agent : agents) {
+                double move = (double) agent[i] - start[i];
+                sum += move;
+                distance += Math.abs(move);
+                longest = Math.max(
+                        longest, Double.doubleToRawLongBits(Math.abs(move))); // ordered alike, and faster to compare
+            }
+            if (distance > 0) {
+                merged[i] = (float) (start[i] + sum * Double.longBitsToDouble(longest) / distance);
+            }
+        }
     }
 }

@@ -23,6 +23,9 @@ public final class ExactSum implements Serializable {
     }
 
     public ExactSum plus(ExactSum other) {
+        if (other.value() == 0 && value() != 0) {
+            return this;
+        } // as for each layer outside a slice
         if (!Double.isFinite(value() + other.value())) {
             return of(value() + other.value());
         }

@@ -33,7 +33,7 @@ public final class HeapVector implements Vector, Serializable {
 
     @Override
     public HeapVector copy() {
-        return new HeapVector(values.clone());
+        return new HeapVector(SliceArrays.copyOf(values));
     }
 
     @Override

@@ -27,6 +27,11 @@ public final class FileRange extends ManagedBuffer {
         vector.read(begin, into);
     }
 
+    /** Writes these values into another vector, from a coordinate on. */
+    public void copyTo(FileVector other, int otherBegin) {
+        vector.copyTo(begin, length, other, otherBegin);
+    }
+
     private long offset() {
         return (long) begin * Float.BYTES;
     }

@@ -104,7 +104,7 @@ public final class FileVector implements StoredVector, AutoCloseable {
     public void read(int begin, FloatBuffer into) {
         try (FileVector open = retain()) {
             for (long at = begin; into.hasRemaining(); at += CHUNK_FLOATS) {
-                ByteBuffer chunk = chunkFor(into);
+                ByteBuffer chunk = chunkFor(into.remaining());
                 open.file.read(at * Float.BYTES, chunk);
                 into.put(chunk.flip().asFloatBuffer());
             }
@@ -114,22 +114,36 @@ public final class FileVector implements StoredVector, AutoCloseable {
     /** Writes values from a coordinate on. */
     public void write(int begin, FloatBuffer from) {
         for (long at = begin; from.hasRemaining(); at += CHUNK_FLOATS) {
-            ByteBuffer chunk = chunkFor(from);
+            ByteBuffer chunk = chunkFor(from.remaining());
             int count = chunk.limit() / Float.BYTES;
             chunk.asFloatBuffer().put(0, from, from.position(), count);
             from.position(from.position() + count);
-            writeBytes(at * Float.BYTES, chunk);
+            writeBytes((int) at, chunk);
         }
     }
 
-    /** Writes bytes, which may begin and end within a value. */
-    public void writeBytes(long offset, ByteBuffer from) {
+    /** Writes values from a coordinate on, in pieces that may end within a value. */
+    public void writeBytes(int begin, ByteBuffer... pieces) {
         try (FileVector open = retain()) {
-            open.file.write(offset, from);
+            long offset = (long) begin * Float.BYTES;
+            for (ByteBuffer piece : pieces) {
+                int bytes = piece.remaining();
+                open.file.write(offset, piece);
+                offset += bytes;
+            }
         }
     }
 
-    private static ByteBuffer chunkFor(FloatBuffer values) {
-        return CHUNK.get().clear().limit(Math.min(CHUNK_FLOATS, values.remaining()) * Float.BYTES);
+    /** Copies some values into another vector. The caller keeps this one open. */
+    void copyTo(int begin, int count, FileVector other, int otherBegin) {
+        for (int done = 0; done < count; done += CHUNK_FLOATS) {
+            ByteBuffer chunk = chunkFor(count - done);
+            file.read((long) (begin + done) * Float.BYTES, chunk);
+            other.writeBytes(otherBegin + done, chunk.flip());
+        }
+    }
+
+    private static ByteBuffer chunkFor(int values) {
+        return CHUNK.get().clear().limit(Math.min(CHUNK_FLOATS, values) * Float.BYTES);
     }
 }

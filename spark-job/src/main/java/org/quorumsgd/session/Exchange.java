@@ -56,6 +56,9 @@ public interface Exchange extends AutoCloseable {
         return VectorStore.HEAP;
     }
 
+    /** Says that the {@link #detail} of the next round will be asked for. */
+    default void expectDetail(List<ParameterBlock> blocks) {}
+
     /** Of the last round. */
     default RoundDetail detail(RoundRecord record, List<ParameterBlock> blocks) {
         return RoundDetail.of(record, blocks);

@@ -52,7 +52,12 @@ public record RoundDetail(double pairwiseMaximum, List<ParameterBlock> blocks, L
             VectorStore store, List<Vector> positions, Vector centre, List<ParameterBlock> blocks) {
         List<Vector> inputs = new ArrayList<>(List.of(centre));
         inputs.addAll(positions);
-        SliceFunction both = (begin, slices) -> {
+        return of(store, positions, store.map("distances", inputs, sums(blocks)).sums(), blocks);
+    }
+
+    /** Returns the pass over the centre and the positions. */
+    static SliceFunction sums(List<ParameterBlock> blocks) {
+        return (begin, slices) -> {
             List<HeapVector> x = slices.stream()
                     .skip(1)
                     .map(slice -> HeapVector.owning(slice.hostValues()))
@@ -61,7 +66,10 @@ public record RoundDetail(double pairwiseMaximum, List<ParameterBlock> blocks, L
             sums.addAll(PairwiseDistance.firstLook(x));
             return SliceFunction.Result.of(sums);
         };
-        List<ExactSum> sums = store.map("distances", inputs, both).sums();
+    }
+
+    /** Completes the measures after that pass. */
+    static RoundDetail of(VectorStore store, List<Vector> positions, List<ExactSum> sums, List<ParameterBlock> blocks) {
         return new RoundDetail(
                 PairwiseDistance.maximum(store, positions, sums.subList(blocks.size(), sums.size())),
                 blocks,

@@ -77,9 +77,20 @@ final class RoundExchange implements Exchange {
     }
 
     @Override
+    public void expectDetail(List<ParameterBlock> blocks) {
+        if (store() != VectorStore.HEAP) {
+            loop.measureInExchange(RoundDetail.sums(blocks));
+        }
+    }
+
+    @Override
     public RoundDetail detail(RoundRecord record, List<ParameterBlock> blocks) {
         List<List<Vector>> positions =
                 groups.split(record.reports().stream().map(ensemble::position).toList());
+        loop.measureInExchange(null);
+        if (!loop.measured().isEmpty()) {
+            return RoundDetail.of(store(), positions.get(0), loop.measured(), blocks);
+        }
         List<Vector> centres = JoinedVector.split(record.centre(), groups.count());
         return RoundDetail.within(IntStream.range(0, groups.count())
                 .mapToObj(group -> RoundDetail.of(store(), positions.get(group), centres.get(group), blocks))

@@ -183,6 +183,10 @@ final class TrainingRun {
         long step = loop.step();
         long scheduled = scheduledRounds();
         OptionalDouble pull = loop.nextPull();
+        boolean isLogDue = (loop.rounds() + 1) % logEveryRounds == 0;
+        if (isLogDue) {
+            exchange.expectDetail(blocks);
+        }
         RoundRecord record = loop.advance(this::asEvaluation);
         double seconds = secondsSince(roundBegin) - (evaluationSeconds - evaluatedBefore);
         isAtLimit = reachesLimit();
@@ -193,10 +197,8 @@ final class TrainingRun {
         }
         GradientMeasures gradients =
                 completesPeriod(scheduled, probeEverySteps) ? asEvaluation(exchange::gradientMeasures) : null;
-        boolean logged = judged
-                || gradients != null
-                || !record.agentValidation().isEmpty()
-                || (record.round() + 1) % logEveryRounds == 0;
+        boolean logged =
+                judged || gradients != null || !record.agentValidation().isEmpty() || isLogDue;
         long detailBegin = System.nanoTime();
         RoundDetail detail = logged ? exchange.detail(record, blocks) : null;
         seconds += secondsSince(detailBegin); // the agents wait for that too

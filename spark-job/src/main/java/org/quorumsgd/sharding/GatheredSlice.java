@@ -5,8 +5,10 @@ import java.nio.FloatBuffer;
 import java.util.Objects;
 import org.apache.spark.network.buffer.ManagedBuffer;
 import org.jspecify.annotations.Nullable;
+import org.quorumsgd.vector.HeapVector;
 import org.quorumsgd.vector.Patch;
 import org.quorumsgd.vector.StoredVector;
+import org.quorumsgd.vector.Vector;
 import org.quorumsgd.vector.Window;
 
 /**
@@ -81,6 +83,11 @@ final class GatheredSlice implements StoredVector, Window.Source, SliceBlocks.Re
     @Override
     public float[] slice(int slice) {
         return hostValues().clone();
+    }
+
+    @Override
+    public Vector copy() {
+        return HeapVector.owning(hostValues()).copy();
     }
 
     /** Its values are others' from now on. */

@@ -49,7 +49,7 @@ final class SliceBlocks {
     /** Of a read, small enough for the processor's cache. */
     private static final int CHUNK_BYTES = 1 << 16;
 
-    private static final int IN_FLIGHT = 8;
+    private static final int PER_REQUEST = 4;
 
     private static final ThreadLocal<ByteBuffer> OUTGOING =
             ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(Slices.LENGTH * Float.BYTES));
@@ -160,20 +160,31 @@ final class SliceBlocks {
      * @throws ShardsLostException if one is not to be had
      */
     static void readInTurn(List<Wanted> slices) {
-        for (int begin = 0; begin < slices.size(); begin += IN_FLIGHT) {
-            read(slices.subList(begin, Math.min(slices.size(), begin + IN_FLIGHT)));
+        Runnable earlier = () -> {};
+        for (int begin = 0; begin < slices.size(); begin += PER_REQUEST) {
+            Runnable next = request(slices.subList(begin, Math.min(slices.size(), begin + PER_REQUEST)));
+            earlier.run();
+            earlier = next;
         }
+        earlier.run();
     }
 
     /** @throws ShardsLostException where one is not to be had */
     static void read(List<Wanted> slices) {
+        request(slices).run();
+    }
+
+    /** Asks other JVMs for their blocks, and returns the rest of {@link #read}. */
+    static Runnable request(List<Wanted> slices) {
         Map<Holder, List<Wanted>> byHolder =
                 slices.stream().collect(Collectors.groupingBy(Wanted::holder, HashMap::new, Collectors.toList()));
         List<Wanted> own = Objects.requireNonNullElse(byHolder.remove(Holder.here()), List.of());
         List<Fetch> fetches = byHolder.values().stream().map(Fetch::new).toList();
         fetches.forEach(Fetch::begin);
-        own.forEach(SliceBlocks::readHere);
-        fetches.forEach(Fetch::await);
+        return () -> {
+            own.forEach(SliceBlocks::readHere);
+            fetches.forEach(Fetch::await);
+        };
     }
 
     private static void readHere(Wanted slice) {
@@ -231,6 +242,19 @@ final class SliceBlocks {
     /** Returns a reader that writes a block as one slice of a file. */
     static Reader into(FileVector file, int slice) {
         return data -> {
+            if (data instanceof FileRange range) {
+                range.copyTo(file, slice * Slices.LENGTH);
+                return;
+            }
+            if (data.size() > 1 && data instanceof NettyManagedBuffer) {
+                ByteBuf bytes = (ByteBuf) data.convertToNetty();
+                try {
+                    file.writeBytes(slice * Slices.LENGTH, bytes.nioBuffers());
+                } finally {
+                    bytes.release();
+                }
+                return;
+            }
             float[] values = SpareArrays.FLOATS.take(Slices.length(file.length(), slice));
             floats(FloatBuffer.wrap(values)).read(data);
             file.write(slice * Slices.LENGTH, FloatBuffer.wrap(values));

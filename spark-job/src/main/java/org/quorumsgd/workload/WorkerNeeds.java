@@ -34,8 +34,8 @@ public record WorkerNeeds(
 
     private static final long LONGEST_VECTOR = Integer.MAX_VALUE - 8;
 
-    /** The slices of common vectors and intermediate results in an exchange. */
-    private static final int COMMON_SLICES = 16;
+    /** The slices of common vectors, intermediate results and the next fetch in an exchange. */
+    private static final int COMMON_SLICES = 20;
 
     /** G1 rounds a slice up to whole regions. */
     private static final double SLICE_BYTES = 1.5 * Slices.LENGTH * Float.BYTES;

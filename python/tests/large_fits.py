@@ -5,15 +5,19 @@ Usage: large_fits.py FUNCTION DIRECTORY SPARK-SETTINGS KEYWORDS, the last two as
 
 import json
 import sys
+import threading
 import time
+from contextlib import suppress
 from pathlib import Path
 
 import pytest
 import torch
+from pyspark import cloudpickle
 from pyspark.sql import SparkSession
 from torch import nn
+from torch_models import digits
 
-from quorumsgd import QuorumTorch, QuorumTorchModel, TrainingError
+from quorumsgd import InvalidInputError, QuorumTorch, QuorumTorchModel, TrainingError
 from quorumsgd.torch import from_transformers
 
 BERT = "google-bert/bert-base-uncased"
@@ -54,12 +58,12 @@ def trained(rows, directory, parts, **keys):
 
 
 def resumed(rows, directory, parts, **keys):
-    """Stops after the second round, resumes, saves, loads and applies."""
+    """Stops while its second round is being saved, resumes, saves, loads and applies."""
     stop, loss = directory / "stop", parts["loss"]
-    checkpoint = directory / "night" / "checkpoints" / "round-000000002"
+    manifest = directory / "night" / "manifest.json"
 
     def stopping(model, rows):
-        if stop.exists() and checkpoint.exists():
+        if stop.exists() and manifest.exists() and rows.step == 2:
             raise InterruptedError("stopped")
         return loss(model, rows)
 
@@ -88,6 +92,79 @@ def warm_started(rows, directory, parts, **keys):
     second = trained(rows, directory, parts, **keys, start_from=str(directory / "first"), learning_rate_initial=1e-20)
     torch.testing.assert_close(second.module().state_dict(), first.module().state_dict(), atol=1e-12, rtol=0)
     return second
+
+
+def disturbed(rows, directory, parts, **keys):
+    """Loses a worker and an executor, each in a delayed step."""
+
+    def loss(model, rows):
+        digits._disturb(directory, rows.step)
+        return parts["loss"](model, rows)
+
+    cloudpickle.register_pickle_by_value(digits)
+    for order in ("worker-11", "jvm-27"):
+        (directory / order).touch()
+    fitted = QuorumTorch(**parts | {"loss": loss}, **keys).fit(rows)
+    assert (directory / "done").read_text().split()[::2] == ["worker-11", "jvm-27"]
+    assert resumptions(fitted)[0] == 2
+    return fitted
+
+
+def joined(rows, directory, parts, **keys):
+    """Begins on one executor, and gets a second one in its third round."""
+    context = rows.sparkSession.sparkContext._jsc.sc()
+
+    def wait_for(executors):
+        while context.getExecutorMemoryStatus().size() != 1 + executors:
+            time.sleep(0.2)
+
+    def grow():
+        while not (directory / "waiting").exists():
+            time.sleep(0.2)
+        context.requestExecutors(2)
+        wait_for(2)
+        time.sleep(3)
+        (directory / "joined").touch()
+
+    def loss(model, rows):
+        while rows.step == 8 and not (directory / "joined").exists():
+            (directory / "waiting").touch()
+            time.sleep(0.2)
+        (directory / f"step-{rows.step}-{digits._jvm()}").touch()
+        return parts["loss"](model, rows)
+
+    cloudpickle.register_pickle_by_value(digits)
+    wait_for(2)
+    context.requestExecutors(2)
+    context.killExecutor("1")
+    wait_for(1)
+    threading.Thread(target=grow, daemon=True).start()
+    fitted = trained(rows, directory, parts | {"loss": loss}, **keys)
+    assert [len(list(directory.glob(f"step-{step}-*"))) for step in (7, 31)] == [1, 2]
+    return fitted
+
+
+def starved(rows, directory, parts, **keys):
+    """Fills the local disk in its fifth round, and resumes once there is room."""
+    filling = directory / "local" / "filling"
+
+    def loss(model, rows):
+        if rows.step == 4 and not (directory / "emptied").exists():
+            with suppress(OSError), filling.open("ab", 0) as file:
+                while True:
+                    file.write(bytes(1 << 20))
+        return parts["loss"](model, rows)
+
+    estimator = QuorumTorch(
+        **parts | {"loss": loss}, **keys, output_dir=directory, resume="r", checkpoint_every_rounds=2
+    )
+    with pytest.raises(InvalidInputError, match=r"^Invalid spark\.local\.dir: .*No space left on device.*\)$"):
+        estimator.fit(rows)
+    filling.unlink()
+    (directory / "emptied").touch()
+    fitted = estimator.fit(rows)
+    assert resumptions(fitted)[0] >= 4
+    return fitted
 
 
 def hanging(rows, directory, parts, **keys):

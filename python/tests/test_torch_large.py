@@ -107,7 +107,11 @@ LOCAL = {"spark.master": "local[2]"}
 CLUSTER = {"spark.master": "local-cluster[2,1,1024]"}
 DYNAMIC = CLUSTER | {"spark.dynamicAllocation.enabled": True}
 # The old generation has 320 MiB, and so no room for 90 million parameters.
-SMALL_HEAP = LOCAL | {"spark.driver.memory": "480m", "spark.driver.extraJavaOptions": "-XX:+UseSerialGC"}
+SMALL_HEAP = {
+    f"spark.{jvm}.{key}": value
+    for jvm in ("driver", "executor")
+    for key, value in {"memory": "480m", "extraJavaOptions": "-XX:+UseSerialGC"}.items()
+}
 
 
 @pytest.fixture(autouse=True)
@@ -131,12 +135,12 @@ def in_a_new_session(function, directory, settings, **keys):
 
 
 def test_a_model_too_large_for_the_heap_is_stopped_resumed_saved_loaded_and_applied(tmp_path):
-    in_a_new_session("resumed", tmp_path, SMALL_HEAP, model=90)
+    in_a_new_session("resumed", tmp_path, CLUSTER | SMALL_HEAP, model=90)
 
 
 @pytest.mark.long
 def test_a_model_too_large_for_the_heap_has_a_warm_start(tmp_path):
-    in_a_new_session("warm_started", tmp_path, SMALL_HEAP, model=90, agents=1)
+    in_a_new_session("warm_started", tmp_path, LOCAL | SMALL_HEAP, model=90, agents=1)
 
 
 @pytest.mark.long
@@ -155,6 +159,42 @@ def test_neither_limits_of_results_nor_encryption_nor_speculation_change_the_res
     assert in_a_new_session("trained", tmp_path, CLUSTER | strict, model=17) == in_a_new_session(
         "trained", tmp_path, LOCAL | {"spark.driver.memory": "4g"}, model=17, placement="packed"
     )
+
+
+@pytest.mark.long
+def test_a_worker_and_an_executor_that_are_killed_during_exchanges_change_no_result(tmp_path):
+    keys = {"model": 3, "algorithm": "diloco", "coupling_period": 4, "exchange_delay": 0.25, "rounds": 10}
+    keys |= {"epochs": None, "checkpoint_every_rounds": 2}
+
+    assert in_a_new_session("disturbed", tmp_path, CLUSTER, **keys) == in_a_new_session(
+        "trained", tmp_path, LOCAL, **keys, placement="packed"
+    )
+
+
+@pytest.mark.long
+def test_a_held_agent_moves_to_an_executor_that_joins(tmp_path):
+    keys = {
+        "model": 3,
+        "algorithm": "diloco",
+        "coupling_period": 4,
+        "exchange_delay": 0.25,
+        "rounds": 8,
+        "epochs": None,
+    }
+    growing = CLUSTER | {"spark.executor.cores": 1}
+
+    assert in_a_new_session("joined", tmp_path, growing, **keys) == in_a_new_session(
+        "trained", tmp_path, LOCAL, **keys, placement="packed"
+    )
+
+
+@pytest.mark.long
+def test_a_full_local_disk_ends_the_run_in_one_line_and_loses_no_checkpoint(tmp_path):
+    (tmp_path / "local").mkdir()
+    mounting = ["unshare", "-rm", "sh", "-c", 'mount -t tmpfs -o size=600m none "$0" && exec "$@"', tmp_path / "local"]
+    settings = LOCAL | {"spark.local.dir": str(tmp_path / "local")}
+
+    subprocess.run([*mounting, *command("starved", tmp_path, settings, model=3, epochs=3)], check=True)
 
 
 @pytest.mark.long

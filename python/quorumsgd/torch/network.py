@@ -12,6 +12,7 @@ from torch import Tensor
 from quorumsgd.torch import state
 from quorumsgd.torch.definition import Definition, seed_all
 from quorumsgd.torch.empty_means import EmptyMeans
+from quorumsgd.torch.guard import WriteGuard, changed_parameter
 from quorumsgd.torch.loss_scale import LossScale
 from quorumsgd.torch.notes import Notes, numbers_of
 from quorumsgd.torch.preparation import Preparer
@@ -50,6 +51,7 @@ class Network:
         self._named = dict(self.module.named_parameters())
         self._trained = trained = [tensor["name"] for tensor in layout["parameters"]]
         self.parameters = [self._named[name] for name in trained]
+        self.guard = WriteGuard(dict(zip(trained, self.parameters, strict=True)), self.behaviour > 1)
         self._frozen = {name: each for name, each in self._named.items() if name not in trained}
         for name in self._frozen:
             self._named[name].requires_grad_(False)
@@ -167,9 +169,8 @@ class Network:
     @contextmanager
     def unchanged(self) -> Iterator[None]:
         """Rejects changes of trained parameters inside the block, and of anything constant up to its end."""
-        before = self._norms()
-        yield
-        self._require_norms(before)
+        with self.guard.fully():
+            yield
         if self.behaviour > 1:
             for name in state.differing(self._checksums, state.checksums(self.module, self._exchanged)):
                 raise RejectedError(
@@ -178,24 +179,13 @@ class Network:
                     "the loss to change it from the first step on, or nothing to change it",
                 )
 
-    def _norms(self) -> Tensor:
-        """Returns what shows a write through `.data`, cheaply enough for every step."""
-        if self.behaviour == 1:
-            return torch.empty(0, device=self.device)
-        return torch.stack(torch._foreach_norm([each.detach() for each in self.parameters])).view(torch.int32)
-
-    def _require_norms(self, before: Tensor) -> None:
-        for index in (self._norms() != before).nonzero().flatten().tolist():
-            raise changed_parameter(self._trained[index])
-
     def gradient(self, rows: Rows, key: int, parameters: Flat, buffers: Flat, gradient: Flat) -> float:
         """Returns the loss, writes its gradient, and moves the buffers on."""
         if gradient.parts:
             gradient.parts.clear()  # The new gradient needs their memory.
         self.load(parameters, buffers, training=True)
-        norms = self._norms()
-        loss = (self._scaled_backward if self.scales_loss else self.backward)(rows, key).item()
-        self._require_norms(norms)
+        with self.guard.step(parameters.values):
+            loss = (self._scaled_backward if self.scales_loss else self.backward)(rows, key).item()
         self._collect(rows, parameters, buffers, gradient)
         if math.isnan(loss) and all(each.isfinite().all() for each in gradient.parts or [gradient.values]):
             # A plain loop goes on then.
@@ -213,9 +203,9 @@ class Network:
     def unchecked_gradient(self, rows: Rows, key: int, parameters: Flat, buffers: Flat, gradient: Flat) -> Tensor:
         """Does the same without waiting for the device. The loss is NaN if the step must be repeated by `gradient`."""
         self.load(parameters, buffers, training=True)
-        norms = self._norms()
+        norms = self.guard.norms()
         loss = self.backward(rows, key)
-        changed = (self._norms() != norms).any()
+        changed = (self.guard.norms() != norms).any()
         self._collect(rows, parameters, buffers, gradient)
         return loss.to(self.device).masked_fill(changed, math.nan)
 
@@ -310,14 +300,6 @@ class Network:
 
 def _is_frozen(module: torch.nn.Module) -> bool:
     return {parameter.requires_grad for parameter in module.parameters()} == {False}
-
-
-def changed_parameter(name: str) -> RejectedError:
-    return RejectedError(
-        f"parameter {name}",
-        "changed by the forward pass",
-        "only the optimiser to change it, which rules out options such as Embedding's max_norm",
-    )
 
 
 def _views(flat: Flat, shapes: list[list[int]]) -> list[Tensor]:

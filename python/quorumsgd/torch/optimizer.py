@@ -19,6 +19,9 @@ from quorumsgd.torch.network import Network
 from quorumsgd.torch.rejection import RejectedError
 from quorumsgd.torch.vectors import Flat
 
+_CPU = torch.device("cpu")
+_COUNTER_BYTES = 8
+
 
 def create(definition: Definition) -> torch.optim.Optimizer:
     assert definition.optimizer is not None
@@ -163,17 +166,20 @@ class Stepper:
         """Restores what `save` returned; an empty state is that before the first step."""
         source, end = state if len(state) else self._initial, 0
 
-        def take(length: int) -> Tensor:
+        def take(length: int, device: torch.device = _CPU) -> Tensor:
             nonlocal end
             begin, end = end, end + length
             if isinstance(source, Tensor):
                 return source[begin:end].clone()
-            return source.read(torch.empty(length, dtype=torch.float32, device="cpu"), begin)
+            return source.read(torch.empty(length, dtype=torch.float32, device=device), begin)
 
         if type(self._optimizer).load_state_dict is torch.optim.Optimizer.load_state_dict:
             self._optimizer.state.clear()  # The new state needs its memory.
         high, low = map(int, take(2))
-        restored = _restore(json.loads(take((high << 16) + low).to(torch.uint8).numpy().tobytes()), take)
+        description = json.loads(take((high << 16) + low).to(torch.uint8).numpy().tobytes())
+        # The host of a GPU may have no room for the moments. Counters of steps stay there.
+        home = self._network.device if self.is_plain else _CPU
+        restored = _restore(description, lambda length: take(length, home if length > _COUNTER_BYTES else _CPU))
         if (steps := restored.pop("scheduled_steps", self._steps)) != self._steps:
             self._begin()
             with warnings.catch_warnings():

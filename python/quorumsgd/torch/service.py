@@ -1,8 +1,8 @@
 """The functions that an executor calls in its worker."""
 
+import gc
 import math
 import time
-from collections.abc import Callable
 from functools import cached_property, partial
 from typing import Any
 
@@ -11,8 +11,10 @@ import torch
 from torch import Tensor
 
 from quorumsgd.torch import evaluation, predictions, traits, trial
+from quorumsgd.torch.clock import MoveClock
 from quorumsgd.torch.definition import Definition, require_layout, tensors
 from quorumsgd.torch.files import VectorFile
+from quorumsgd.torch.guard import LARGE
 from quorumsgd.torch.network import Network
 from quorumsgd.torch.notes import WAITING, Notes
 from quorumsgd.torch.optimizer import Stepper
@@ -24,7 +26,7 @@ from quorumsgd.torch.vectors import Flat, Operand, Vectors
 class Service(Vectors):
     """One model with its rows and vectors. `build` comes first, and then `trial` or `adopt`."""
 
-    _build: Callable[[], Definition]
+    _build: "partial[Definition] | None" = None
     _network: Network
 
     def __init__(self, device: str, threads: int, determinism: str = "strict", processes: int = 0) -> None:
@@ -43,6 +45,7 @@ class Service(Vectors):
         if self.device.type != "cpu" and determinism != "off":
             torch.use_deterministic_algorithms(True, warn_only=determinism == "warn")
         self._processes = processes
+        self._clock = MoveClock(self.device)
         self._ahead: dict[int, Rows] = {}
         self._length = 1, 1
         self._spared: list[tuple[Tensor, Tensor]] = []
@@ -55,19 +58,38 @@ class Service(Vectors):
             raise RejectedError("versions on an executor", trial.versions(), f"{expected}, as on the others")
 
     def build(self, reference: str, content: bytes, arguments: list[str], seed: int) -> None:
+        """Names the model. One that has been built ahead is kept."""
+        if self._build is None or self._build.args != (reference, content, arguments, seed):
+            self._forget()
         self._build = partial(Definition.build, reference, content, arguments, seed)
-        vars(self).pop("_definition", None)
-        vars(self).pop("_network", None)
+
+    def _forget(self) -> None:
+        for name in ("_definition", "_network", "_stepper"):
+            vars(self).pop(name, None)
+
+    def is_worth_keeping(self) -> bool:
+        """Returns whether this worker should go on as an agent, which saves a large model's imports."""
+        is_allowed = "_network" not in vars(self) or self._network.behaviour > 5
+        return is_allowed and sum(each.numel() for each in self._definition.module.parameters()) >= LARGE
+
+    def build_ahead(self) -> None:
+        """Replaces a module that has been used, so that an agent meets what it would in a fresh worker."""
+        if "_network" in vars(self):
+            self._forget()
+            torch.compiler.reset()  # The shapes that it has seen decide its kernels.
+            gc.collect()
+        self._definition = self._unused_definition()
 
     @cached_property
     def _definition(self) -> Definition:
-        return self._build()
+        return self._unused_definition()
 
     def size(self) -> dict[str, Any]:
         return trial.size(self._definition, self.device)
 
     def _unused_definition(self) -> Definition:
         """Gives away the module that `size` has built, or builds another."""
+        assert self._build is not None
         return vars(self).pop("_definition", None) or self._build()
 
     def trial(
@@ -127,6 +149,23 @@ class Service(Vectors):
 
     def notes(self) -> dict[str, tuple[float, float]]:
         return self._network.notes.take()
+
+    def begin_move(self) -> None:
+        self._clock.begin()
+
+    def end_move(self) -> None:
+        self._clock.end()
+
+    def move_towards(self, y: int, target: Operand, a: float) -> None:
+        """The pull of the quorum variable comes within a round's first step, but belongs to the exchange."""
+        self._clock.begin()
+        super().move_towards(y, target, a)
+        self._clock.end()
+
+    def end_round(self) -> float:
+        """Returns the seconds of its moves."""
+        self._network.guard.check_next_step_fully()
+        return self._clock.take()
 
     def begin_sums(self) -> bool:
         """Returns whether losses and gradient norms are now summed on the device, as StepSums.java describes."""
@@ -195,8 +234,7 @@ class Service(Vectors):
         """Returns the parameters of a model to evaluate, in the memory of the last such model if that is still held."""
         last = self._network.bound
         if isinstance(parameters, VectorFile) and last is not None and last not in self._held.values():
-            parameters.read(last.values)
-            return last
+            return Flat(parameters.read(last.values))  # It is bound anew, because cuDNN moves recurrent weights.
         return self.flat(parameters)
 
     def settled(self, parameters: Operand, buffers: Operand, sample: bytes, batch_size: int) -> Tensor:

@@ -21,7 +21,8 @@ from torch.utils._pytree import tree_leaves
 from quorumsgd.torch import evaluation, loss_scale, optimizer, state, traits
 from quorumsgd.torch.definition import Definition, frozen_sha256, require_layout, seed_all, tensors
 from quorumsgd.torch.files import TensorFile, VectorFile
-from quorumsgd.torch.network import Network, changed_parameter
+from quorumsgd.torch.guard import changed_parameter
+from quorumsgd.torch.network import Network
 from quorumsgd.torch.notes import Notes
 from quorumsgd.torch.position import Position
 from quorumsgd.torch.rejection import RejectedError
@@ -52,11 +53,13 @@ def size(definition: Definition, device: torch.device) -> dict[str, Any]:
     trained = sum(math.prod(each["shape"]) for each in _trained(definition))
     state_floats = trained * optimizer.least_state(optimizer.create(definition)) if definition.optimizer else 0
     on_host = device.type == "cpu"
+    frozen = sum(each.numel() * each.element_size() for each in definition.module.parameters()) - 4 * trained
     return {
         "parameters": trained,
         "hasOptimiser": definition.optimizer is not None,
         "optimiserFloats": state_floats,
-        "frozenBytes": sum(each.numel() * each.element_size() for each in definition.module.parameters()) - 4 * trained,
+        "frozenBytes": frozen,
+        "privateFrozenBytes": min(frozen, _status_bytes("RssAnon")),
         "onHost": on_host,
         "workerBytes": _peak_bytes() + 4 * (trained + state_floats) * on_host,
     }
@@ -398,6 +401,10 @@ def _predicted(network: Network, batch: pa.RecordBatch, label: str) -> dict[str,
 
 def _peak_bytes() -> int:
     # On Linux, getrusage would report the memory of the JVM that started this process.
-    with suppress(OSError):
-        return int(Path("/proc/self/status").read_text().partition("VmHWM:")[2].split()[0]) << 10
-    return resource.getrusage(resource.RUSAGE_SELF).ru_maxrss
+    return _status_bytes("VmHWM") or resource.getrusage(resource.RUSAGE_SELF).ru_maxrss
+
+
+def _status_bytes(name: str) -> int:
+    with suppress(OSError, IndexError):
+        return int(Path("/proc/self/status").read_text().partition(f"{name}:")[2].split()[0]) << 10
+    return 0

@@ -102,7 +102,7 @@ class Vectors:
 
     def move_towards(self, y: int, target: Operand, a: float) -> None:
         for own, other in self._pieces(y, target, a):
-            own.sub_(own - other, alpha=a)
+            own.sub_(torch.sub(own, other, out=other) if isinstance(target, VectorFile) else own - other, alpha=a)
 
     def _pieces(self, y: int, x: Operand, factor: float) -> Iterator[tuple[Tensor, Tensor]]:
         """Reads a file in blocks, unless threads would cut them elsewhere, where a product may round differently."""

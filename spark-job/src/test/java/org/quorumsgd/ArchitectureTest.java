@@ -133,8 +133,6 @@ final class ArchitectureTest {
                     "..quorumsgd.cli..",
                     "..quorumsgd.ml..",
                     "..quorumsgd.dl4j.spark..")
-            .and()
-            .doNotHaveFullyQualifiedName("org.quorumsgd.python.WorkerResidence") // its moves count as overhead
             .should()
             .callMethod(System.class, "nanoTime")
             .orShould()

@@ -1,6 +1,7 @@
 package org.quorumsgd.agent;
 
 import java.io.Serializable;
+import java.util.function.UnaryOperator;
 import org.quorumsgd.vector.HeapVector;
 import org.quorumsgd.vector.Vector;
 import org.quorumsgd.vector.VectorStore;
@@ -51,16 +52,20 @@ public record AgentState(
 
     /** Returns this state with its stored vectors read onto the heap. */
     public AgentState onHeap() {
-        VectorStore heap = VectorStore.HEAP;
+        return map(VectorStore.HEAP::hold);
+    }
+
+    /** Returns this state with each vector replaced. */
+    public AgentState map(UnaryOperator<Vector> copy) {
         return new AgentState(
                 agent,
                 step,
-                heap.hold(position),
-                heap.hold(velocity),
-                heap.hold(squares),
-                heap.hold(statistics),
-                heap.hold(estimate),
-                heap.hold(optimiserState));
+                copy.apply(position),
+                copy.apply(velocity),
+                copy.apply(squares),
+                copy.apply(statistics),
+                copy.apply(estimate),
+                copy.apply(optimiserState));
     }
 
     /** Where the others take it to be. */

@@ -76,6 +76,9 @@ public interface Residence {
         return false;
     }
 
+    /** Waits until all work that was sent to this memory is done. */
+    default void awaitDevice() {}
+
     /** Marks the end of the moves that follow {@link #arrive}. */
     default void beginSteps() {}
 

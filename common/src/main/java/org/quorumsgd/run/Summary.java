@@ -49,12 +49,71 @@ public record Summary(
         DeliveredModel delivered,
 
         @JsonProperty @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
-        Boolean beatsConstant) {
+        Boolean beatsConstant,
+
+        @JsonProperty @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+        TimeParts time) {
 
     public Summary {
         Objects.requireNonNull(status, "status");
         Objects.requireNonNull(algorithm, "algorithm");
         testMeasures = testMeasures == null ? Map.of() : Collections.unmodifiableMap(new LinkedHashMap<>(testMeasures));
+    }
+
+    /** Makes a summary without the parts of the time. */
+    public Summary(
+            RunStatus status,
+            String algorithm,
+            int agents,
+            long rounds,
+            long steps,
+            @Nullable Double epochs,
+            @Nullable Double trainLoss,
+            @Nullable Double validationLoss,
+            @Nullable Double validationError,
+            @Nullable Double testLoss,
+            @Nullable Double testError,
+            @Nullable Double spread,
+            @Nullable Double imagesPerSecond,
+            @Nullable Double overheadFraction,
+            @Nullable Double evaluationFraction,
+            double seconds,
+            @Nullable String quorumSha256,
+            @Nullable Double meanStaleness,
+            @Nullable Double rmsStaleness,
+            @Nullable Integer largestStaleness,
+            @Nullable Double implicitMomentum,
+            @Nullable Double implicitMomentumError,
+            Map<String, Double> testMeasures,
+            @Nullable DeliveredModel delivered,
+            @Nullable Boolean beatsConstant) {
+        this(
+                status,
+                algorithm,
+                agents,
+                rounds,
+                steps,
+                epochs,
+                trainLoss,
+                validationLoss,
+                validationError,
+                testLoss,
+                testError,
+                spread,
+                imagesPerSecond,
+                overheadFraction,
+                evaluationFraction,
+                seconds,
+                quorumSha256,
+                meanStaleness,
+                rmsStaleness,
+                largestStaleness,
+                implicitMomentum,
+                implicitMomentumError,
+                testMeasures,
+                delivered,
+                beatsConstant,
+                null);
     }
 
     /** Makes a summary that says nothing about the delivered model. */
@@ -137,7 +196,8 @@ public record Summary(
                 implicitMomentumError,
                 testMeasures,
                 delivered,
-                beatsConstant);
+                beatsConstant,
+                time);
     }
 
     /**

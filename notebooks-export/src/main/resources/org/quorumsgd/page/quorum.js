@@ -507,9 +507,19 @@ const Quorum = (() => {
 
   // ---- One run
 
+  function timeParts({total, ...parts}) {
+    const shown = Object.entries(parts).map(([key, seconds], i) => ({
+      seconds, style: `--part: var(--c${i})`, text: `${key.replaceAll('_', ' ')} ${seconds < 100 ? format(seconds, 2) + ' s' : duration(seconds)}`,
+    })).filter(part => part.seconds > 0);
+    return [
+      el('div', null, ...shown.map(part => el('i', {title: part.text, style: `${part.style}; flex: ${part.seconds / total}`}))),
+      el('p', null, `${duration(total)} in all:`, ...shown.map(({style, text}) => el('span', {style}, text))),
+    ];
+  }
+
   async function runPage() {
     const id = source.id();
-    const parts = Object.fromEntries(['heading', 'words', 'failure', 'alarms', 'links', 'model', 'progress', 'tiles', 'tools', 'charts', 'rows', 'configuration']
+    const parts = Object.fromEntries(['heading', 'words', 'failure', 'alarms', 'links', 'model', 'progress', 'tiles', 'time', 'tools', 'charts', 'rows', 'configuration']
       .map(name => [name, el('div', {id: 'quorum-' + name})]));
     main.append(...Object.values(parts));
     parts.charts.className = 'charts';
@@ -548,6 +558,7 @@ const Quorum = (() => {
       parts.links.className = 'links';
       parts.links.replaceChildren(...source.links.of(run).map(([text, address, download]) => el('a', {href: address, download}, text)));
       if (run.summary && !parts.model.childElementCount) parts.model.append(...DeliveredModel.section(run));
+      if (run.summary?.time) parts.time.replaceChildren(...timeParts(run.summary.time));
       parts.progress.replaceChildren(progressBar(run));
       const sum = key => (rows[key] ?? []).reduce((total, value) => total + (value ?? 0), 0);
       const [compute, overhead] = [sum('slowest_agent_seconds'), sum('overhead_seconds')];

@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /** Files that wait for their next vector. Overwriting a file's cached pages is much faster than allocating new ones. */
-final class SpareFiles {
+public final class SpareFiles {
     private static final int IDLE_SECONDS = 30;
     private static final Deque<Spare> WAITING = new ArrayDeque<>();
 
@@ -33,6 +33,12 @@ final class SpareFiles {
                         file.close();
                     }
                 });
+    }
+
+    /** Gives their room back to the disk. */
+    public static synchronized void closeAll() {
+        WAITING.forEach(spare -> spare.file.close());
+        WAITING.clear();
     }
 
     private static synchronized boolean expires(Spare spare) {

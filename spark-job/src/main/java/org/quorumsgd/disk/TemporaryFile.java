@@ -12,10 +12,14 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.stream.Stream;
 import org.apache.spark.SparkConf;
 import org.apache.spark.SparkEnv;
 import org.apache.spark.util.ThreadUtils;
@@ -41,7 +45,7 @@ public final class TemporaryFile implements AutoCloseable {
     private final Cleaner.Cleanable cleanable;
 
     private TemporaryFile(boolean unlinks) throws IOException {
-        Path name = Files.createTempFile(directory(), "quorum-", "").toRealPath();
+        Path name = Files.createTempFile(emptiestDirectory(), "quorum-", "").toRealPath();
         channel = AsynchronousFileChannel.open(
                 name,
                 Set.of(StandardOpenOption.READ, StandardOpenOption.WRITE),
@@ -62,13 +66,24 @@ public final class TemporaryFile implements AutoCloseable {
         }
     }
 
-    /** Returns the directory of these files, which Spark deletes when the JVM exits. */
-    public static Path directory() {
+    /** Returns the directories of these files, which Spark deletes when the JVM exits. */
+    public static List<Path> directories() {
         SparkEnv spark = SparkEnv.get();
-        return Path.of(
-                        org.apache.spark.util.Utils$.MODULE$
-                                .getOrCreateLocalRootDirs(spark == null ? new SparkConf() : spark.conf())[0])
-                .toAbsolutePath();
+        return Stream.of(org.apache.spark.util.Utils$.MODULE$.getOrCreateLocalRootDirs(
+                        spark == null ? new SparkConf() : spark.conf()))
+                .map(name -> Path.of(name).toAbsolutePath())
+                .toList();
+    }
+
+    private static Path emptiestDirectory() {
+        return Collections.max(
+                directories(), Comparator.comparingLong(each -> each.toFile().getUsableSpace()));
+    }
+
+    /** Returns the one on the largest disk, which unlike the emptiest stays the same. */
+    public static Path directory() {
+        return Collections.max(
+                directories(), Comparator.comparingLong(each -> each.toFile().getTotalSpace()));
     }
 
     /** Returns the error for a local disk that takes no more. */

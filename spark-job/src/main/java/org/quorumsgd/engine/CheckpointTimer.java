@@ -37,8 +37,13 @@ public final class CheckpointTimer {
     public void time(Runnable write) {
         long begin = nanoTime.getAsLong();
         write.run();
+        wrote(nanoTime.getAsLong() - begin);
+    }
+
+    /** Does the same after a checkpoint that was written in the background. */
+    public void wrote(long nanos) {
         restart();
-        usualWriteNanos = Math.min(lastWriteNanos, since - begin);
-        lastWriteNanos = since - begin;
+        usualWriteNanos = Math.min(lastWriteNanos, nanos);
+        lastWriteNanos = nanos;
     }
 }

@@ -73,9 +73,14 @@ public final class ExecutorObjectives {
 
     /** Frees the objectives of agents of a run that have moved away from this JVM. */
     public static void forgetTheMoved(String runId, int agent, long round) {
+        forgetTheMoved(runId, agent, round, ROUNDS_TO_FORGET);
+    }
+
+    /** Does the same for agents that have missed so many rounds here. */
+    public static void forgetTheMoved(String runId, int agent, long round, long missed) {
         LAST_ROUND.put(new Key(runId, agent), round);
         LAST_ROUND.forEach((key, last) -> {
-            if (key.runId.equals(runId) && last + ROUNDS_TO_FORGET < round && LAST_ROUND.remove(key, last)) {
+            if (key.runId.equals(runId) && last + missed < round && LAST_ROUND.remove(key, last)) {
                 PrefetchingObjective left = IDLE.remove(key);
                 if (left != null) {
                     left.close();

@@ -11,6 +11,7 @@ import org.apache.hadoop.fs.FSDataInputStream;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
 import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.disk.FileVector;
 import org.quorumsgd.run.Npy;
 import org.quorumsgd.run.QuorumHash;
 import org.quorumsgd.vector.Slices;
@@ -22,7 +23,8 @@ import org.quorumsgd.vector.Vector;
  *
  * @param offset of its values in the file, in bytes
  */
-record VectorFile(FileSystem fileSystem, Path file, long offset, int length) implements StoredVector {
+record VectorFile(FileSystem fileSystem, Path file, long offset, int length)
+        implements StoredVector, FileVector.Source {
 
     /** Answers with the vector's hash. */
     static String write(FileSystem fileSystem, Path file, Vector vector) throws IOException {
@@ -58,6 +60,24 @@ record VectorFile(FileSystem fileSystem, Path file, long offset, int length) imp
             in.skipNBytes(offset);
             return QuorumHash.sha256(in);
         }
+    }
+
+    /** Reads in one stream, because an object store takes long to open a file. */
+    @Override
+    public FileVector inFile() {
+        return FileVector.filled(length, copy -> {
+            try (FSDataInputStream in = fileSystem.open(file)) {
+                in.skipNBytes(offset);
+                byte[] bytes = new byte[Slices.LENGTH * Float.BYTES];
+                for (int slice = 0; slice < Slices.count(length); slice++) {
+                    int count = Slices.length(length, slice) * Float.BYTES;
+                    in.readFully(bytes, 0, count);
+                    copy.writeBytes(slice * Slices.LENGTH, ByteBuffer.wrap(bytes, 0, count));
+                }
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
     }
 
     @Override

@@ -42,7 +42,8 @@ public record MemoryPreflight(
         MemoryEstimate agent,
         GrantedMemory granted,
         double cacheBytes,
-        @Nullable WorkerNeeds workers) {
+        @Nullable WorkerNeeds workers,
+        boolean isSharded) {
     /** Spark reserves this much of a heap for itself. */
     private static final double SPARK_BYTES = 300 << 20;
 
@@ -71,7 +72,7 @@ public record MemoryPreflight(
             double vocabularyBytes,
             MemoryEstimate agent,
             GrantedMemory granted) {
-        this(agents, vectorBytes, driverVectors, vocabularyBytes, agent, granted, 0, null);
+        this(agents, vectorBytes, driverVectors, vocabularyBytes, agent, granted, 0, null, false);
     }
 
     public static MemoryPreflight of(Experiment experiment, ChosenPlacement placement) {
@@ -108,7 +109,8 @@ public record MemoryPreflight(
         }
         double states = (granted.agents() * 2 + CACHED_STATES - 2) * experiment.stateBytes();
         double heap = SPARK_BYTES + states / conf.getDouble("spark.memory.fraction", 0.6);
-        return new MemoryPreflight(agents, vectorBytes, driverVectors, vocabularyBytes, agent, granted, heap, workers);
+        return new MemoryPreflight(
+                agents, vectorBytes, driverVectors, vocabularyBytes, agent, granted, heap, workers, false);
     }
 
     /** Returns whether Spark can cache the agents of a run that is spread. */
@@ -133,7 +135,8 @@ public record MemoryPreflight(
                 ofAShardedAgent(experiment, granted).resting(resting),
                 granted,
                 0,
-                workers);
+                workers,
+                true);
     }
 
     /** Returns the needs of an agent of a sharded run. */
@@ -159,7 +162,8 @@ public record MemoryPreflight(
                 ofAnAgent(experiment),
                 granted,
                 0,
-                experiment.workload().workers().orElse(null));
+                experiment.workload().workers().orElse(null),
+                false);
     }
 
     /** At work an agent also has on the heap Adam's old and new squares; one that compresses or delays, its two estimates and a message. */
@@ -258,7 +262,7 @@ public record MemoryPreflight(
         }
         Problems all = new Problems();
         check(all, SPARK_BYTES);
-        workers.check(granted, all);
+        workers.check(granted, isSharded, all);
         if (!granted.local()) {
             workers.checkDriver(all);
         }
@@ -301,6 +305,9 @@ public record MemoryPreflight(
         if (nativeBytes() + countedRowBytes() > 0 && offHeapWanted() > granted.nativeBytes()) {
             warnings.add(tight(granted.nativeSetting(), granted.nativeBytes(), offHeapWanted(), offHeap()));
         }
+        if (workers != null) {
+            workers.warning(granted, agent.workerBytes()).ifPresent(warnings::add);
+        }
         return warnings;
     }
 
@@ -323,7 +330,7 @@ public record MemoryPreflight(
         if (agent.workerBytes() > 0) {
             rows.put("agent worker", "about " + ByteSizes.text((long) agent.workerBytes()) + " in a Python process");
         }
-        if (workers != null) {
+        if (workers != null && isSharded) {
             rows.put("local disk", "up to " + ByteSizes.text((long) workers.diskBytes(granted)) + " for vectors");
         }
         if (agent.mappedBytes() > 0) {

@@ -70,6 +70,10 @@ final class Messages {
         }
     }
 
+    void flush() throws IOException {
+        out.flush();
+    }
+
     /** Writes the empty line that ends a worker. */
     void end() throws IOException {
         out.write('\n');

@@ -8,6 +8,7 @@ import org.quorumsgd.resources.Machine;
  *
  * @param parameters the trained ones
  * @param optimiserFloats the length of its own optimiser's state
+ * @param privateFrozenBytes as far as they are no mapped file, which the workers of a machine share
  * @param onHost whether it computes on the CPU
  * @param workerBytes the resident memory during a step
  */
@@ -16,6 +17,7 @@ public record ModelSize(
         boolean hasOptimiser,
         long optimiserFloats,
         double frozenBytes,
+        double privateFrozenBytes,
         boolean onHost,
         double workerBytes)
         implements Serializable {
@@ -28,6 +30,12 @@ public record ModelSize(
     /** Returns the size that the trial has measured. */
     ModelSize measuredBy(Trial.Findings findings) {
         return new ModelSize(
-                parameters, hasOptimiser, findings.optimiserFloats(), frozenBytes, onHost, findings.workerBytes());
+                parameters,
+                hasOptimiser,
+                findings.optimiserFloats(),
+                frozenBytes,
+                privateFrozenBytes,
+                onHost,
+                findings.workerBytes());
     }
 }

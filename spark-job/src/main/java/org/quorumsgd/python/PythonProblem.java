@@ -84,7 +84,7 @@ public record PythonProblem(
 
     @Override
     public Objective open(int agent) {
-        return Worker.start(interpreter, worker -> new PythonObjective(this, agent, worker));
+        return Worker.start(interpreter, trial.id(), worker -> new PythonObjective(this, agent, worker));
     }
 
     @Override

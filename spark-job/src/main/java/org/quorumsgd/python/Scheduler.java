@@ -22,12 +22,17 @@ public record Scheduler(long steps, long epochSteps, float[] factors, long every
             return NONE;
         }
         PythonModel model = trial.model();
-        float[] factors = Tasks.run(context, interpreter, 1, "training rows", (worker, task) -> {
+        float[] factors = Tasks.beforeTraining(
+                context,
+                interpreter,
+                trial.id(),
+                (worker, task) -> {
                     model.build(worker);
                     worker.send("plan", steps, epochSteps);
                     return worker.ask(float[].class, "schedule");
-                })
-                .get(0);
+                },
+                0,
+                (worker, task) -> true);
         return new Scheduler(steps, epochSteps, factors, interval.equals("epoch") ? epochSteps : 1);
     }
 

@@ -6,13 +6,16 @@ import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.spark.SparkEnv;
+import org.apache.spark.api.java.JavaRDD;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.InvalidInputException;
 
-/** Runs work before or after training in Spark tasks, each with a fresh worker. */
+/** Runs work before or after training in Spark tasks. */
 final class Tasks {
     /** The work of one task. */
     interface Work<T> extends Serializable {
@@ -26,24 +29,52 @@ final class Tasks {
     private Tasks() {}
 
     /**
-     * Returns the results in the order of the tasks.
+     * Returns the results of fresh workers, in the order of the tasks.
      *
      * @param rows those that the user's code must run on, for the error message
      * @throws InvalidInputException if Python cannot be started, or the model is rejected or raises an exception
      */
     static <T> List<T> run(JavaSparkContext context, Interpreter interpreter, int tasks, String rows, Work<T> work) {
-        return run(context, interpreter, tasks, 0, rows, work);
+        return results(each(context, tasks)
+                .map(task -> here(interpreter, null, task, rows, work))
+                .collect());
     }
 
-    /** Does the same, while so many other tasks let a {@link WorkerProcess} import PyTorch for the agents to come. */
-    static <T> List<T> run(
-            JavaSparkContext context, Interpreter interpreter, int tasks, int others, String rows, Work<T> work) {
+    /** Runs one task before training, while so many others build the model. Their workers may go on as agents of that trial. */
+    static <T> T beforeTraining(
+            JavaSparkContext context, Interpreter interpreter, UUID trial, Work<T> work, int others, Work<?> build) {
+        String rows = "training rows";
+        List<Answer<T>> answers = each(context, 1 + others)
+                .map(task -> {
+                    boolean isFirst = ReadyWorker.claim(trial);
+                    if (task == 0) {
+                        return here(interpreter, trial, task, rows, work);
+                    }
+                    if (isFirst && !SparkEnv.get().executorId().equals("driver")) {
+                        here(interpreter, trial, task, rows, build);
+                    }
+                    return new Answer<T>(null, List.of());
+                })
+                .collect();
+        return results(answers.subList(0, 1)).get(0);
+    }
+
+    /** Lets so many {@link WorkerProcess}es begin to import PyTorch, without waiting for them. */
+    static void importAhead(JavaSparkContext context, Interpreter interpreter, int tasks) {
+        each(context, tasks).foreach(task -> {
+            if (interpreter.forks()) {
+                here(interpreter, null, task, "device", (worker, same) -> true);
+            }
+        });
+    }
+
+    private static JavaRDD<Integer> each(JavaSparkContext context, int tasks) {
+        return context.parallelize(IntStream.range(0, tasks).boxed().toList(), tasks);
+    }
+
+    private static <T> List<T> results(List<Answer<T>> answers) {
         List<T> results = new ArrayList<>();
-        for (Answer<T> answer : context.parallelize(
-                        IntStream.range(0, tasks + others).boxed().toList(), tasks + others)
-                .map(task -> task < tasks ? here(interpreter, task, rows, work) : Tasks.<T>prepared(interpreter, rows))
-                .collect()
-                .subList(0, tasks)) {
+        for (Answer<T> answer : answers) {
             if (!answer.problems.isEmpty()) {
                 throw new InvalidInputException(answer.problems);
             }
@@ -52,16 +83,16 @@ final class Tasks {
         return results;
     }
 
-    private static <T> Answer<T> prepared(Interpreter interpreter, String rows) {
-        if (interpreter.forks()) {
-            here(interpreter, 0, rows, (worker, task) -> worker.ask(String.class, "device_type"));
-        }
-        return new Answer<>(null, List.of());
-    }
-
-    private static <T> Answer<T> here(Interpreter interpreter, int task, String rows, Work<T> work) {
-        try (Worker worker = Worker.start(interpreter, started -> started)) {
-            return new Answer<>(work.in(worker, task), List.of());
+    private static <T> Answer<T> here(
+            Interpreter interpreter, @Nullable UUID trial, int task, String rows, Work<T> work) {
+        try {
+            return Worker.start(interpreter, trial, worker -> {
+                T result = work.in(worker, task);
+                if (trial == null || !ReadyWorker.keep(trial, worker)) {
+                    worker.close();
+                }
+                return new Answer<>(result, List.of());
+            });
         } catch (InvalidInputException e) {
             return new Answer<>(null, e.problems());
         } catch (PythonException e) {

@@ -6,6 +6,7 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.sql.types.DataTypes;
@@ -39,7 +40,13 @@ import org.quorumsgd.vector.Vector;
  */
 @SuppressWarnings("ArrayRecordComponent") // nobody compares them
 public record Trial(
-        PythonModel model, Findings findings, List<Model> starts, byte[] sample, ModelSize size, Machine machine)
+        PythonModel model,
+        Findings findings,
+        List<Model> starts,
+        byte[] sample,
+        ModelSize size,
+        Machine machine,
+        UUID id)
         implements Serializable {
     private static final int ATTEMPTS = 3;
 
@@ -134,21 +141,21 @@ public record Trial(
         byte[] sample = table.sample();
         StructType schema = table.schema();
         Map<String, List<Integer>> shapes = table.shapes();
+        UUID id = UUID.randomUUID();
         List<Integer> groups = Stream.generate(context.sc()::newRddId)
                 .limit(2L * starts(configuration))
                 .toList();
         try {
             for (int attempt = 1; ; attempt++) {
                 try {
-                    return Tasks.run(
+                    return Tasks.beforeTraining(
                                     context,
                                     interpreter,
-                                    1,
-                                    Math.min(configuration.value(Keys.AGENTS), context.defaultParallelism()) - 1,
-                                    "training rows",
+                                    id,
                                     (worker, task) -> here(
-                                            worker, configuration, code, sample, schema, shapes, groups, admission))
-                            .get(0)
+                                            worker, configuration, code, sample, schema, shapes, groups, admission, id),
+                                    workers(context, configuration) - 1,
+                                    (worker, task) -> build(worker, configuration, code, 0))
                             .fetched();
                 } catch (ShardsLostException e) { // The executor has gone with the initial values.
                     if (attempt == ATTEMPTS) {
@@ -161,12 +168,28 @@ public record Trial(
         }
     }
 
+    /** Lets the executors import PyTorch while the caller reads the table. */
+    public static void importAhead(JavaSparkContext context, Configuration configuration, Interpreter interpreter) {
+        Tasks.importAhead(context, interpreter, workers(context, configuration));
+    }
+
+    private static int workers(JavaSparkContext context, Configuration configuration) {
+        return Math.min(configuration.value(Keys.AGENTS), context.defaultParallelism());
+    }
+
+    /** Names the model with an agent's initial values, and returns its seed. */
+    private static long build(Worker worker, Configuration configuration, PythonCode code, int agent) {
+        long seed = new RandomStreams(configuration.value(Keys.SEED)).key(Purpose.START, agent, 0);
+        worker.send("build", code.reference(), code.content(), code.arguments(), seed);
+        return seed;
+    }
+
     /** Returns this trial with its initial values on the driver. */
     private Trial fetched() {
         List<Model> here = starts.stream()
                 .map(start -> new Model(DriverVector.of(start.parameters()), DriverVector.of(start.statistics())))
                 .toList();
-        return new Trial(model, findings, here, sample, size, machine);
+        return new Trial(model, findings, here, sample, size, machine, id);
     }
 
     private static Vector initial(Worker worker, List<Safetensors.Tensor> tensors, int length, int group) {
@@ -183,12 +206,13 @@ public record Trial(
             StructType schema,
             Map<String, List<Integer>> shapes,
             List<Integer> groups,
-            ModelSize.Admission admission) {
-        RandomStreams streams = new RandomStreams(configuration.value(Keys.SEED));
+            ModelSize.Admission admission,
+            UUID id) {
+
         int batchSize = configuration.value(Keys.BATCH_SIZES).stream()
                 .max(Integer::compare)
                 .orElse(configuration.value(Keys.BATCH_SIZE));
-        worker.send("build", code.reference(), code.content(), code.arguments(), streams.key(Purpose.START, 0, 0));
+        build(worker, configuration, code, 0);
         ModelSize size = worker.ask(ModelSize.class, "size");
         Machine machine = Machine.here();
         admission.check(size, machine);
@@ -206,12 +230,7 @@ public record Trial(
         List<Model> starts = new ArrayList<>();
         for (int agent = 0; agent < starts(configuration); agent++) {
             if (agent > 0) {
-                worker.send(
-                        "build",
-                        code.reference(),
-                        code.content(),
-                        code.arguments(),
-                        streams.key(Purpose.START, agent, 0));
+                build(worker, configuration, code, agent);
             }
             Layout layout = findings.layout;
             starts.add(new Model(
@@ -236,7 +255,8 @@ public record Trial(
                 starts,
                 findings.layout.hasDirections() ? sample : new byte[0],
                 size.measuredBy(findings),
-                machine);
+                machine,
+                id);
     }
 
     /** Returns this trial with the trained values of an earlier run as the start of all agents. */
@@ -251,7 +271,7 @@ public record Trial(
                         + run.directory().path()
                         + " (expected a run with the same frozen parameters; random ones need the same seed)");
             }
-            return new Trial(model, findings, List.of(values), sample, size, machine);
+            return new Trial(model, findings, List.of(values), sample, size, machine, id);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
@@ -50,7 +51,12 @@ final class Worker implements AutoCloseable {
 
     /** Starts a worker and prepares it. It is closed if that fails. */
     static <T> T start(Interpreter interpreter, Function<Worker, T> prepare) {
-        Worker worker = new Worker(interpreter);
+        return start(interpreter, null, prepare);
+    }
+
+    /** Does the same, with the {@link ReadyWorker} of a trial if there is one. */
+    static <T> T start(Interpreter interpreter, @Nullable UUID trial, Function<Worker, T> prepare) {
+        Worker worker = ReadyWorker.take(trial).orElseGet(() -> new Worker(interpreter));
         boolean prepared = false;
         try {
 
@@ -72,6 +78,16 @@ final class Worker implements AutoCloseable {
         }
         write(function, false, sendable(arguments, List.of()));
         state.compareAndSet(State.CALLED, State.WAITING);
+    }
+
+    /** Does the same, but the call begins now, and not with the next one that is awaited. */
+    synchronized void begin(String function) {
+        send(function);
+        try {
+            messages.flush();
+        } catch (IOException e) {
+            throw broken();
+        }
     }
 
     /** Calls a function and returns its result. */
@@ -141,8 +157,7 @@ final class Worker implements AutoCloseable {
         try {
             messages.write(function, answered, arguments);
         } catch (IOException e) {
-            read(Object.class); // throws what the worker wrote before it ended
-            throw lost();
+            throw broken();
         }
     }
 
@@ -154,6 +169,11 @@ final class Worker implements AutoCloseable {
         } catch (IOException e) {
             throw lost();
         }
+    }
+
+    private RuntimeException broken() {
+        read(Object.class); // throws what the worker wrote before it ended
+        return lost();
     }
 
     private RuntimeException lost() {

@@ -76,7 +76,9 @@ final class WorkerProcess {
     private boolean greets() {
         try {
             for (String line = messages.line(); !line.endsWith(GREETING); line = messages.line()) {
-                System.err.println(line);
+                if (!line.startsWith("{\"")) { // The next process will report that error.
+                    System.err.println(line);
+                }
             }
             return true;
         } catch (IOException e) {

@@ -37,8 +37,7 @@ final class WorkerResidence implements Residence {
     private final AtomicLong numbers = new AtomicLong();
     private final AtomicLong crossedBytes = new AtomicLong();
     private final boolean isTimed;
-    private final AtomicLong movingNanos = new AtomicLong();
-    private long movingSince;
+
     private @Nullable Kept kept;
 
     private boolean inFiles;
@@ -62,7 +61,7 @@ final class WorkerResidence implements Residence {
 
     @Override
     public AgentState arrive(AgentState state) {
-        movingSince = System.nanoTime();
+        mark("begin_move");
         closeFilesExcept(List.of(state.position(), state.estimate()));
         if (kept != null && !stepped && isSame(kept.host, state)) {
             AgentState known = kept.here;
@@ -118,7 +117,7 @@ final class WorkerResidence implements Residence {
                 HeapVector.zeros(0),
                 ownOptimiser ? rest.apply(new WorkerValues(null, this::optimiserState)) : HeapVector.zeros(0));
         keep(left, next, what);
-        countMoves();
+        mark("end_move");
         return left;
     }
 
@@ -178,29 +177,29 @@ final class WorkerResidence implements Residence {
 
     @Override
     public void beginSteps() {
-        awaitWorker();
-        countMoves();
+        mark("end_move");
     }
 
     @Override
     public void endSteps() {
-        awaitWorker();
-        movingSince = System.nanoTime();
+        mark("begin_move");
     }
 
-    private void awaitWorker() {
+    /** Tells the worker's clock. */
+    private void mark(String function) {
         if (isTimed) {
-            worker.ask(String.class, "device_type");
+            worker.begin(function);
         }
     }
 
-    private void countMoves() {
-        movingNanos.addAndGet(isTimed ? System.nanoTime() - movingSince : 0);
+    @Override
+    public void awaitDevice() {
+        worker.ask(String.class, "device_type");
     }
 
     @Override
     public double movingSeconds() {
-        return movingNanos.getAndSet(0) * 1e-9;
+        return isTimed ? worker.ask(Double.class, "end_round") : 0;
     }
 
     /** As in {@code torch.optim}, a parameter that the loss has not used keeps its values and its memory. */

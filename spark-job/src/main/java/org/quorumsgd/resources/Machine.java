@@ -7,6 +7,9 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import org.quorumsgd.disk.SpareFiles;
 import org.quorumsgd.disk.TemporaryFile;
 
 /**
@@ -24,12 +27,17 @@ public record Machine(double memoryBytes, String directory, double freeDiskBytes
                 : Double.POSITIVE_INFINITY;
         Path directory = TemporaryFile.directory();
         try {
-            FileStore disk = Files.getFileStore(directory);
+            SpareFiles.closeAll();
+            Map<String, Double> free = new HashMap<>();
+            for (Path each : TemporaryFile.directories()) {
+                FileStore disk = Files.getFileStore(each);
+                free.put(disk.name(), disk.getTotalSpace() > 0 ? disk.getUsableSpace() : Double.POSITIVE_INFINITY);
+            }
             return new Machine(
                     memory,
                     directory.toString(),
-                    disk.getTotalSpace() > 0 ? disk.getUsableSpace() : Double.POSITIVE_INFINITY,
-                    disk.type().equals("tmpfs"));
+                    free.values().stream().reduce(0.0, Double::sum),
+                    Files.getFileStore(directory).type().equals("tmpfs"));
         } catch (IOException e) {
             return new Machine(memory, directory.toString(), Double.POSITIVE_INFINITY, false);
         }

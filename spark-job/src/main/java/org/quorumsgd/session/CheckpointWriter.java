@@ -4,20 +4,23 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.engine.CheckpointTimer;
 import org.quorumsgd.ensemble.RoundRecord;
 import org.quorumsgd.ensemble.TrainingLoop;
+import org.quorumsgd.experiment.Experiment;
 import org.quorumsgd.files.Checkpoints;
 import org.quorumsgd.selection.Selection;
 import org.quorumsgd.sharding.ShardsLostException;
 import org.quorumsgd.vector.VectorStore;
+import org.quorumsgd.workload.WorkerNeeds;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Writes the checkpoints of a run: agents that keep their states where they live, the rest here. */
-final class CheckpointWriter {
+final class CheckpointWriter implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(CheckpointWriter.class);
 
     private final Checkpoints checkpoints;
@@ -29,9 +32,20 @@ final class CheckpointWriter {
     /** The executors that have announced their end since the last checkpoint. */
     private final List<String> leaving = new ArrayList<>();
 
+    private final RunClock clock;
+    private final boolean writesInBackground;
+    private @Nullable BackgroundCheckpoint pending;
     private int lastSaved;
 
-    CheckpointWriter(Checkpoints checkpoints, Exchange exchange, Configuration configuration, Home home) {
+    CheckpointWriter(Checkpoints checkpoints, Exchange exchange, Experiment experiment, Home home, RunClock clock) {
+        Configuration configuration = experiment.configuration();
+        this.clock = clock;
+        this.writesInBackground = exchange.store() != VectorStore.HEAP
+                && experiment
+                        .workload()
+                        .workers()
+                        .filter(WorkerNeeds::prefersFiles)
+                        .isPresent();
         this.checkpoints = checkpoints;
         this.exchange = exchange;
         this.loop = exchange.loop();
@@ -50,8 +64,18 @@ final class CheckpointWriter {
         List<String> announced = departures.after(
                 round.reports().stream().map(report -> report.place().executor()));
         leaving.addAll(announced);
-        if (loop.rounds() % everyRounds == 0 || timer.isDue() || !announced.isEmpty()) {
-            timer.time(() -> trySave(tables, selection));
+        if (pending != null && pending.isDone()) {
+            awaitPending();
+        }
+        if (loop.rounds() % everyRounds == 0 || (pending == null && timer.isDue()) || !announced.isEmpty()) {
+            clock.during(RunClock.Part.CHECKPOINTS, () -> {
+                if (writesInBackground && leaving.isEmpty()) {
+                    begin(tables, selection);
+                } else {
+                    timer.time(() -> trySave(tables, selection));
+                }
+                return true;
+            });
         }
         if (!leaving.isEmpty() && isCurrent()) {
             String executors = String.join(", ", leaving);
@@ -73,16 +97,55 @@ final class CheckpointWriter {
         try {
             save(tables, selection);
         } catch (IOException e) {
-            LOG.warn(
-                    "No checkpoint after round {}, but the run continues; --resume would start after round {}. {}",
-                    loop.rounds(),
-                    lastSaved,
-                    e.getMessage());
+            warn(loop.rounds(), e);
         }
+    }
+
+    private void warn(int rounds, IOException failure) {
+        LOG.warn(
+                "No checkpoint after round {}, but the run continues; --resume would start after round {}. {}",
+                rounds,
+                lastSaved,
+                failure.getMessage());
+    }
+
+    private void begin(RunTables tables, Selection selection) {
+        awaitPending();
+        try {
+            pending = new BackgroundCheckpoint(checkpoints, exchange, tables, selection);
+        } catch (IOException e) {
+            discard(loop.rounds(), e);
+        }
+    }
+
+    private void awaitPending() {
+        BackgroundCheckpoint written = pending;
+        pending = null;
+        if (written != null) {
+            try {
+                timer.wrote(written.await());
+                lastSaved = written.rounds();
+            } catch (IOException e) {
+                discard(written.rounds(), e);
+            }
+        }
+    }
+
+    private void discard(int rounds, IOException failure) {
+        checkpoints.discard(rounds);
+        timer.wrote(0);
+        warn(rounds, failure);
+    }
+
+    /** Completes a checkpoint that is being written, also after a failure of the run. */
+    @Override
+    public void close() {
+        awaitPending();
     }
 
     /** @throws IOException when it cannot be written; nothing of it is left then */
     void save(RunTables tables, Selection selection) throws IOException {
+        awaitPending();
         if (lastSaved > 0 && lastSaved == loop.rounds()) {
             return; // to replace it would leave none for a moment
         }

@@ -59,6 +59,9 @@ public interface Exchange extends AutoCloseable {
     /** Says that the {@link #detail} of the next round will be asked for. */
     default void expectDetail(List<ParameterBlock> blocks) {}
 
+    /** Waits until Python workers have built their models and taken their delayed steps. */
+    default void awaitWorkers() {}
+
     /** Of the last round. */
     default RoundDetail detail(RoundRecord record, List<ParameterBlock> blocks) {
         return RoundDetail.of(record, blocks);
@@ -68,6 +71,18 @@ public interface Exchange extends AutoCloseable {
     default Map<String, String> saveAgents(String checkpoint) throws IOException {
         return Map.of();
     }
+
+    /**
+     * Lets the agents of a sharded run copy their states, and write them while they go on. Returns their executors.
+     *
+     * @param replies the {@link org.quorumsgd.engine.Replies} of {@link SaveAgent#inBackground}
+     */
+    default List<String> beginSavingAgents(String checkpoint, String replies) {
+        throw new UnsupportedOperationException("Asynchronous agents keep no state");
+    }
+
+    /** Does what {@link #retain} does, for a checkpoint that is being written. */
+    default void retainForCheckpoint(List<Vector> vectors) {}
 
     /** Evaluates each agent's own model on its shard of the validation split. The sums are zero for asynchronous agents. */
     default EvaluationSums ownValidation() {

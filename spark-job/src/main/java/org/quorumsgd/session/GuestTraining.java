@@ -62,6 +62,7 @@ public final class GuestTraining {
     private final Map<String, String> settings;
     private final String tag = "quorum-" + UUID.randomUUID();
     private final RunConsole console;
+    private final Instant began = Instant.now();
     private volatile boolean stopping;
 
     private GuestTraining(SparkSession caller, RunConsole console) {
@@ -151,8 +152,7 @@ public final class GuestTraining {
         Notice.warnings(run.announcements()).forEach(warning -> console.warn(run.id(), warning));
         try (Scratch scratch = run.scratch()) {
             try {
-                return new RunLauncher(context, Interruption.when(() -> stopping), console, scratch)
-                        .launch(run, Instant.now());
+                return new RunLauncher(context, Interruption.when(() -> stopping), console, scratch).launch(run, began);
             } finally {
                 Thread.interrupted(); // files cannot be deleted by an interrupted thread
             }

@@ -14,7 +14,7 @@ import org.quorumsgd.ensemble.Agents;
 /** The numbers that a PyTorch model computes for itself: the parts of its loss, its metrics, and how long its steps wait for their data. */
 final class OwnMetrics {
     /** As {@code notes.py} names it. */
-    private static final String WAITING = "train_waiting_for_data";
+    private static final String WAITING = "waiting_for_data";
 
     private static final double WARM_UP_SECONDS = 10;
 
@@ -35,17 +35,25 @@ final class OwnMetrics {
         return new EvaluationSums(0, 0, 0, Scores.of(found));
     }
 
+    private static Map<String, Double> notes(MeasuredRound round) {
+        return round.record().reports().stream()
+                .map(AgentReport::notes)
+                .reduce(NamedMeans.NONE, NamedMeans::plus)
+                .means();
+    }
+
+    /** Returns the share of a round's steps that went into waiting for their data. */
+    static double waitingShare(MeasuredRound round) {
+        return notes(round).getOrDefault(WAITING, 0.0);
+    }
+
     /** Returns a logged round's values by their names in {@code metrics.csv}, and warns once if the steps mostly wait. */
     Map<String, Double> completed(MeasuredRound round) {
         Map<String, Double> values = new LinkedHashMap<>();
-        round.record().reports().stream()
-                .map(AgentReport::notes)
-                .reduce(NamedMeans.NONE, NamedMeans::plus)
-                .means()
-                .forEach((name, value) -> values.put("train_" + name, value));
+        notes(round).forEach((name, value) -> values.put("train_" + name, value));
         round.validation().scores().own().means().forEach((name, value) -> values.put("validation_" + name, value));
         seconds += round.roundSeconds();
-        waitedSeconds += round.roundSeconds() * values.getOrDefault(WAITING, 0.0);
+        waitedSeconds += round.roundSeconds() * waitingShare(round);
         if (!hasWarned && seconds > WARM_UP_SECONDS && waitedSeconds > seconds / 2) {
             hasWarned = true;
             warnings.addUnlessNested(String.format(

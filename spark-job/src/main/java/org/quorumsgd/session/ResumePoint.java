@@ -69,6 +69,13 @@ record ResumePoint(
                 < MOST_RETURNS;
     }
 
+    /** Returns when the run began or last resumed. */
+    Instant since() {
+        return resumptions.isEmpty()
+                ? begun
+                : resumptions.get(resumptions.size() - 1).at();
+    }
+
     /** Rounds done before. */
     int rounds() {
         return rounds(checkpoint);

@@ -6,12 +6,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.AgentQuestion;
 import org.quorumsgd.agent.AgentRules;
 import org.quorumsgd.agent.EvaluationSums;
 import org.quorumsgd.agent.Groups;
 import org.quorumsgd.agent.Model;
+import org.quorumsgd.agent.ModelQuestion;
 import org.quorumsgd.agent.ParameterBlock;
 import org.quorumsgd.agent.Problem;
 import org.quorumsgd.agent.Split;
@@ -40,12 +42,16 @@ final class RoundExchange implements Exchange {
     private final Ensemble ensemble;
     private final QuorumLoop loop;
     private final Groups groups;
+    private final boolean hasWorkers;
+    private List<Vector> selected = List.of();
+    private List<Vector> beingSaved = List.of();
 
     RoundExchange(Experiment experiment, Problem problem, Ensembles ensembles, Optional<Checkpoint> from) {
         AgentRules agents = experiment.agentRules();
         QuorumRules rules = experiment.quorumRules();
         Period period = experiment.length().period();
         this.groups = rules.groups();
+        this.hasWorkers = problem.movesAgents();
         Problem starting = from.map(checkpoint -> resumed(problem, checkpoint.directory(), checkpoint.steps()))
                 .orElseGet(() -> groups.withSharedStarts(problem));
         this.ensemble = ensembles.together(starting, agents, rules.coupled());
@@ -99,7 +105,30 @@ final class RoundExchange implements Exchange {
 
     @Override
     public void retain(List<Vector> vectors) {
-        loop.retain(vectors);
+        selected = vectors;
+        loop.retain(Stream.concat(selected.stream(), beingSaved.stream()).toList());
+    }
+
+    @Override
+    public void retainForCheckpoint(List<Vector> vectors) {
+        beingSaved = vectors;
+        retain(selected);
+    }
+
+    @Override
+    public void awaitWorkers() {
+        if (hasWorkers && store() != VectorStore.HEAP) {
+            ModelQuestion<Boolean> ready = objective -> {
+                objective.residence().awaitDevice();
+                return true;
+            };
+            ensemble.ask("the workers", ready);
+        }
+    }
+
+    @Override
+    public List<String> beginSavingAgents(String checkpoint, String replies) {
+        return ensemble.ask("copies for a checkpoint", new SaveAgent(checkpoint).inBackground(replies));
     }
 
     @Override

@@ -29,6 +29,7 @@ import org.quorumsgd.run.Manifest;
 import org.quorumsgd.run.RunStatus;
 import org.quorumsgd.run.StalenessHistogram;
 import org.quorumsgd.run.Summary;
+import org.quorumsgd.run.TimeParts;
 import org.quorumsgd.vector.VectorStore;
 import org.quorumsgd.workload.LoadedWorkload;
 import org.slf4j.Logger;
@@ -122,8 +123,8 @@ final class RunRecord {
         evaluation = Optional.of(report);
     }
 
-    void end(TrainingRun.Outcome outcome, TrainingLoop loop) throws IOException {
-        summary = summary(outcome, loop);
+    void end(TrainingRun.Outcome outcome, TrainingLoop loop, TimeParts time) throws IOException {
+        summary = summary(outcome, loop, time);
         directory.write(summary);
         if (outcome.status() == RunStatus.DONE) {
             events.summarized(summary, evaluation);
@@ -194,7 +195,7 @@ final class RunRecord {
         events.ended(manifest, end.toEpochMilli());
     }
 
-    private Summary summary(TrainingRun.Outcome outcome, TrainingLoop loop) {
+    private Summary summary(TrainingRun.Outcome outcome, TrainingLoop loop, TimeParts time) {
         MeasuredRound last = outcome.last();
         EvaluationSums validation = outcome.validation();
         EvaluationSums test = outcome.test();
@@ -223,7 +224,8 @@ final class RunRecord {
                 momentum.map(ImplicitMomentum.Estimate::standardError).orElse(null),
                 outcome.task().map(task -> Metric.byKey(task.metrics(test))).orElse(Map.of()),
                 delivery(outcome),
-                evaluation.map(EvaluationReport::beatsConstant).orElse(null));
+                evaluation.map(EvaluationReport::beatsConstant).orElse(null),
+                time);
     }
 
     private DeliveredModel delivery(TrainingRun.Outcome outcome) {

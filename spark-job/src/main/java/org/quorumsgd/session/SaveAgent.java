@@ -3,13 +3,21 @@ package org.quorumsgd.session;
 import java.io.IOException;
 import java.io.Serializable;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import org.apache.spark.SparkEnv;
 import org.quorumsgd.agent.AgentQuestion;
 import org.quorumsgd.agent.AgentState;
 import org.quorumsgd.agent.Objective;
+import org.quorumsgd.disk.FileVector;
+import org.quorumsgd.engine.Replies;
 import org.quorumsgd.engine.TaskHadoop;
 import org.quorumsgd.files.AgentStateFiles;
 import org.quorumsgd.files.UnwrittenException;
+import org.quorumsgd.vector.HeapVector;
+import org.slf4j.LoggerFactory;
 
 /**
  * Writes an agent's state into a checkpoint where the agent lives. A failure to write is an answer: as the failure of a task Spark
@@ -33,6 +41,42 @@ record SaveAgent(String directory) implements AgentQuestion<SaveAgent.Saved> {
             return new Saved(Map.of(), String.valueOf(e.getMessage()));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Returns a question that only copies the state into local files, and answers with the executor. A thread then replies with the hashes, or with the failure as a text. */
+    AgentQuestion<String> inBackground(String replies) {
+        return (state, objective) -> {
+            List<FileVector> files = new ArrayList<>();
+            AgentState copy = state.map(vector -> {
+                if (vector.length() == 0) {
+                    return HeapVector.zeros(0);
+                }
+                FileVector file = FileVector.of(vector);
+                files.add(file);
+                return file;
+            });
+            Thread writer = new Thread(() -> write(copy, files, replies), "quorum-checkpoint");
+            writer.setDaemon(true);
+            writer.start();
+            return SparkEnv.get().executorId();
+        };
+    }
+
+    private void write(AgentState copy, List<FileVector> files, String replies) {
+        Serializable reply = "The writer of agent " + copy.agent() + " has failed";
+        try {
+            reply = new TreeMap<>(AgentStateFiles.write(TaskHadoop.configuration(), directory, copy));
+        } catch (IOException | RuntimeException e) {
+            reply = String.valueOf(e.getMessage());
+        } finally {
+            files.forEach(FileVector::close);
+            try {
+                Replies.send(replies, copy.agent(), reply);
+            } catch (Exception e) { // An uncaught exception would end the executor.
+                LoggerFactory.getLogger(SaveAgent.class)
+                        .warn("The driver has not taken the checkpoint of agent {}: {}", copy.agent(), e.getMessage());
+            }
         }
     }
 }

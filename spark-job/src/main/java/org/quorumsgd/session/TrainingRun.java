@@ -85,6 +85,8 @@ final class TrainingRun {
     private final Interruption interruption;
     private final RunWarnings warnings;
     private final int slots;
+    private final RunClock clock;
+    private final boolean delays;
     private final boolean hasTestData;
     private final boolean computesMetrics;
     private final long stepsBefore;
@@ -97,7 +99,7 @@ final class TrainingRun {
     private boolean isAtLimit;
     private double roundSeconds;
     private double overheadSeconds;
-    private double evaluationSeconds;
+
     private EvaluationSums validation = EvaluationSums.ZERO;
     private EvaluationSums test = EvaluationSums.ZERO;
 
@@ -110,7 +112,10 @@ final class TrainingRun {
             Interruption interruption,
             RunWarnings warnings,
             int slots,
-            double wallSecondsBefore) {
+            double wallSecondsBefore,
+            RunClock clock) {
+        this.clock = clock;
+        this.delays = experiment.delays();
         this.slots = slots;
         this.hasTestData = experiment.workload().hasTestData();
         this.computesMetrics = experiment.workload().computesMetrics();
@@ -138,6 +143,7 @@ final class TrainingRun {
     }
 
     Outcome run(Observer observer) throws IOException {
+        clock.enter(RunClock.Part.ROUNDS);
         MeasuredRound last = null;
         LateProgress progress = new LateProgress(plannedRounds(), selection);
         isAtLimit = loop.rounds() > 0 && reachesLimit();
@@ -179,7 +185,8 @@ final class TrainingRun {
 
     private MeasuredRound round() {
         long roundBegin = System.nanoTime();
-        double evaluatedBefore = evaluationSeconds;
+        double awaited = clock.takeAwaitedSeconds();
+        double evaluatedBefore = clock.seconds(RunClock.Part.EVALUATION);
         long step = loop.step();
         long scheduled = scheduledRounds();
         OptionalDouble pull = loop.nextPull();
@@ -188,7 +195,11 @@ final class TrainingRun {
             exchange.expectDetail(blocks);
         }
         RoundRecord record = loop.advance(this::asEvaluation);
-        double seconds = secondsSince(roundBegin) - (evaluationSeconds - evaluatedBefore);
+        double seconds =
+                awaited + secondsSince(roundBegin) - (clock.seconds(RunClock.Part.EVALUATION) - evaluatedBefore);
+        if (delays) {
+            clock.stepsGoOnUntil(exchange::awaitWorkers);
+        }
         isAtLimit = reachesLimit();
         boolean last = record.round() + 1 == plannedRounds() || isAtLimit;
         boolean judged = last || completesPeriod(scheduled, evaluateEverySteps);
@@ -215,6 +226,7 @@ final class TrainingRun {
                 judged ? test : EvaluationSums.ZERO,
                 detail,
                 gradients);
+        clock.completed(round);
         roundSeconds += seconds;
         overheadSeconds += round.overheadSeconds();
         return round;
@@ -260,10 +272,7 @@ final class TrainingRun {
     }
 
     private <T extends @Nullable Object> T asEvaluation(Supplier<T> work) {
-        long workBegin = System.nanoTime();
-        T result = work.get();
-        evaluationSeconds += secondsSince(workBegin);
-        return result;
+        return clock.during(RunClock.Part.EVALUATION, work);
     }
 
     /** Returns the groups that a finished run delivers, or null for all. A chain of warm starts that dropped some would end with copies of one. */
@@ -304,6 +313,7 @@ final class TrainingRun {
     }
 
     private Outcome outcome(RunStatus status, @Nullable MeasuredRound last, @Nullable String failure) {
+        clock.enter(RunClock.Part.DELIVERY);
         Model all = selection.model().orElseGet(loop::reported);
         int count = configuration.value(Keys.GROUPS);
         GroupChoice choice = new GroupChoice(count > 1 ? all.members(dimension) : List.of(all), count);
@@ -326,7 +336,7 @@ final class TrainingRun {
                 delivered.test(),
                 failure,
                 overheadSeconds / roundSeconds,
-                evaluationSeconds / secondsSince(begin),
+                clock.seconds(RunClock.Part.EVALUATION) / secondsSince(begin),
                 (loop.step() - stepsBefore) * length.imagesPerStep() / roundSeconds,
                 wallSecondsBefore + secondsSince(begin));
     }

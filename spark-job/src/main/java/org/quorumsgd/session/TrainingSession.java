@@ -58,6 +58,7 @@ final class TrainingSession {
     private final RunConsole console;
     private final CouplingWatch watch;
     private final RunWarnings warnings;
+    private final RunClock clock;
 
     /** It follows every coordinate, so not in a sharded run. */
     private Optional<LoadedWorkload.Comparison> theory = Optional.empty();
@@ -72,6 +73,7 @@ final class TrainingSession {
             RunConsole console)
             throws IOException {
         this.home = home;
+        this.clock = new RunClock(from.since());
         this.plan = plan.placed(home.placement(plan, directory.path().getParent()));
         this.asAnnounced = plan;
         this.experiment = plan.experiment();
@@ -171,6 +173,7 @@ final class TrainingSession {
             } else {
                 SaveModel.requireShared(directory, exchange.store());
             }
+            exchange.awaitWorkers();
             forecast(exchange);
             outcome = train(exchange, interruption);
             record.fitted(exchange.implicitMomentum());
@@ -218,7 +221,7 @@ final class TrainingSession {
 
     private ExitCode end(TrainingRun.Outcome outcome, TrainingLoop loop, Interruption interruption) throws IOException {
         warnings.write();
-        record.end(outcome, loop);
+        record.end(outcome, loop, clock.read());
         // A run that only pauses is told of when it has ended.
         if (outcome.status() != RunStatus.INTERRUPTED || interruption.requested()) {
             ReportWriter.tryWrite(directory.files());
@@ -270,8 +273,8 @@ final class TrainingSession {
     private TrainingRun.Outcome train(Exchange exchange, Interruption interruption) throws IOException {
         TrainingLoop loop = exchange.loop();
         OwnMetrics ownMetrics = new OwnMetrics(warnings);
-        CheckpointWriter checkpoint = new CheckpointWriter(checkpoints, exchange, configuration, home);
-        try (RunTables tables = new RunTables(experiment, directory, checkpoints, from.checkpoint());
+        try (CheckpointWriter checkpoint = new CheckpointWriter(checkpoints, exchange, experiment, home, clock);
+                RunTables tables = new RunTables(experiment, directory, checkpoints, from.checkpoint());
                 Progress progress = console.progress(configuration.value(Keys.NAME), experiment.plannedRounds())) {
             TrainingRun training = new TrainingRun(
                     exchange,
@@ -282,7 +285,8 @@ final class TrainingSession {
                     interruption,
                     warnings,
                     home.slots(),
-                    tables.wallSecondsBefore());
+                    tables.wallSecondsBefore(),
+                    clock);
             TrainingRun.Outcome outcome = training.run(round -> {
                 theory.ifPresent(comparison -> comparison.completed(round.record(), loop.quorum()));
                 record.completed(round.record());
@@ -304,7 +308,9 @@ final class TrainingSession {
                 }
             });
             if (outcome.status() == RunStatus.INTERRUPTED) {
+                clock.enter(RunClock.Part.CHECKPOINTS);
                 checkpoint.save(tables, training.selection());
+                clock.enter(RunClock.Part.DELIVERY);
             }
             record.counted(tables.staleness());
             record.trained(outcome, exchange.store()); // before the tables end, for nothing there may cost the model

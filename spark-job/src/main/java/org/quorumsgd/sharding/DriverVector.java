@@ -20,6 +20,8 @@ public final class DriverVector implements StoredVector, FileVector.Source, Seri
     private static final long serialVersionUID = 1;
     private static final Cleaner CLEANER = Cleaner.create();
 
+    private static final int COLLECTED_LENGTH = 1 << 26;
+
     private final transient FileVector file;
     private transient @Nullable Served served;
 
@@ -28,6 +30,9 @@ public final class DriverVector implements StoredVector, FileVector.Source, Seri
     private DriverVector(FileVector file) {
         this.file = file;
         CLEANER.register(this, file::close);
+        if (file.length() >= COLLECTED_LENGTH) {
+            System.gc(); // The owners of earlier fits' files are too small to cause a collection.
+        }
     }
 
     /** Keeps the values of any vector. Those of a single slice stay on the heap and travel by value. */

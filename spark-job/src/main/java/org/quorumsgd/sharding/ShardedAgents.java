@@ -82,11 +82,12 @@ record ShardedAgents(String runId, Broadcast<Problem> problem, AgentRules rules,
     Left start(int agent, List<Integer> groups) {
         RoundInHand.forget(runId); // of an earlier application, whose groups had the same numbers
 
-        return leave(
-                new Computed(RoundResult.ofStart(problem.value().storedStart(agent)), false, false),
-                Double.NaN,
-                groups,
-                new boolean[0]);
+        AgentState state = problem.value().storedStart(agent);
+        // Initial values on the driver belong to no group of this run.
+        try (FileVector fetched = state.position() instanceof ShardedVector remote ? remote.inFile() : null) {
+            AgentState here = fetched == null ? state : resolved(state, fetched);
+            return leave(new Computed(RoundResult.ofStart(here), false, false), Double.NaN, groups, new boolean[0]);
+        }
     }
 
     /**
@@ -183,7 +184,7 @@ record ShardedAgents(String runId, Broadcast<Problem> problem, AgentRules rules,
 
     private Timed<Computed> advanceHeld(Assignment assignment, Round round, CommonSignal received, Turn turn) {
         AgentState stored = assignment.stored;
-        ExecutorObjectives.forgetTheMoved(runId, stored.agent(), round.plan.round());
+        ExecutorObjectives.forgetTheMoved(runId, stored.agent(), round.plan.round(), 1);
         AgentState from = assignment.held
                 ? null
                 : problem.value().movesAgents()
@@ -191,8 +192,17 @@ record ShardedAgents(String runId, Broadcast<Problem> problem, AgentRules rules,
                         : fetch(stored, new float[stored.position().length()]);
         Timed<RoundResult> done =
                 withHeld(stored, agent -> agent.round(from, round.plan, received, rules, round.holds, turn));
-        boolean stays = round.holds || done.value().divergence() != null; // The run needs no state after a divergence.
-        return new Timed<>(new Computed(done.value(), false, stays), done.seconds());
+        RoundResult result = done.value();
+        if (result.divergence() != null) { // The run is over, and the worker's files may be closed.
+            result = new RoundResult(
+                    stored,
+                    result.trainLoss(),
+                    result.gradientNorm(),
+                    result.updateNorm(),
+                    result.divergence(),
+                    result.deviceBytes());
+        }
+        return new Timed<>(new Computed(result, false, round.holds), done.seconds());
     }
 
     /** A failure takes the state with it. If the model's own code has failed, Spark's next attempts report that and not the loss. */
@@ -214,7 +224,7 @@ record ShardedAgents(String runId, Broadcast<Problem> problem, AgentRules rules,
         int agent = stored.agent();
         RoundResult result = done.value().result;
         ShardedMessages.leave(round.messages, agent, stored.position().length(), result.message());
-        boolean[] patched = round.plan.fromQuorum() && rules.compression().isNone()
+        boolean[] patched = round.plan.fromQuorum() && rules.compression().isNone() && result.divergence() == null
                 ? SlicePatches.leave(
                         round.messages,
                         agent,

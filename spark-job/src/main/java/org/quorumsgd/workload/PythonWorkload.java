@@ -87,9 +87,13 @@ record PythonWorkload(
         Optional<SplitRule> split = from.flatMap(EarlierRun::split);
         return TableSession.with(session -> {
             List<Object> look = List.of(TablePlan.of(given), reading, split);
-            ArrowTable table = TABLES.get(hadoop, look, keys -> new ArrowTable(session, given, reading, split));
+
             JavaSparkContext context = JavaSparkContext.fromSparkContext(session.sparkContext());
             Interpreter interpreter = Interpreter.of(context.sc(), given);
+            ArrowTable table = TABLES.get(hadoop, look, keys -> {
+                Trial.importAhead(context, given, interpreter);
+                return new ArrowTable(session, given, reading, split);
+            });
             context.setJobDescription("quorum · trying the Python model");
             Trial trial = TRIALS.get(
                     hadoop,
@@ -345,7 +349,7 @@ record PythonWorkload(
                 ? (WORKER_VECTORS + Math.signum(configuration.value(Keys.EXCHANGE_DELAY))) * Float.BYTES * parameters()
                 : 0;
         WorkerNeeds needs = needs();
-        return withRows(MemoryEstimate.of(parameters(), state + needs.sentBytes(), 0))
+        return withRows(MemoryEstimate.of(parameters(), state + needs.sentBytes(granted(configuration)), 0))
                 .withWorker(trial.findings().workerBytes() + needs.rows().workerBytes() + vectors + state / 2);
     }
 

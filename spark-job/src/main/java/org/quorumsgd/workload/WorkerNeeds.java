@@ -1,6 +1,10 @@
 package org.quorumsgd.workload;
 
+import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
+import org.quorumsgd.config.AgentPlacement;
+import org.quorumsgd.config.ClockName;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
@@ -52,6 +56,8 @@ public record WorkerNeeds(
     static ModelSize.Admission admission(Configuration configuration, GrantedMemory granted) {
         boolean mayBeOwn = !configuration.states(Keys.OPTIMISER_NAME)
                 || configuration.value(Keys.OPTIMISER_NAME) == OptimiserName.PYTHON;
+        boolean mayBeSharded = configuration.value(Keys.CLOCK) == ClockName.NONE
+                && List.of(AgentPlacement.AUTO, AgentPlacement.SHARDED).contains(configuration.value(Keys.PLACEMENT));
         return (size, machine) -> {
             WorkerNeeds needs = new WorkerNeeds(
                     configuration,
@@ -70,7 +76,7 @@ public record WorkerNeeds(
                         "at least " + text(granted.agents() * needs.workerBytes(granted) + LIBRARY_BYTES)
                                 + " for the Python workers of " + agents(granted) + ", and more for the activations");
             }
-            needs.check(granted, problems);
+            needs.check(granted, mayBeSharded && needs.prefersFiles(), problems);
             if (!problems.isEmpty()) {
                 throw InvalidInputException.of(String.join("; ", problems.lines()));
             }
@@ -103,14 +109,15 @@ public record WorkerNeeds(
         int agents = configuration.value(Keys.AGENTS);
         int ofAgents = agents * (configuration.value(Keys.COUPLING_VELOCITY_GAIN) > 0 ? 2 : 1);
         double slicesEach = Math.min(1, (double) size.parameters() / Slices.LENGTH / granted.agents());
-        double resting = rows.heapBytes() + sentBytes() + (readsWholeVectors ? vectorBytes() : 0);
+        double resting = rows.heapBytes() + sentBytes(granted) + (readsWholeVectors ? vectorBytes() : 0);
         double atWork = (ofAgents + COMMON_SLICES) * SLICE_BYTES * slicesEach
                 + (readsWholeVectors ? MemoryEstimate.VECTORS * vectorBytes() : 0);
         return new MemoryEstimate(resting + atWork, resting, 0, rows.mappedBytes(), workerBytes(granted));
     }
 
-    double sentBytes() {
-        return SENT_COPIES * (2 * statisticsBytes + codeBytes);
+    /** Returns an agent's buffers, and its share of the code, which a JVM holds once. */
+    double sentBytes(GrantedMemory granted) {
+        return SENT_COPIES * (2 * statisticsBytes + codeBytes / granted.agents());
     }
 
     /** Adds to the trial's peak a model under evaluation, and the vectors of optimisers that the trial does not run. */
@@ -122,17 +129,22 @@ public record WorkerNeeds(
                 + (machine.isDiskInMemory() ? diskBytes(granted) / granted.agents() : 0);
     }
 
-    /** Returns the files of an executor: two states of each agent, the quorum variable, a model under evaluation, and its share of the old and new common vectors. */
+    /** Returns the files of an executor: two states of each agent, the quorum variable, a model under evaluation, and its share of the common vectors: old, new and being saved. */
     public double diskBytes(GrantedMemory granted) {
         int agents = configuration.value(Keys.AGENTS);
         double ofAgent = 3 * vectorBytes() + 2 * stateBytes();
         double common =
-                2 + (agents > 1 ? 10.0 : 3.0) * granted.agents() / agents + (granted.local() ? DRIVER_FILES : 0);
-        return Math.max(granted.agents() * ofAgent + common * vectorBytes(), size.frozenBytes() + vectorBytes());
+                2 + (agents > 1 ? 14.0 : 3.0) * granted.agents() / agents + (granted.local() ? DRIVER_FILES : 0);
+        return Math.max(granted.agents() * ofAgent + common * vectorBytes(), trialDiskBytes());
+    }
+
+    private double trialDiskBytes() {
+        return size.frozenBytes() + 2 * vectorBytes();
     }
 
     /** Adds what the length of a vector, the memory of an executor's machine or its disk rule out. */
-    public void check(GrantedMemory granted, Problems problems) {
+    public void check(GrantedMemory granted, boolean isSharded, Problems problems) {
+        double disk = isSharded ? diskBytes(granted) : trialDiskBytes();
         long longest = Math.max(size.parameters(), usesOwnOptimiser() ? size.optimiserFloats() : 0);
         if (longest > LONGEST_VECTOR) {
             problems.invalid(
@@ -141,8 +153,9 @@ public record WorkerNeeds(
                     String.format(Locale.ROOT, "at most %,d with its optimiser; freeze some, or train adapters", (long)
                             ((double) LONGEST_VECTOR / longest * size.parameters())));
         }
-        double held = (size.onHost() ? granted.agents() * (2 * vectorBytes() + stateBytes()) : 0)
-                + (machine.isDiskInMemory() ? diskBytes(granted) : 0);
+        double held =
+                (size.onHost() ? granted.agents() * (2 * vectorBytes() + stateBytes() + size.privateFrozenBytes()) : 0)
+                        + (machine.isDiskInMemory() ? disk : 0);
         if (!granted.inContainer() && held > machine.memoryBytes()) {
             problems.invalid(
                     "memory of the machine",
@@ -150,7 +163,16 @@ public record WorkerNeeds(
                     "more than " + text(held) + " for the vectors of " + agents(granted)
                             + "; lower agents, use more machines, or freeze parameters");
         }
-        requireDisk(machine, diskBytes(granted), agents(granted), problems);
+        requireDisk(machine, disk, agents(granted), problems);
+    }
+
+    /** Returns a line if workers of this size may not fit into their machine, although their vectors do. Resident sizes count shared libraries many times. */
+    public Optional<String> warning(GrantedMemory granted, double workerBytes) {
+        double all = granted.agents() * (workerBytes - LIBRARY_BYTES);
+        return granted.inContainer() || all <= machine.memoryBytes()
+                ? Optional.empty()
+                : Optional.of("The machine's " + text(machine.memoryBytes()) + " may be too little: about " + text(all)
+                        + " is needed for the Python workers of " + agents(granted));
     }
 
     /** Adds a problem if this JVM, as the driver, has too little disk. */

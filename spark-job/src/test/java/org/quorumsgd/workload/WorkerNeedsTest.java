@@ -16,7 +16,7 @@ final class WorkerNeedsTest {
     private static final double MIB = 1 << 20;
 
     /** A vector takes 400 MiB. */
-    private static final ModelSize SIZE = new ModelSize(100 << 20, true, 200 << 20, 0, true, 2000 * MIB);
+    private static final ModelSize SIZE = new ModelSize(100 << 20, true, 200 << 20, 0, 0, true, 2000 * MIB);
 
     private static void admit(String overhead, double freeMib, boolean isDiskInMemory) {
         Configuration two = ConfigurationLoader.fromText(
@@ -31,12 +31,12 @@ final class WorkerNeedsTest {
         assertThatThrownBy(() -> admit("384m", 1000, false))
                 .hasMessage(
                         "Invalid spark.executor.memoryOverhead: 384.0 MiB (expected at least 2650.0 MiB for the Python workers of 1 agent, and more for the activations);"
-                                + " Invalid spark.local.dir: 1000.0 MiB free in /local (expected at least 5600.0 MiB for the vectors of 1 agent)");
-        assertThatCode(() -> admit("2650m", 5600, false)).doesNotThrowAnyException();
+                                + " Invalid spark.local.dir: 1000.0 MiB free in /local (expected at least 6400.0 MiB for the vectors of 1 agent)");
+        assertThatCode(() -> admit("2650m", 6400, false)).doesNotThrowAnyException();
     }
 
     @Test
     void filesOnATmpfsCountAsMemory() {
-        assertThatThrownBy(() -> admit("384m", 5600, true)).hasMessageContaining("at least 8250.0 MiB");
+        assertThatThrownBy(() -> admit("384m", 6400, true)).hasMessageContaining("at least 9050.0 MiB");
     }
 }

@@ -1,0 +1,74 @@
+"""Notices a forward pass that writes to trained parameters through `.data`, which leaves no other trace."""
+
+from collections.abc import Iterator
+from contextlib import contextmanager
+from functools import cached_property
+from itertools import accumulate
+
+import torch
+from torch import Tensor
+
+from quorumsgd.torch.rejection import RejectedError
+
+# From so many parameters on, a model is large, as in WorkerNeeds.java.
+LARGE = 1_000_000
+_FIRST_STEPS = 3
+_SAMPLES = 32
+
+
+class WriteGuard:
+    """Compares each parameter's norm before and after a pass.
+
+    For a large model on a CPU, that is done at the first steps and once a round. Other steps compare a few values of
+    each parameter.
+    """
+
+    def __init__(self, parameters: dict[str, Tensor], is_active: bool) -> None:
+        self._names, self._parameters, self._is_active = list(parameters), list(parameters.values()), is_active
+        self._full_steps = _FIRST_STEPS
+
+    def check_next_step_fully(self) -> None:
+        self._full_steps = max(1, self._full_steps)
+
+    def norms(self) -> Tensor:
+        if not self._is_active:
+            return self._parameters[0].new_empty(0)
+        return torch.stack(torch._foreach_norm([each.detach() for each in self._parameters])).view(torch.int32)
+
+    @contextmanager
+    def fully(self) -> Iterator[None]:
+        before = self.norms()
+        yield
+        self._reject(self.norms() != before)
+
+    @contextmanager
+    def step(self, position: Tensor) -> Iterator[None]:
+        """`position` is the vector of which the parameters are views."""
+        self._full_steps -= 1
+        if self._full_steps >= 0 or len(position) < LARGE or not position.is_cpu or not self._is_active:
+            with self.fully():
+                yield
+        else:
+            bits = position.view(torch.int32)
+            before = bits[self._sampled]
+            yield
+            self._reject((bits[self._sampled] != before).any(1))
+
+    @cached_property
+    def _sampled(self) -> Tensor:
+        """Evenly spaced coordinates, of shape (parameters, samples)."""
+        lengths = [each.numel() for each in self._parameters]
+        starts = torch.tensor([0, *accumulate(lengths[:-1])])
+        return starts[:, None] + (torch.tensor(lengths)[:, None] - 1) * torch.arange(_SAMPLES) // (_SAMPLES - 1)
+
+    def _reject(self, changed: Tensor) -> None:
+        for index in changed.nonzero().flatten().tolist():
+            raise changed_parameter(self._names[index])
+
+
+def changed_parameter(name: str) -> RejectedError:
+    return RejectedError(
+        f"parameter {name}",
+        "changed by the forward pass",
+        "only the optimiser to change it, which rules out options such as Embedding's max_norm",
+    )

@@ -1,0 +1,119 @@
+package org.quorumsgd.session;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.apache.spark.SparkContext$;
+import org.quorumsgd.engine.Replies;
+import org.quorumsgd.ensemble.LoopState;
+import org.quorumsgd.files.Checkpoints;
+import org.quorumsgd.files.UnwrittenException;
+import org.quorumsgd.selection.Selection;
+import org.quorumsgd.vector.Vector;
+
+/** A checkpoint of a sharded PyTorch run that is written while the rounds go on. They stop only while the workers copy their states into local files. */
+final class BackgroundCheckpoint {
+    /** A cancelled run waits so long for its writers, which would otherwise recreate a directory that it deletes. */
+    private static final long CANCELLED_SECONDS = 30;
+
+    /** A writer that is silent for so long is given up. */
+    private static final long LONGEST_SECONDS = 3600;
+
+    private final Exchange exchange;
+    private final int rounds;
+    private final FutureTask<Long> writing;
+
+    /** Takes the copies, and starts the writers. */
+    BackgroundCheckpoint(Checkpoints checkpoints, Exchange exchange, RunTables tables, Selection selection)
+            throws IOException {
+        long begin = System.nanoTime();
+        LoopState state = (LoopState) exchange.loop().state();
+        long step = exchange.loop().step();
+        this.exchange = exchange;
+        this.rounds = state.rounds();
+        String begun = checkpoints.begin(rounds);
+        Map<String, String> rows = tables.save(rounds);
+        Replies replies = new Replies(SparkContext$.MODULE$.getActive().get());
+        List<String> executors;
+        try {
+            executors = exchange.beginSavingAgents(begun, replies.name());
+        } catch (Exception e) { // Spark's exceptions are checked but not declared
+            replies.close();
+            throw e;
+        }
+        List<Vector> needed = new ArrayList<>(selection.parameters());
+        needed.addAll(List.of(
+                state.quorum().quorum(), state.quorum().rate(), state.quorum().squares(), state.average()));
+        exchange.retainForCheckpoint(needed);
+        this.writing = new FutureTask<>(() -> {
+            try (replies) {
+                checkpoints.commit(begun, step, state, selection, hashes(replies, executors), rows);
+            }
+            return System.nanoTime() - begin;
+        });
+        Thread writer = new Thread(writing, "quorum-checkpoint");
+        writer.setDaemon(true);
+        writer.start();
+    }
+
+    /** Waits for all agents even if one has failed, so that none writes into the next checkpoint. */
+    private static Map<String, String> hashes(Replies replies, List<String> executors)
+            throws IOException, InterruptedException {
+        Map<String, String> hashes = new TreeMap<>();
+        String failure = "";
+        for (int agent = 0; agent < executors.size(); agent++) {
+            Object reply =
+                    replies.await(agent, executors.get(agent)).orElse("Executor " + executors.get(agent) + " is lost");
+            if (reply instanceof Map<?, ?> written) {
+                written.forEach((name, hash) -> hashes.put((String) name, (String) hash));
+            } else {
+                failure = (String) reply;
+            }
+        }
+        if (!failure.isEmpty()) {
+            throw new UnwrittenException(failure);
+        }
+        return hashes;
+    }
+
+    int rounds() {
+        return rounds;
+    }
+
+    boolean isDone() {
+        return writing.isDone();
+    }
+
+    /**
+     * Waits for its end, and returns the nanoseconds that it took.
+     *
+     * @throws IOException if it is incomplete
+     */
+    long await() throws IOException {
+        try {
+            try {
+                return writing.get(LONGEST_SECONDS, TimeUnit.SECONDS);
+            } catch (InterruptedException cancelled) {
+                try {
+                    return writing.get(CANCELLED_SECONDS, TimeUnit.SECONDS);
+                } finally {
+                    Thread.currentThread().interrupt();
+                }
+            }
+        } catch (ExecutionException e) {
+            throw new IOException(Objects.requireNonNullElse(e.getCause(), e).getMessage(), e);
+        } catch (InterruptedException | TimeoutException e) {
+            writing.cancel(true);
+            throw new IOException("Its writers have not finished", e);
+        } finally {
+            exchange.retainForCheckpoint(List.of());
+        }
+    }
+}

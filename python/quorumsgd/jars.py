@@ -22,6 +22,12 @@ if TYPE_CHECKING:
 _CORE_JARS = {"3.5": "quorum-core-spark3.5_2.12.jar", "4": "quorum-core-spark4_2.13.jar"}
 _SCALA = {"3.5": "2.12", "4": "2.13"}
 _JAVA = 17
+# As in SparkDefaults.java. The optimizing compiler would otherwise take a fifth of a short fit's processor time.
+_OPTIMIZES_LATE = (
+    "-XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000 -XX:Tier4CompileThreshold=150000"
+    " -XX:Tier4BackEdgeThreshold=400000 -XX:CompileCommand=quiet"
+    " -XX:CompileCommand=CompileThresholdScaling,org.quorumsgd.*::*,0.1"
+)
 _VERSIONS = "org.quorumsgd.driver.Versions"
 _VECTOR_MODULE = "jdk.incubator.vector"
 
@@ -72,7 +78,7 @@ def install() -> None:
 
     @functools.wraps(start)
     def start_with_jar(context: SparkContext, *args: Any, **kwargs: Any) -> None:
-        with _vector_module() if SparkContext._gateway is None else contextlib.nullcontext():
+        with _jvm_options() if SparkContext._gateway is None else contextlib.nullcontext():
             start(context, *args, **kwargs)
         _try_to_attach(context)
 
@@ -103,14 +109,14 @@ def _spark_line() -> str:
 
 
 @contextlib.contextmanager
-def _vector_module() -> Iterator[None]:
-    """Gives the JDK's vector module, which the fast kernels need, to a driver that starts now and to its executors."""
+def _jvm_options() -> Iterator[None]:
+    """Gives a driver that starts now and its executors the commands' compiler thresholds, and the vector module."""
     from pyspark import __version__ as version
 
-    before = os.environ.get("SPARK_SUBMIT_OPTS")
+    before, options = os.environ.get("SPARK_SUBMIT_OPTS"), _OPTIMIZES_LATE
     if version.startswith("3.") and _java_has_vector_module():  # Spark 4 adds the module by itself
-        option = f"--add-modules={_VECTOR_MODULE}"
-        os.environ["SPARK_SUBMIT_OPTS"] = f"{option} -Dspark.executor.defaultJavaOptions={option} {before or ''}"
+        options += f" --add-modules={_VECTOR_MODULE}"
+    os.environ["SPARK_SUBMIT_OPTS"] = f'{options} "-Dspark.executor.defaultJavaOptions={options}" {before or ""}'
     try:
         yield
     finally:

@@ -113,7 +113,7 @@ def follow(start: Callable[[], Any], warn: Callable[[str], None], show: bool | N
 
 
 def _wait(fit: Any, bar: ProgressBar, warn: Callable[[str], None]) -> None:
-    next_draw = 0.0
+    next_draw, began = 0.0, time.monotonic()
     while True:
         with interrupts.postponed():
             done = fit.isDone()
@@ -128,7 +128,7 @@ def _wait(fit: Any, bar: ProgressBar, warn: Callable[[str], None]) -> None:
             if bar.shown and time.monotonic() >= next_draw:
                 bar.draw(_progress(fit))
                 next_draw = time.monotonic() + _DRAW_SECONDS
-        time.sleep(_POLL_SECONDS)
+        time.sleep(min(_DRAW_SECONDS, max(_POLL_SECONDS, (time.monotonic() - began) / 100)))  # Each look costs the JVM.
 
 
 def _end(fit: Any, bar: ProgressBar) -> None:

@@ -45,6 +45,10 @@ def test_a_large_model_is_delayed_by_default_and_held_with_the_same_result(spark
         "model.safetensors"
     )
     assert held.history.update_cosine.equals(packed.history.update_cosine)
+    assert held.run_file("layers.csv") == packed.run_file("layers.csv")
+    parts = held.summary["time"]
+    assert parts.pop("total") == pytest.approx(sum(parts.values()))
+    assert all(parts[name] > 0 for name in ("start", "steps", "exchanges", "evaluation", "delivery"))
 
 
 def test_a_buffer_that_would_miss_the_delayed_steps_is_named(spark):

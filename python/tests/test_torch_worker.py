@@ -3,6 +3,7 @@
 import datetime
 import decimal
 import pickle
+from types import SimpleNamespace
 
 import pyarrow as pa
 import pytest
@@ -11,8 +12,10 @@ from torch import nn
 from torch_models import digits
 
 from quorumsgd.torch import live_classes, pickling, predictions, trial
+from quorumsgd.torch.clock import ExchangeClock
 from quorumsgd.torch.definition import Definition, require_layout
 from quorumsgd.torch.files import VectorFile
+from quorumsgd.torch.guard import LARGE, WriteGuard
 from quorumsgd.torch.optimizer import Stepper
 from quorumsgd.torch.rejection import RejectedError
 from quorumsgd.torch.rows import Rows, Table
@@ -94,6 +97,37 @@ def test_a_gradient_in_parts_has_the_norm_and_the_clipping_of_the_joined_one():
     assert vectors.dot(1, 1) == vectors.dot(0, 0)
     assert vectors.flat(1).parts is parts
     assert vectors.same_bits(0, 1)
+
+
+@pytest.mark.parametrize(("written", "begins_round"), [(slice(None), False), (slice(5, 6), True)])
+def test_a_late_write_to_a_large_model_is_rejected(written, begins_round):
+    position = torch.ones(LARGE + 3)
+    parameters = dict(zip(("bias", "weight"), position.split([3, LARGE]), strict=True))
+    guard = WriteGuard(parameters, True)
+    for _ in range(9):
+        with guard.step(position):
+            pass
+    if begins_round:
+        guard.check_next_step_fully()
+
+    with pytest.raises(RejectedError, match="weight: changed by the forward pass"), guard.step(position):
+        parameters["weight"][written] = 9
+
+
+def test_the_clock_counts_moves_and_the_slowing_of_delayed_steps(monkeypatch):
+    clock = ExchangeClock(CPU)
+
+    def at(seconds, event):
+        monkeypatch.setattr("quorumsgd.torch.clock.time", SimpleNamespace(perf_counter=lambda: seconds))
+        return event()
+
+    events = [clock.begin_move, clock.end_move, clock.step, clock.step, clock.begin_move]
+    for seconds, event in zip([0, 1, 1, 11, 21, 23], [*events, clock.end_move], strict=True):
+        at(seconds, event)
+    assert clock.end_round() == 1 + 2
+    for seconds, event in zip([23, 23, 23, 37, 47, 48], [*events, clock.end_delayed_steps], strict=True):
+        at(seconds, event)
+    assert clock.end_round() == 4 + 1
 
 
 def test_a_full_disk_is_named_in_one_line():

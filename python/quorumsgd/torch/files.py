@@ -42,12 +42,16 @@ class VectorFile:
             offset = self._file.write(offset, part.detach().reshape(-1).float())
         self._file.write(offset, torch.zeros(self._length - offset // 4, dtype=torch.float32, device="cpu"))
 
-    def beside(self, values: Tensor, block: int = 1 << 20) -> Iterator[tuple[Tensor, Tensor]]:
+    def beside(self, values: Tensor, block: int) -> Iterator[tuple[Tensor, Tensor]]:
         """Yields each block of a vector with the same block of this one, which lasts until the next."""
-        buffer = values.new_empty(min(block, len(values)))
-        for begin in range(0, len(values), block):
-            own = values[begin : begin + block]
-            yield own, self.read(buffer if len(own) == len(buffer) else torch.empty_like(own), begin)
+        buffer = values.new_empty(min(block, len(values)) if values.is_cpu else 0)
+        memory = _memory(buffer) if buffer.is_cpu else None
+        for index, own in enumerate(values.split(block)):
+            if memory and own.shape == buffer.shape:
+                self._file.read_bytes(4 * index * block, memory)
+                yield own, buffer
+            else:
+                yield own, self.read(torch.empty_like(own), index * block)
 
 
 class TensorFile(Mapping[str, Tensor]):
@@ -87,14 +91,18 @@ class _File:
 
     def read(self, offset: int, into: Tensor) -> Tensor:
         for piece, host in _staged(into):
-            rest = _memory(host)
-            while rest:
-                if not (count := os.preadv(self._file.fileno(), [rest], offset)):
-                    raise EOFError("A temporary file is shorter than its vector")
-                offset, rest = offset + count, rest[count:]
+            offset = self.read_bytes(offset, _memory(host))
             if host is not piece:
                 piece.copy_(host)
         return into
+
+    def read_bytes(self, offset: int, into: memoryview) -> int:
+        """Returns the offset after them."""
+        while into:
+            if not (count := os.preadv(self._file.fileno(), [into], offset)):
+                raise EOFError("A temporary file is shorter than its vector")
+            offset, into = offset + count, into[count:]
+        return offset
 
     def write(self, offset: int, values: Tensor) -> int:
         """Returns the offset after the values."""

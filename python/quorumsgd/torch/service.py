@@ -11,7 +11,7 @@ import torch
 from torch import Tensor
 
 from quorumsgd.torch import evaluation, predictions, traits, trial
-from quorumsgd.torch.clock import MoveClock
+from quorumsgd.torch.clock import ExchangeClock
 from quorumsgd.torch.definition import Definition, require_layout, tensors
 from quorumsgd.torch.files import VectorFile
 from quorumsgd.torch.guard import LARGE
@@ -45,7 +45,7 @@ class Service(Vectors):
         if self.device.type != "cpu" and determinism != "off":
             torch.use_deterministic_algorithms(True, warn_only=determinism == "warn")
         self._processes = processes
-        self._clock = MoveClock(self.device)
+        self._clock = ExchangeClock(self.device)
         self._ahead: dict[int, Rows] = {}
         self._length = 1, 1
         self._spared: list[tuple[Tensor, Tensor]] = []
@@ -127,6 +127,7 @@ class Service(Vectors):
         return self._network.minibatch(self._tables["training"].take(rows), step, key)
 
     def gradient(self, rows: list[int], step: int, key: int, parameters: Operand, buffers: int, result: int) -> float:
+        self._clock.step()
         preparer, began, loss = self._network.preparer, time.perf_counter(), 0.0
         waited = preparer.waited_seconds if preparer else 0
         batch = self._minibatch(rows, step, key)
@@ -151,21 +152,24 @@ class Service(Vectors):
         return self._network.notes.take()
 
     def begin_move(self) -> None:
-        self._clock.begin()
+        self._clock.begin_move()
 
     def end_move(self) -> None:
-        self._clock.end()
+        self._clock.end_move()
+
+    def end_delayed_steps(self) -> None:
+        self._clock.end_delayed_steps()
 
     def move_towards(self, y: int, target: Operand, a: float) -> None:
         """The pull of the quorum variable comes within a round's first step, but belongs to the exchange."""
-        self._clock.begin()
+        self._clock.begin_move()
         super().move_towards(y, target, a)
-        self._clock.end()
+        self._clock.end_move()
 
     def end_round(self) -> float:
-        """Returns the seconds of its moves."""
+        """Returns the seconds that the exchange has taken from its steps."""
         self._network.guard.check_next_step_fully()
-        return self._clock.take()
+        return self._clock.end_round()
 
     def begin_sums(self) -> bool:
         """Returns whether losses and gradient norms are now summed on the device, as StepSums.java describes."""

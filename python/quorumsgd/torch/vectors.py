@@ -1,5 +1,6 @@
 """An agent's flat vectors on the worker's device, with the operations of Vector.java."""
 
+import math
 from collections.abc import Iterator
 from functools import cached_property
 
@@ -87,8 +88,15 @@ class Vectors:
             begin, end = begin - part.numel(), end - part.numel()
 
     def axpy(self, y: int, a: float, x: Operand) -> None:
-        for own, other in self._pieces(y, x, a):
-            own.add_(other, alpha=a)
+        self.values(y).add_(self.values(x), alpha=a)
+
+    def rebase(self, y: int, old: Operand, new: Operand) -> None:
+        """Computes (y - old) + new in one pass."""
+        for (own, before), (_, after) in zip(self._blocks(y, old), self._blocks(y, new), strict=True):
+            own.sub_(before).add_(after)
+
+    def has_finite_sum(self, y: int) -> bool:
+        return math.isfinite(self.values(y).sum().item())
 
     def axpby(self, y: int, a: float, x: Operand, b: float) -> None:
         self.values(y).mul_(b).add_(self.values(x), alpha=a)
@@ -101,14 +109,13 @@ class Vectors:
         self.values(y).addcdiv_(self.values(x), self.values(squares).sqrt().add_(epsilon), value=a)
 
     def move_towards(self, y: int, target: Operand, a: float) -> None:
-        for own, other in self._pieces(y, target, a):
-            own.sub_(torch.sub(own, other, out=other) if isinstance(target, VectorFile) else own - other, alpha=a)
-
-    def _pieces(self, y: int, x: Operand, factor: float) -> Iterator[tuple[Tensor, Tensor]]:
-        """Reads a file in blocks, unless threads would cut them elsewhere, where a product may round differently."""
-        if isinstance(x, VectorFile) and (abs(factor) == 1 or torch.get_num_threads() == 1):
-            return self._blocks(y, x)
-        return iter([(self.values(y), self.values(x))])
+        values = self.values(y)
+        if isinstance(target, VectorFile):
+            # Threads would cut blocks elsewhere than the whole vector, and a product may round differently at a cut.
+            for own, other in target.beside(values, self._block if torch.get_num_threads() == 1 else len(values)):
+                own.sub_(torch.sub(own, other, out=other), alpha=a)
+        else:
+            values.sub_(values - self.values(target), alpha=a)
 
     def _blocks(self, y: int, x: Operand) -> Iterator[tuple[Tensor, Tensor]]:
         if isinstance(x, VectorFile):
@@ -136,7 +143,7 @@ class Vectors:
     def squared_distance(self, y: int, x: Operand) -> float:
         total = torch.zeros((), dtype=torch.float64, device=self.device)
         for one, other in self._blocks(y, x):
-            block = (one - other).double()
+            block = (other.sub_(one) if isinstance(x, VectorFile) else one - other).double()
             total += torch.dot(block, block)
         return total.item()
 

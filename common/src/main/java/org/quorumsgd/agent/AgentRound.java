@@ -230,8 +230,10 @@ public final class AgentRound {
                 && rules.compression().isNone()
                 && state.estimate().length() > 0;
         boolean isOverwritten = start == position;
-        double updateNorm =
-                Math.sqrt(position.squaredDistance(wasDelayed || isOverwritten ? state.knownPosition() : start));
+        // Nobody asks how far the delayed steps of a held agent have gone.
+        double updateNorm = leaving == Leaving.NOTHING && here.isPlainlyFinite(position)
+                ? 0
+                : Math.sqrt(position.squaredDistance(wasDelayed || isOverwritten ? state.knownPosition() : start));
         // Sums in double precision cannot overflow, so a finite distance saves the pass for the norm.
         boolean surelyFinite =
                 (position instanceof HeapVector || here.sumsInDoublePrecision()) && Double.isFinite(updateNorm);

@@ -42,8 +42,7 @@ public final class ErrorFeedback {
             return here.overwritten(position, quorum);
         }
         Vector sum = here.writable(position);
-        sum.axpy(-1f, before.estimate());
-        sum.axpy(1f, quorum);
+        sum.rebase(before.estimate(), quorum);
         return sum;
     }
 

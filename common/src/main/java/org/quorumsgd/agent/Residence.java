@@ -76,6 +76,11 @@ public interface Residence {
         return false;
     }
 
+    /** Returns true only if a vector of this memory is finite, and that is cheaper to find out than a distance. */
+    default boolean isPlainlyFinite(Vector vector) {
+        return false;
+    }
+
     /** Waits until all work that was sent to this memory is done. */
     default void awaitDevice() {}
 

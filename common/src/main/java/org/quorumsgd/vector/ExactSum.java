@@ -1,17 +1,15 @@
 package org.quorumsgd.vector;
 
 import java.io.Serializable;
-import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.stream.DoubleStream;
 
 /** A sum of doubles that is rounded once, when it is read: the same in any order and grouping. Infinities and NaN add as IEEE 754 says. */
 public final class ExactSum implements Serializable {
     private static final long serialVersionUID = 1L;
 
-    /** The nearest double, then the nearest to what that leaves, and so on. */
+    /** Doubles of increasing magnitude whose bits do not overlap (Shewchuk 1997, "Adaptive precision floating-point arithmetic"). */
     private final double[] terms;
 
     private ExactSum(double... terms) {
@@ -29,14 +27,34 @@ public final class ExactSum implements Serializable {
         if (!Double.isFinite(value() + other.value())) {
             return of(value() + other.value());
         }
-        BigDecimal rest = exact().add(other.exact());
-        DoubleStream.Builder sum = DoubleStream.builder();
-        do {
-            double term = rest.doubleValue();
-            sum.add(term);
-            rest = rest.subtract(new BigDecimal(term));
-        } while (rest.signum() != 0);
-        return new ExactSum(sum.build().toArray());
+        double[] sum = Arrays.copyOf(terms, terms.length + other.terms.length);
+        int count = terms.length;
+        for (double term : other.terms) {
+            count = grow(sum, count, term);
+        }
+        return new ExactSum(Arrays.copyOf(sum, count));
+    }
+
+    /** Adds a double to so many terms, and returns their new number. */
+    private static int grow(double[] terms, int count, double added) {
+        int kept = 0;
+        double carry = added;
+        for (int i = 0; i < count; i++) {
+            double error = roundingError(carry, terms[i]);
+            carry += terms[i];
+            if (error != 0) {
+                terms[kept++] = error;
+            }
+        }
+        if (carry != 0 || kept == 0) {
+            terms[kept++] = carry + 0.0; // no negative zero
+        }
+        return kept;
+    }
+
+    /** Returns the exact a + b less the rounded one. */
+    private static double roundingError(double a, double b) {
+        return Math.abs(a) < Math.abs(b) ? a - (a + b - b) : b - (a + b - a);
     }
 
     /** Place by place; no sums at all are zeros. */
@@ -49,10 +67,17 @@ public final class ExactSum implements Serializable {
     }
 
     public double value() {
-        return terms[0];
-    }
-
-    private BigDecimal exact() {
-        return Arrays.stream(terms).mapToObj(BigDecimal::new).reduce(BigDecimal.ZERO, BigDecimal::add);
+        double sum = terms[terms.length - 1];
+        for (int i = terms.length - 2; i >= 0; i--) {
+            double error = roundingError(sum, terms[i]);
+            sum += terms[i];
+            if (error != 0) { // The smaller terms matter only if they break a tie.
+                double neighbour = error > 0 ? Math.nextUp(sum) : Math.nextDown(sum);
+                boolean isPastTie =
+                        i > 0 && neighbour - sum == 2 * error && Math.signum(terms[i - 1]) == Math.signum(error);
+                return isPastTie ? neighbour : sum;
+            }
+        }
+        return sum;
     }
 }

@@ -59,6 +59,12 @@ public interface Vector {
     /** The values in host memory; the caller must not write to them. */
     float[] hostValues();
 
+    /** this := (this - before) + after, rounded in that order. */
+    default void rebase(Vector before, Vector after) {
+        axpy(-1f, before);
+        axpy(1f, after);
+    }
+
     /** The Euclidean norm. */
     default double norm() {
         return Math.sqrt(dot(this));

@@ -5,6 +5,7 @@ import java.nio.ByteOrder;
 import java.nio.FloatBuffer;
 import java.nio.file.Path;
 import java.util.function.Consumer;
+import org.quorumsgd.vector.SliceArrays;
 import org.quorumsgd.vector.Slices;
 import org.quorumsgd.vector.StoredVector;
 import org.quorumsgd.vector.Vector;
@@ -95,7 +96,7 @@ public final class FileVector implements StoredVector, AutoCloseable {
 
     @Override
     public float[] slice(int slice) {
-        float[] values = new float[Slices.length(length, slice)];
+        float[] values = SliceArrays.take(Slices.length(length, slice));
         read(slice * Slices.LENGTH, FloatBuffer.wrap(values));
         return values;
     }

@@ -37,13 +37,15 @@ public final class CheckpointTimer {
     public void time(Runnable write) {
         long begin = nanoTime.getAsLong();
         write.run();
-        wrote(nanoTime.getAsLong() - begin);
+        restart();
+        usualWriteNanos = Math.min(lastWriteNanos, since - begin);
+        lastWriteNanos = since - begin;
     }
 
-    /** Does the same after a checkpoint that was written in the background. */
+    /** Begins a new interval after a checkpoint in the background. Each of those counts, because it fails instead of waiting for a lost executor. */
     public void wrote(long nanos) {
         restart();
-        usualWriteNanos = Math.min(lastWriteNanos, nanos);
+        usualWriteNanos = nanos;
         lastWriteNanos = nanos;
     }
 }

@@ -14,6 +14,7 @@ import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.disk.FileVector;
 import org.quorumsgd.run.Npy;
 import org.quorumsgd.run.QuorumHash;
+import org.quorumsgd.vector.SliceArrays;
 import org.quorumsgd.vector.Slices;
 import org.quorumsgd.vector.StoredVector;
 import org.quorumsgd.vector.Vector;
@@ -32,8 +33,11 @@ record VectorFile(FileSystem fileSystem, Path file, long offset, int length)
         AtomicFile.write(fileSystem, file, out -> {
             digest.reset(); // of an attempt that failed
             Npy.beginVector(out, vector.length());
-            for (int slice = 0; slice < Slices.count(vector.length()); slice++) {
-                Npy.append(new DigestOutputStream(out, digest), Slices.of(vector, slice));
+            try (SliceArrays arrays = SliceArrays.open()) {
+                for (int slice = 0; slice < Slices.count(vector.length()); slice++) {
+                    Npy.append(new DigestOutputStream(out, digest), Slices.of(vector, slice));
+                    arrays.reuse();
+                }
             }
         });
         return HexFormat.of().formatHex(digest.digest());

@@ -117,7 +117,7 @@ final class WorkerResidence implements Residence {
                 HeapVector.zeros(0),
                 ownOptimiser ? rest.apply(new WorkerValues(null, this::optimiserState)) : HeapVector.zeros(0));
         keep(left, next, what);
-        mark("end_move");
+        mark(what == Leaving.NOTHING ? "end_delayed_steps" : "end_move");
         return left;
     }
 
@@ -190,6 +190,11 @@ final class WorkerResidence implements Residence {
         if (isTimed) {
             worker.begin(function);
         }
+    }
+
+    @Override
+    public boolean isPlainlyFinite(Vector vector) {
+        return worker.ask(Boolean.class, "has_finite_sum", operand(vector));
     }
 
     @Override

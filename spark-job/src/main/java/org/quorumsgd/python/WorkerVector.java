@@ -67,6 +67,11 @@ final class WorkerVector implements Vector {
     }
 
     @Override
+    public void rebase(Vector before, Vector after) {
+        worker.send("rebase", number, operand(before), operand(after));
+    }
+
+    @Override
     public void axpby(float a, Vector x, float b) {
         worker.send("axpby", number, a, operand(x), b);
     }

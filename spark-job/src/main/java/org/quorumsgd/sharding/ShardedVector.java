@@ -10,6 +10,7 @@ import org.apache.spark.storage.RDDBlockId;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.disk.FileVector;
 import org.quorumsgd.vector.HeapVector;
+import org.quorumsgd.vector.SliceArrays;
 import org.quorumsgd.vector.Slices;
 import org.quorumsgd.vector.StoredVector;
 import org.quorumsgd.vector.Vector;
@@ -94,7 +95,7 @@ final class ShardedVector implements HeldVector, FileVector.Source {
 
     @Override
     public float[] slice(int slice) {
-        float[] values = new float[Slices.length(length, slice)];
+        float[] values = SliceArrays.take(Slices.length(length, slice));
         SliceBlocks.read(List.of(wanted(slice, SliceBlocks.floats(FloatBuffer.wrap(values)))));
         return values;
     }

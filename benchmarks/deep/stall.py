@@ -68,6 +68,7 @@ def train(options: argparse.Namespace, folder: Path) -> tuple[float, float]:
             validation_fraction=0.005,
             progress=False,
         ).fit(spark.range(2000).selectExpr("id / 2000 AS x"))
+        print(", ".join(f"{part} {seconds:.1f} s" for part, seconds in trained.summary["time"].items()))
         return time.perf_counter() - began, trained.history.overhead_seconds[WARM_ROUNDS:].median()
 
 
@@ -77,7 +78,7 @@ def main() -> None:
     parser.add_argument("--period", type=int, default=32)
     parser.add_argument("--rounds", type=int, default=8)
     parser.add_argument("--delay", type=float, default=0.25, help="exchange.delay")
-    parser.add_argument("--megabytes", type=int, default=6000, help="of each JVM's heap")
+    parser.add_argument("--megabytes", type=int, default=1024, help="of each JVM's heap")
     parser.add_argument("--device", default="cpu")
     options = parser.parse_args()
     with tempfile.TemporaryDirectory() as directory:

@@ -69,7 +69,8 @@ class Service(Vectors):
 
     def is_worth_keeping(self) -> bool:
         """Returns whether this worker should go on as an agent, which saves a large model's imports."""
-        is_allowed = "_network" not in vars(self) or self._network.behaviour > 5
+        # Preparing processes would inherit the files and threads that `prepare` has opened in the trial.
+        is_allowed = "_network" not in vars(self) or (self._network.behaviour > 5 and not self._network.preparer)
         return is_allowed and sum(each.numel() for each in self._definition.module.parameters()) >= LARGE
 
     def build_ahead(self) -> None:

@@ -41,6 +41,7 @@ import org.slf4j.LoggerFactory;
 public final class Checkpoints {
     private static final Logger LOG = LoggerFactory.getLogger(Checkpoints.class);
     private static final Pattern NAME = Pattern.compile("round-\\d{9}");
+    private static final String BEGUN = ".begun";
     private static final String STATE = "state.json";
     /** As sha256sum writes and checks it. */
     private static final String STATE_SHA256 = "state.json.sha256";
@@ -89,6 +90,12 @@ public final class Checkpoints {
             if (!fileSystem.mkdirs(path)) {
                 throw new IOException("not created");
             }
+            for (FileStatus other : listed()) {
+                String name = other.getPath().getName();
+                if (name.startsWith(BEGUN) && !name.equals(path.getName())) {
+                    deleteUnneeded(other.getPath());
+                }
+            }
         });
         return path.toString();
     }
@@ -103,8 +110,9 @@ public final class Checkpoints {
         }
     }
 
+    /** Each round has its own, so a writer that has outlived its attempt can only write what the next attempt would. */
     private Path whileWritten(int rounds) {
-        return AtomicFile.isObjectStore(fileSystem) ? afterRound(rounds) : new Path(directory, ".begun");
+        return AtomicFile.isObjectStore(fileSystem) ? afterRound(rounds) : new Path(directory, BEGUN + "-" + rounds);
     }
 
     private Path afterRound(int rounds) {

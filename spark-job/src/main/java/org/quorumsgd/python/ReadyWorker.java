@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The one worker of this JVM that has built a large model before training, and waits to become one of its agents. */
 final class ReadyWorker {
+    private static final Object CLAIM = new Object();
     private static final int WAITING_SECONDS = 120;
 
     private static @Nullable Waiting waiting;
@@ -18,11 +19,16 @@ final class ReadyWorker {
 
     private ReadyWorker() {}
 
-    /** Returns whether no task of this trial has built its model in this JVM yet. The memory may suffice for only one. */
-    static synchronized boolean claim(UUID trial) {
-        boolean isFirst = !trial.equals(claimed);
-        claimed = trial;
-        return isFirst;
+    /** Does some work if this is the trial's first task in this JVM, and returns whether it is. Others wait, because the memory may suffice for only one model. */
+    static boolean claim(UUID trial, Runnable first) {
+        synchronized (CLAIM) {
+            boolean isFirst = !trial.equals(claimed);
+            claimed = trial;
+            if (isFirst) {
+                first.run();
+            }
+            return isFirst;
+        }
     }
 
     /** Returns the waiting worker if it belongs to this trial. Any other is closed, to make room. */
@@ -30,7 +36,7 @@ final class ReadyWorker {
         Waiting found = waiting;
         waiting = null;
         if (found != null && !(found.trial.equals(trial) && found.worker.isAlive())) {
-            found.worker.close();
+            found.worker.kill();
             return Optional.empty();
         }
         return Optional.ofNullable(found).map(Waiting::worker);
@@ -44,7 +50,7 @@ final class ReadyWorker {
         worker.begin("build_ahead");
         Waiting kept = new Waiting(trial, worker, new Object());
         synchronized (ReadyWorker.class) {
-            take(trial).ifPresent(Worker::close);
+            take(trial).ifPresent(Worker::kill);
             waiting = kept;
         }
         CompletableFuture.delayedExecutor(WAITING_SECONDS, TimeUnit.SECONDS).execute(() -> expire(kept));
@@ -53,7 +59,7 @@ final class ReadyWorker {
 
     private static synchronized void expire(Waiting kept) {
         if (kept.equals(waiting)) {
-            take(kept.trial).ifPresent(Worker::close);
+            take(kept.trial).ifPresent(Worker::kill);
         }
     }
 }

@@ -46,12 +46,17 @@ final class Tasks {
         String rows = "training rows";
         List<Answer<T>> answers = each(context, 1 + others)
                 .map(task -> {
-                    boolean isFirst = ReadyWorker.claim(trial);
+                    boolean builds = task > 0 && !SparkEnv.get().executorId().equals("driver");
+                    boolean isFirst = ReadyWorker.claim(trial, () -> {
+                        if (builds) {
+                            here(interpreter, trial, task, rows, build);
+                        }
+                    });
                     if (task == 0) {
                         return here(interpreter, trial, task, rows, work);
                     }
-                    if (isFirst && !SparkEnv.get().executorId().equals("driver")) {
-                        here(interpreter, trial, task, rows, build);
+                    if (!builds || !isFirst) {
+                        WorkerProcess.importAhead(interpreter);
                     }
                     return new Answer<T>(null, List.of());
                 })
@@ -61,11 +66,7 @@ final class Tasks {
 
     /** Lets so many {@link WorkerProcess}es begin to import PyTorch, without waiting for them. */
     static void importAhead(JavaSparkContext context, Interpreter interpreter, int tasks) {
-        each(context, tasks).foreach(task -> {
-            if (interpreter.forks()) {
-                here(interpreter, null, task, "device", (worker, same) -> true);
-            }
-        });
+        each(context, tasks).foreach(task -> WorkerProcess.importAhead(interpreter));
     }
 
     private static JavaRDD<Integer> each(JavaSparkContext context, int tasks) {

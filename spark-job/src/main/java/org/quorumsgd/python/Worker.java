@@ -182,6 +182,12 @@ final class Worker implements AutoCloseable {
                 : process.lost();
     }
 
+    /** Closes it without letting a call that has {@link #begin begun} finish. */
+    void kill() {
+        state.compareAndSet(State.WAITING, State.CALLED);
+        close();
+    }
+
     boolean isAlive() {
         return process.isAlive();
     }

@@ -64,6 +64,17 @@ final class WorkerProcess {
         return started;
     }
 
+    /** Lets a process import PyTorch for the next worker, if that will be forked from it. */
+    static void importAhead(Interpreter interpreter) {
+        try {
+            if (interpreter.forks()) {
+                of(interpreter.command(interpreter.gpus().stream().findFirst())).release();
+            }
+        } catch (InvalidInputException | LostObjectiveException e) {
+            LOG.debug("The next worker will report this", e);
+        }
+    }
+
     private static Object key(ProcessBuilder command) {
         return List.of(command.command(), Map.copyOf(command.environment()));
     }

@@ -23,17 +23,18 @@ final class BackgroundCheckpoint {
     /** A cancelled run waits so long for its writers, which would otherwise recreate a directory that it deletes. */
     private static final long CANCELLED_SECONDS = 30;
 
-    /** A writer that is silent for so long is given up. */
+    /** A checkpoint that takes longer is given up. */
     private static final long LONGEST_SECONDS = 3600;
 
     private final Exchange exchange;
     private final int rounds;
+    private final long begin = System.nanoTime();
     private final FutureTask<Long> writing;
 
     /** Takes the copies, and starts the writers. */
     BackgroundCheckpoint(Checkpoints checkpoints, Exchange exchange, RunTables tables, Selection selection)
             throws IOException {
-        long begin = System.nanoTime();
+
         LoopState state = (LoopState) exchange.loop().state();
         long step = exchange.loop().step();
         this.exchange = exchange;
@@ -88,7 +89,11 @@ final class BackgroundCheckpoint {
     }
 
     boolean isDone() {
-        return writing.isDone();
+        return writing.isDone() || remainingNanos() <= 0;
+    }
+
+    private long remainingNanos() {
+        return TimeUnit.SECONDS.toNanos(LONGEST_SECONDS) - (System.nanoTime() - begin);
     }
 
     /**
@@ -99,7 +104,7 @@ final class BackgroundCheckpoint {
     long await() throws IOException {
         try {
             try {
-                return writing.get(LONGEST_SECONDS, TimeUnit.SECONDS);
+                return writing.get(remainingNanos(), TimeUnit.NANOSECONDS);
             } catch (InterruptedException cancelled) {
                 try {
                     return writing.get(CANCELLED_SECONDS, TimeUnit.SECONDS);

@@ -13,7 +13,6 @@ import org.quorumsgd.agent.AgentRules;
 import org.quorumsgd.agent.EvaluationSums;
 import org.quorumsgd.agent.Groups;
 import org.quorumsgd.agent.Model;
-import org.quorumsgd.agent.ModelQuestion;
 import org.quorumsgd.agent.ParameterBlock;
 import org.quorumsgd.agent.Problem;
 import org.quorumsgd.agent.Split;
@@ -118,7 +117,7 @@ final class RoundExchange implements Exchange {
     @Override
     public void awaitWorkers() {
         if (hasWorkers && store() != VectorStore.HEAP) {
-            ModelQuestion<Boolean> ready = objective -> {
+            AgentQuestion<Boolean> ready = (state, objective) -> {
                 objective.residence().awaitDevice();
                 return true;
             };

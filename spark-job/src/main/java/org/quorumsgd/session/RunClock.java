@@ -50,9 +50,12 @@ final class RunClock {
     <T extends @Nullable Object> T during(Part part, Supplier<T> work) {
         Part before = current;
         enter(before);
-        delayedSteps.run();
-        delayedSteps = () -> {};
-        awaitedSeconds += enter(part);
+        if (before == Part.ROUNDS) {
+            delayedSteps.run();
+            delayedSteps = () -> {};
+            awaitedSeconds += enter(before);
+        }
+        enter(part);
         try {
             return work.get();
         } finally {
@@ -60,8 +63,9 @@ final class RunClock {
         }
     }
 
-    /** Returns the time of those waits since this was last asked. It belongs to the round that reports the delayed steps. */
-    double takeAwaitedSeconds() {
+    /** Returns the time of those waits since the last round. It belongs to this one, which reports the delayed steps. */
+    double beginRound() {
+        delayedSteps = () -> {};
         double taken = awaitedSeconds;
         awaitedSeconds = 0;
         return taken;
@@ -79,13 +83,14 @@ final class RunClock {
     }
 
     TimeParts read() {
+        double steps = stepSeconds + awaitedSeconds;
         enter(current);
         return new TimeParts(
                 seconds.values().stream().mapToDouble(Double::doubleValue).sum(),
                 seconds(Part.START),
-                stepSeconds,
+                steps,
                 waitingSeconds,
-                Math.max(0, seconds(Part.ROUNDS) - stepSeconds - waitingSeconds),
+                Math.max(0, seconds(Part.ROUNDS) - steps - waitingSeconds),
                 seconds(Part.EVALUATION),
                 seconds(Part.CHECKPOINTS),
                 seconds(Part.DELIVERY));

@@ -185,7 +185,7 @@ final class TrainingRun {
 
     private MeasuredRound round() {
         long roundBegin = System.nanoTime();
-        double awaited = clock.takeAwaitedSeconds();
+        double awaited = clock.beginRound();
         double evaluatedBefore = clock.seconds(RunClock.Part.EVALUATION);
         long step = loop.step();
         long scheduled = scheduledRounds();

@@ -6,6 +6,7 @@ import java.util.Optional;
 import org.quorumsgd.config.AgentPlacement;
 import org.quorumsgd.config.ClockName;
 import org.quorumsgd.config.Configuration;
+import org.quorumsgd.config.DeadlineAction;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.OptimiserName;
@@ -57,6 +58,7 @@ public record WorkerNeeds(
         boolean mayBeOwn = !configuration.states(Keys.OPTIMISER_NAME)
                 || configuration.value(Keys.OPTIMISER_NAME) == OptimiserName.PYTHON;
         boolean mayBeSharded = configuration.value(Keys.CLOCK) == ClockName.NONE
+                && configuration.value(Keys.DEADLINE_ACTION) == DeadlineAction.WAIT
                 && List.of(AgentPlacement.AUTO, AgentPlacement.SHARDED).contains(configuration.value(Keys.PLACEMENT));
         return (size, machine) -> {
             WorkerNeeds needs = new WorkerNeeds(

@@ -42,6 +42,11 @@ public record LoopState(
         plateaus = List.copyOf(plateaus);
     }
 
+    /** Returns its long vectors. */
+    public List<Vector> vectors() {
+        return List.of(quorum.quorum(), quorum.rate(), quorum.squares(), average);
+    }
+
     /** The same with vectors of a store. */
     LoopState in(VectorStore store) {
         QuorumState held =

@@ -20,9 +20,11 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
+import org.apache.commons.lang3.reflect.MethodUtils;
 import org.apache.spark.SparkConf;
 import org.apache.spark.SparkEnv;
 import org.apache.spark.util.ThreadUtils;
+import org.apache.spark.util.Utils$;
 import org.quorumsgd.config.InvalidInputException;
 import org.slf4j.LoggerFactory;
 
@@ -69,10 +71,13 @@ public final class TemporaryFile implements AutoCloseable {
     /** Returns the directories of these files, which Spark deletes when the JVM exits. */
     public static List<Path> directories() {
         SparkEnv spark = SparkEnv.get();
-        return Stream.of(org.apache.spark.util.Utils$.MODULE$.getOrCreateLocalRootDirs(
-                        spark == null ? new SparkConf() : spark.conf()))
-                .map(name -> Path.of(name).toAbsolutePath())
-                .toList();
+        SparkConf conf = spark == null ? new SparkConf() : spark.conf();
+        try { // The type of the parameter differs between Spark 4.0 and 4.1.
+            String[] names = (String[]) MethodUtils.invokeMethod(Utils$.MODULE$, "getOrCreateLocalRootDirs", conf);
+            return Stream.of(names).map(name -> Path.of(name).toAbsolutePath()).toList();
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("Spark does not name its local directories", e);
+        }
     }
 
     private static Path emptiestDirectory() {

@@ -50,8 +50,7 @@ final class BackgroundCheckpoint {
             throw e;
         }
         List<Vector> needed = new ArrayList<>(selection.parameters());
-        needed.addAll(List.of(
-                state.quorum().quorum(), state.quorum().rate(), state.quorum().squares(), state.average()));
+        needed.addAll(state.vectors());
         exchange.retainForCheckpoint(needed);
         this.writing = new FutureTask<>(() -> {
             try (replies) {

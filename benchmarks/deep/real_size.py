@@ -14,7 +14,7 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
-import psutil
+import psutil  # type: ignore[import-untyped]
 
 # Width and depth, for 23, 109 and 335 million parameters.
 SIZES = {"minilm": (384, 6), "base": (768, 12), "large": (1024, 24)}

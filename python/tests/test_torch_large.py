@@ -139,7 +139,9 @@ def in_a_new_session(function, directory, settings, **keys):
 
 
 def test_a_model_too_large_for_the_heap_is_stopped_resumed_saved_loaded_and_applied(tmp_path):
-    in_a_new_session("resumed", tmp_path, CLUSTER | SMALL_HEAP, model=90)
+    one = {"spark.master": "local-cluster[1,1,1024]"}
+
+    in_a_new_session("resumed", tmp_path, one | SMALL_HEAP, model=90, agents=1, batch_size=8)
 
 
 @pytest.mark.long

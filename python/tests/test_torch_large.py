@@ -85,6 +85,7 @@ def test_vectors_in_files_give_the_result_of_vectors_on_the_heap(spark, keys):
 
     assert sharded.summary["quorum_sha256"] == packed.summary["quorum_sha256"]
     assert sharded.history.update_cosine.equals(packed.history.update_cosine)
+    assert sharded.run_file("layers.csv") == packed.run_file("layers.csv")
 
 
 def test_a_model_that_cannot_fit_is_refused_in_one_line_before_its_trial(spark):

@@ -99,6 +99,19 @@ def test_a_gradient_in_parts_has_the_norm_and_the_clipping_of_the_joined_one():
     assert vectors.same_bits(0, 1)
 
 
+@pytest.mark.parametrize("scale", [0, 1e-25, 1e-3, 1e25])
+def test_sums_in_single_precision_are_right_at_every_scale(scale):
+    values = scale * torch.randn(LARGE, generator=torch.manual_seed(1))
+    vectors = Vectors(CPU)
+    vectors.sums_quickly = True
+    vectors.zeros(0, LARGE)
+    vectors.flat(0).parts = list(values.split([7, LARGE - 7]))
+    expected = pytest.approx(values.double().square().sum().item(), rel=1e-5, abs=0)
+
+    assert vectors.dot(0, 0) == expected
+    assert vectors.squared_distance(0, VectorFile.of(2 * values)) == expected
+
+
 @pytest.mark.parametrize(("written", "begins_round"), [(slice(None), False), (slice(5, 6), True)])
 def test_a_late_write_to_a_large_model_is_rejected(written, begins_round):
     position = torch.ones(LARGE + 3)

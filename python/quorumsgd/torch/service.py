@@ -110,6 +110,8 @@ class Service(Vectors):
     def adopt(self, layout: dict[str, Any]) -> None:
         require_layout(self._definition.module, layout)
         self._network = Network(self._definition, layout, self.device, self._processes)
+        is_large = sum(each.numel() for each in self._network.parameters) >= LARGE
+        self.sums_quickly = is_large and self._network.behaviour > 5 and self.device.type == "cpu"
         if self._network.preparer:
             self._network.preparer.fork()
 

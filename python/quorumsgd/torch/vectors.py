@@ -1,7 +1,7 @@
 """An agent's flat vectors on the worker's device, with the operations of Vector.java."""
 
 import math
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from functools import cached_property
 
 import torch
@@ -11,6 +11,11 @@ from quorumsgd.torch.files import VectorFile
 
 # The number of a resident vector, or the values of one that the executor has sent.
 Operand = int | Tensor | VectorFile
+
+# Sums in single precision cover so many coordinates, which keeps six digits.
+_SHORT_SUM = 1 << 18
+# A smaller sum may have lost squares that single precision cannot hold.
+_SMALLEST_SUM = 1e-24
 
 
 class Flat:
@@ -45,6 +50,10 @@ def zeros(length: int, device: torch.device) -> Flat:
     return Unjoined(length) if device.type == "cpu" else Flat(torch.zeros(length, dtype=torch.float32, device=device))
 
 
+def _short_blocks(values: Tensor) -> Iterable[Tensor]:
+    return values.split(_SHORT_SUM) if len(values) > _SHORT_SUM else (values,)
+
+
 class Vectors:
     """Holds vectors by their numbers."""
 
@@ -53,6 +62,8 @@ class Vectors:
         self._held: dict[int, Flat] = {}
         # Sums convert blocks to double precision: on a CPU they fit the cache, on a GPU they are few.
         self._block = 1 << (16 if device.type == "cpu" else 24)
+        # Whether sums of squares are tried in single precision first, which halves their time on a CPU.
+        self.sums_quickly = False
 
     def flat(self, x: Operand) -> Flat:
         if isinstance(x, VectorFile):
@@ -124,8 +135,14 @@ class Vectors:
 
     def dot(self, y: int, x: Operand) -> float:
         if isinstance(x, int) and x == y and (parts := self._held[y].parts):
-            return self._squares(parts)
+            blocks = (block for part in parts for block in _short_blocks(part.view(-1)))
+            return self._quick_squares(blocks) or self._squares(parts)
         return self._dot(self.values(y), self.values(x)).item()
+
+    def _quick_squares(self, blocks: Iterable[Tensor]) -> float | None:
+        """Returns None if the sum must be taken in double precision."""
+        total = math.fsum(block.dot(block).item() for block in blocks) if self.sums_quickly else 0
+        return total if _SMALLEST_SUM < total < math.inf else None
 
     def _squares(self, parts: list[Tensor]) -> float:
         """Sums in the blocks of the joined vector, and so with its rounding."""
@@ -140,10 +157,16 @@ class Vectors:
                     total += torch.dot(block, block).item()
         return total + torch.dot(block[:filled], block[:filled]).item()
 
-    def squared_distance(self, y: int, x: Operand) -> float:
-        total = torch.zeros((), dtype=torch.float64, device=self.device)
+    def _differences(self, y: int, x: Operand) -> Iterator[Tensor]:
         for one, other in self._blocks(y, x):
-            block = (other.sub_(one) if isinstance(x, VectorFile) else one - other).double()
+            yield other.sub_(one) if isinstance(x, VectorFile) else one - other
+
+    def squared_distance(self, y: int, x: Operand) -> float:
+        if quick := self._quick_squares(self._differences(y, x)):
+            return quick
+        total = torch.zeros((), dtype=torch.float64, device=self.device)
+        for difference in self._differences(y, x):
+            block = difference.double()
             total += torch.dot(block, block)
         return total.item()
 

@@ -151,6 +151,8 @@ public final class QuorumLoop implements TrainingLoop {
 
     @Override
     public RoundRecord advance(Stopwatch evaluation) {
+        keepBesideItsOwn(List.of()); // This exchange can reuse the room of what is no longer retained.
+
         List<Double> factors = rules.learningRates().factors(state.plateaus());
         List<Double> learningRates = learningRates(factors);
         // One coupling step for all agents, or the pulls would not cancel in the centre (Boffi & Slotine 2020, sec.
@@ -214,7 +216,7 @@ public final class QuorumLoop implements TrainingLoop {
                         rules.merging(),
                         agentRules.compression().back(),
                         measures)
-                .take(ensemble.store(), vectors(members.get(group)), ofGroups.get(group)));
+                .take(ensemble.store(), vectors(members.get(group)), ofGroups.get(group), rules.isPiecewise()));
         if (!taken.stream().allMatch(group -> Double.isFinite(group.quorumNorm()))) {
             reports = List.of();
             throw new DivergedException(

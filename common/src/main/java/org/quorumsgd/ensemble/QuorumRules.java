@@ -22,6 +22,7 @@ import org.quorumsgd.schedule.Steering;
  * @param steering sets each round's length, momentum and clipping in place of the pacing; null unless the run is steered
  * @param merging says where a steered run takes no plain mean of the agents
  * @param delay of the exchanges, which needs agents that begin every round at the quorum variable
+ * @param isPiecewise whether the exchanges work in {@link Piecewise pieces}
  */
 public record QuorumRules(
         Gains gains,
@@ -35,7 +36,38 @@ public record QuorumRules(
         @Nullable Pacing pacing,
         @Nullable Steering steering,
         Merging merging,
-        Delay delay) {
+        Delay delay,
+        boolean isPiecewise) {
+    /** Makes rules whose exchanges work on whole slices. */
+    public QuorumRules(
+            Gains gains,
+            double velocityGain,
+            double betaLimit,
+            QuorumDynamics dynamics,
+            AgentLearningRates learningRates,
+            Judging judging,
+            Reporting reporting,
+            Groups groups,
+            @Nullable Pacing pacing,
+            @Nullable Steering steering,
+            Merging merging,
+            Delay delay) {
+        this(
+                gains,
+                velocityGain,
+                betaLimit,
+                dynamics,
+                learningRates,
+                judging,
+                reporting,
+                groups,
+                pacing,
+                steering,
+                merging,
+                delay,
+                false);
+    }
+
     /** Makes the rules of a run that is not steered. */
     public QuorumRules(
             Gains gains,
@@ -76,7 +108,8 @@ public record QuorumRules(
                 null,
                 rule,
                 how,
-                delay);
+                delay,
+                isPiecewise);
     }
 
     /** Returns these rules with another delay. */
@@ -93,7 +126,26 @@ public record QuorumRules(
                 pacing,
                 steering,
                 merging,
-                other);
+                other,
+                isPiecewise);
+    }
+
+    /** Returns these rules with exchanges that do or do not work in pieces. */
+    public QuorumRules piecewise(boolean inPieces) {
+        return new QuorumRules(
+                gains,
+                velocityGain,
+                betaLimit,
+                dynamics,
+                learningRates,
+                judging,
+                reporting,
+                groups,
+                pacing,
+                steering,
+                merging,
+                delay,
+                inPieces);
     }
 
     /** Makes the rules for a fixed period. */

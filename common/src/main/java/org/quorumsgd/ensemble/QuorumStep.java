@@ -11,6 +11,7 @@ import org.quorumsgd.quorum.QuorumDynamics;
 import org.quorumsgd.quorum.QuorumState;
 import org.quorumsgd.vector.ExactSum;
 import org.quorumsgd.vector.HeapVector;
+import org.quorumsgd.vector.Piecewise;
 import org.quorumsgd.vector.SliceFunction;
 import org.quorumsgd.vector.Slices;
 import org.quorumsgd.vector.Vector;
@@ -50,10 +51,10 @@ record QuorumStep(
             List<ExactSum> measured) {}
 
     /** @param agents p positions, then p velocities */
-    Taken take(VectorStore store, List<Vector> agents, CommonVectors before) {
+    Taken take(VectorStore store, List<Vector> agents, CommonVectors before, boolean isPiecewise) {
         List<Vector> inputs = new ArrayList<>(agents);
         inputs.addAll(before.list());
-        Result result = store.map("exchange", inputs, this);
+        Result result = store.map("exchange", inputs, isPiecewise ? new Piecewise(this) : this);
         int own = 4 + gains.length;
         return new Taken(
                 CommonVectors.of(result.vectors()),

@@ -31,7 +31,7 @@ public final class CentreOfMass {
         Window[] whole = positions.stream().map(Window::of).toArray(Window[]::new);
         IntStream blocks = IntStream.range(0, (n + BLOCK - 1) / BLOCK);
         // Each coordinate has a sum of its own, so no bit depends on who adds which block.
-        ((long) n * positions.size() < WORTH_THREADS ? blocks : blocks.parallel())
+        ((long) n * positions.size() < WORTH_THREADS || SliceArrays.areOpen() ? blocks : blocks.parallel())
                 .forEach(block -> Sums.of(n).mean(whole, mean, block * BLOCK, Math.min(n, (block + 1) * BLOCK)));
         return HeapVector.owning(mean);
     }

@@ -4,6 +4,7 @@ import java.io.Serializable;
 import java.util.List;
 import org.quorumsgd.vector.HeapVector;
 import org.quorumsgd.vector.SliceArrays;
+import org.quorumsgd.vector.Sums;
 import org.quorumsgd.vector.Vector;
 
 /**
@@ -57,27 +58,9 @@ public record Merging(List<Span> embeddings, List<Span> indivisible) implements 
         for (Span span : embeddings) {
             int end = Math.min(merged.length, span.end - begin);
             for (int i = Math.max(0, span.begin - begin); i < end; i += PIECE) {
-                undilute(merged, start, agents, i, Math.min(end, i + PIECE));
+                Sums.of(merged.length).undilutedMean(agents, start, merged, i, Math.min(end, i + PIECE));
             }
         }
         return HeapVector.owning(merged);
-    }
-
-    private static void undilute(float[] merged, float[] start, float[][] agents, int begin, int end) {
-        for (int i = begin; i < end; i++) {
-            double sum = 0;
-            double distance = 0;
-            long longest = 0;
-            for (float[] agent : agents) {
-                double move = (double) agent[i] - start[i];
-                sum += move;
-                distance += Math.abs(move);
-                longest = Math.max(
-                        longest, Double.doubleToRawLongBits(Math.abs(move))); // ordered alike, and faster to compare
-            }
-            if (distance > 0) {
-                merged[i] = (float) (start[i] + sum * Double.longBitsToDouble(longest) / distance);
-            }
-        }
     }
 }

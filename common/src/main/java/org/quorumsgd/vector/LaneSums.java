@@ -15,6 +15,9 @@ final class LaneSums implements Sums {
     private static final VectorSpecies<Double> DOUBLES = DoubleVector.SPECIES_256;
     private static final int BLOCK = 512;
 
+    /** Three rows of a block's sums. Fresh ones would never be in the cache. */
+    private static final ThreadLocal<double[][]> ROWS = ThreadLocal.withInitial(() -> new double[3][BLOCK]);
+
     static boolean fitProcessor() {
         return DoubleVector.SPECIES_PREFERRED.length() >= LANES && "amd64".equals(System.getProperty("os.arch"));
     }
@@ -84,17 +87,23 @@ final class LaneSums implements Sums {
 
     @Override
     public void mean(Window[] x, float[] mean, int begin, int end) {
-        int whole = wholeLanes(begin, end);
-        double[] sums = new double[whole - begin];
-        Arrays.fill(sums, -0.0);
-        int i = 0;
-        for (; i + 4 <= x.length; i += 4) {
-            add(x[i], x[i + 1], x[i + 2], x[i + 3], begin, sums);
+        int whole = wholeBlocks(begin, end);
+        double[] sums = ROWS.get()[0];
+        for (int j = begin; j < whole; j += BLOCK) {
+            if (x.length == 2) {
+                addAndHalve(x[0], x[1], mean, j);
+                continue;
+            }
+            Arrays.fill(sums, -0.0);
+            int i = 0;
+            for (; i + 4 <= x.length; i += 4) {
+                add(x[i], x[i + 1], x[i + 2], x[i + 3], j, sums);
+            }
+            for (; i < x.length; i++) {
+                add(x[i], j, sums);
+            }
+            divide(sums, x.length, mean, j);
         }
-        for (; i < x.length; i++) {
-            add(x[i], begin, sums);
-        }
-        divide(sums, x.length, mean, begin);
         if (whole < end) {
             PlainSums.LOOPS.mean(x, mean, whole, end);
         }
@@ -117,11 +126,62 @@ final class LaneSums implements Sums {
         }
     }
 
+    private static void addAndHalve(Window a, Window b, float[] mean, int begin) {
+        for (int j = begin; j < begin + BLOCK; j += LANES) {
+            narrowed(widened(a, j).add(widened(b, j)).mul(0.5)).intoArray(mean, j);
+        }
+    }
+
     private static void divide(double[] sums, double count, float[] mean, int begin) {
         for (int j = 0; j < sums.length; j += LANES) {
             DoubleVector quotient = DoubleVector.fromArray(DOUBLES, sums, j).div(count);
-            ((FloatVector) quotient.convertShape(VectorOperators.D2F, FLOATS, 0)).intoArray(mean, begin + j);
+            narrowed(quotient).intoArray(mean, begin + j);
         }
+    }
+
+    @Override
+    public void undilutedMean(float[][] x, float[] start, float[] mean, int begin, int end) {
+        int whole = wholeBlocks(begin, end);
+        double[][] rows = ROWS.get();
+        for (int j = begin; j < whole; j += BLOCK) {
+            for (double[] row : rows) {
+                Arrays.fill(row, 0);
+            }
+            for (float[] each : x) {
+                addMoves(each, start, j, rows[0], rows[1], rows[2]);
+            }
+            undilute(start, j, rows[0], rows[1], rows[2], mean);
+        }
+        PlainSums.LOOPS.undilutedMean(x, start, mean, whole, end);
+    }
+
+    private static void addMoves(
+            float[] x, float[] start, int begin, double[] sums, double[] distances, double[] longest) {
+        for (int j = 0; j < BLOCK; j += LANES) {
+            DoubleVector move = widened(x, begin + j).sub(widened(start, begin + j));
+            DoubleVector distance = move.abs();
+            DoubleVector.fromArray(DOUBLES, sums, j).add(move).intoArray(sums, j);
+            DoubleVector.fromArray(DOUBLES, distances, j).add(distance).intoArray(distances, j);
+            DoubleVector.fromArray(DOUBLES, longest, j).max(distance).intoArray(longest, j);
+        }
+    }
+
+    private static void undilute(
+            float[] start, int begin, double[] sums, double[] distances, double[] longest, float[] mean) {
+        for (int j = 0; j < BLOCK; j += LANES) {
+            DoubleVector distance = DoubleVector.fromArray(DOUBLES, distances, j);
+            DoubleVector moved = DoubleVector.fromArray(DOUBLES, sums, j)
+                    .mul(DoubleVector.fromArray(DOUBLES, longest, j))
+                    .div(distance)
+                    .add(widened(start, begin + j));
+            narrowed(widened(mean, begin + j)
+                            .blend(moved, DoubleVector.zero(DOUBLES).lt(distance)))
+                    .intoArray(mean, begin + j);
+        }
+    }
+
+    private static FloatVector narrowed(DoubleVector x) {
+        return (FloatVector) x.convertShape(VectorOperators.D2F, FLOATS, 0);
     }
 
     private static DoubleVector widened(Window x, int j) {
@@ -134,5 +194,9 @@ final class LaneSums implements Sums {
 
     private static int wholeLanes(int begin, int end) {
         return end - Math.max(0, end - begin) % LANES;
+    }
+
+    private static int wholeBlocks(int begin, int end) {
+        return end - (end - begin) % BLOCK;
     }
 }

@@ -4,14 +4,26 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * While it is open, the new vectors of its thread that are one slice long share a few arrays. Fresh ones would have to be cleared and would miss the
+ * While it is open, the new vectors of its thread that are one slice or one {@link Piecewise piece} long share a few arrays. Fresh ones would have to be cleared and would miss the
  * processor's cache, and in a default heap each would count towards a full marking cycle.
  */
 public final class SliceArrays implements AutoCloseable {
     private static final ThreadLocal<SliceArrays> OPEN = new ThreadLocal<>();
 
-    private final List<float[]> arrays = new ArrayList<>();
-    private int used;
+    private final Pool slices = new Pool();
+    private final Pool pieces = new Pool();
+
+    private static final class Pool {
+        private final List<float[]> arrays = new ArrayList<>();
+        private int used;
+
+        float[] take(int length) {
+            if (used == arrays.size()) {
+                arrays.add(new float[length]);
+            }
+            return arrays.get(used++);
+        }
+    }
 
     private SliceArrays() {}
 
@@ -28,18 +40,16 @@ public final class SliceArrays implements AutoCloseable {
 
     /** Returns an array with any values. */
     public static float[] take(int length) {
-        SliceArrays open = length == Slices.LENGTH ? OPEN.get() : null;
-        if (open == null) {
-            return new float[length];
-        }
-        if (open.used == open.arrays.size()) {
-            open.arrays.add(new float[length]);
-        }
-        return open.arrays.get(open.used++);
+        SliceArrays open = isShared(length) ? OPEN.get() : null;
+        return open == null ? new float[length] : (length == Slices.LENGTH ? open.slices : open.pieces).take(length);
+    }
+
+    private static boolean isShared(int length) {
+        return length == Slices.LENGTH || length == Piecewise.LENGTH;
     }
 
     public static float[] copyOf(float[] values) {
-        if (values.length != Slices.LENGTH) {
+        if (!isShared(values.length)) {
             return values.clone();
         }
         float[] copy = take(values.length);
@@ -49,7 +59,16 @@ public final class SliceArrays implements AutoCloseable {
 
     /** Ends the life of all vectors that were made since the last call. */
     public void reuse() {
-        used = 0;
+        slices.used = 0;
+        pieces.used = 0;
+    }
+
+    /** Ends the life of this thread's pieces. */
+    static void reusePieces() {
+        SliceArrays open = OPEN.get();
+        if (open != null) {
+            open.pieces.used = 0;
+        }
     }
 
     @Override

@@ -44,4 +44,24 @@ public interface Sums {
 
     /** mean_j := (x^0_j + ... + x^(p-1)_j) / p, added from the left and rounded once; for some thousand coordinates at a time. */
     void mean(Window[] x, float[] mean, int begin, int end);
+
+    /** With d^i = x^i - start, sets mean_j := start_j + (sum_i d^i_j) max_i |d^i_j| / sum_i |d^i_j| wherever some d^i_j is not 0. */
+    default void undilutedMean(float[][] x, float[] start, float[] mean, int begin, int end) {
+        for (int j = begin; j < end; j++) {
+            double from = start[j];
+            double sum = 0;
+            double distance = 0;
+            long longest = 0;
+            for (float[] each : x) {
+                double move = each[j] - from;
+                sum += move;
+                distance += Math.abs(move);
+                // The bits are ordered alike, and faster to compare.
+                longest = Math.max(longest, Double.doubleToRawLongBits(Math.abs(move)));
+            }
+            if (distance > 0) {
+                mean[j] = (float) (from + sum * Double.longBitsToDouble(longest) / distance);
+            }
+        }
+    }
 }

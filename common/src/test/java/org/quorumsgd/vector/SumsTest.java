@@ -61,7 +61,7 @@ final class SumsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 3, 4, 5, 11})
+    @ValueSource(ints = {1, 2, 3, 4, 5, 11})
     void meansMatchThePlainLoops(int agents) {
         List<float[]> x = Stream.generate(this::ofAllSizes).limit(agents).toList();
         x.forEach(each -> each[2] = -0f);
@@ -73,6 +73,25 @@ final class SumsTest {
 
         PlainSums.LOOPS.mean(windows(x, 0, LENGTH), expected, 1, LENGTH - 1);
         lanes.mean(windows(x, 1, LENGTH - 1), actual, 1, LENGTH - 1);
+
+        assertThat(HeapVector.owning(actual)).isEqualTo(HeapVector.owning(expected));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 5})
+    void undilutedMeansMatchThePlainLoops(int agents) {
+        float[][] x = Stream.generate(this::ofAllSizes).limit(agents).toArray(float[][]::new);
+        float[] start = ofAllSizes();
+        for (int i = 0; i < agents; i++) {
+            System.arraycopy(start, 10, x[i], 10, 20 * (i + 1));
+        }
+        x[0][3] = Float.NaN;
+        x[0][4] = Float.POSITIVE_INFINITY;
+        float[] expected = ofAllSizes();
+        float[] actual = expected.clone();
+
+        PlainSums.LOOPS.undilutedMean(x, start, expected, 1, LENGTH - 1);
+        lanes.undilutedMean(x, start, actual, 1, LENGTH - 1);
 
         assertThat(HeapVector.owning(actual)).isEqualTo(HeapVector.owning(expected));
     }

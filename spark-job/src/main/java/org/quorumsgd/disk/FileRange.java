@@ -22,9 +22,9 @@ public final class FileRange extends ManagedBuffer {
         this.length = length;
     }
 
-    /** Fills a buffer that has room for exactly these values. */
-    public void read(FloatBuffer into) {
-        vector.read(begin, into);
+    /** Fills a buffer with these values, from the one at an index on. */
+    public void read(int first, FloatBuffer into) {
+        vector.read(begin + first, into);
     }
 
     /** Writes these values into another vector, from a coordinate on. */

@@ -27,11 +27,13 @@ public final class SparkDefaults {
             "MALLOC_TOP_PAD_",
             "67108864");
 
-    /** Ten times the JVM's own thresholds, as bin/quorum has them, because its optimizing compiler works on the cores of the gradients. The table preset's kernels are slow until they are optimized, so they come first. */
+    /** Ten times the JVM's own thresholds, as bin/quorum has them, because its optimizing compiler works on the cores of the gradients. The table preset's kernels are slow until they are optimized, so they come first. File access and the loops of sums are compiled once, and not into each caller. */
     public static final String OPTIMIZES_LATE =
             "-XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000"
                     + " -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000"
-                    + " -XX:CompileCommand=quiet -XX:CompileCommand=CompileThresholdScaling,org.quorumsgd.*::*,0.1";
+                    + " -XX:CompileCommand=quiet -XX:CompileCommand=CompileThresholdScaling,org.quorumsgd.*::*,0.1"
+                    + " -XX:CompileCommand=dontinline,org.quorumsgd.disk.*::*"
+                    + " -XX:CompileCommand=dontinline,org.quorumsgd.vector.LaneSums::add*";
 
     /** Above this share of the heap, by default 45 %, each new vector makes G1 mark all of it; slices may fill 57 %. */
     private static final String MARKS_LATE = "-XX:InitiatingHeapOccupancyPercent=80 -XX:-G1UseAdaptiveIHOP";

@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.AgentRules;
 import org.quorumsgd.asynchronous.AsynchronousRules;
 import org.quorumsgd.config.Algorithm;
+import org.quorumsgd.config.Behaviour;
 import org.quorumsgd.config.ClockName;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
@@ -24,6 +25,7 @@ import org.quorumsgd.schedule.Delay;
 import org.quorumsgd.schedule.Schedule;
 import org.quorumsgd.selection.SelectionRules;
 import org.quorumsgd.workload.RunLength;
+import org.quorumsgd.workload.WorkerNeeds;
 import org.quorumsgd.workload.Workload;
 
 /**
@@ -89,7 +91,10 @@ public record Experiment(
     public QuorumRules quorumRules() {
         QuorumRules rules = Rules.quorumRules(
                         configuration, length(), agentRules().learningRate())
-                .delayedBy(new Delay(configuration.value(Keys.EXCHANGE_DELAY), length().plannedSteps(configuration)));
+                .delayedBy(new Delay(configuration.value(Keys.EXCHANGE_DELAY), length().plannedSteps(configuration)))
+                .piecewise(configuration.behaviour().isAtLeast(Behaviour.V6)
+                        && configuration.value(Keys.GROUPS) == 1
+                        && workload.workers().filter(WorkerNeeds::prefersFiles).isPresent());
         return length().steering(configuration)
                 .map(rule -> rules.steeredBy(rule, workload.merging()))
                 .orElse(rules);

@@ -42,6 +42,7 @@ final class RoundExchange implements Exchange {
     private final QuorumLoop loop;
     private final Groups groups;
     private final boolean hasWorkers;
+    private final boolean isPiecewise;
     private List<Vector> selected = List.of();
     private List<Vector> beingSaved = List.of();
 
@@ -50,6 +51,7 @@ final class RoundExchange implements Exchange {
         QuorumRules rules = experiment.quorumRules();
         Period period = experiment.length().period();
         this.groups = rules.groups();
+        this.isPiecewise = rules.isPiecewise();
         this.hasWorkers = problem.movesAgents();
         Problem starting = from.map(checkpoint -> resumed(problem, checkpoint.directory(), checkpoint.steps()))
                 .orElseGet(() -> groups.withSharedStarts(problem));
@@ -83,7 +85,7 @@ final class RoundExchange implements Exchange {
 
     @Override
     public void expectDetail(List<ParameterBlock> blocks) {
-        if (store() != VectorStore.HEAP) {
+        if (store() != VectorStore.HEAP || isPiecewise) {
             loop.measureInExchange(RoundDetail.sums(blocks));
         }
     }

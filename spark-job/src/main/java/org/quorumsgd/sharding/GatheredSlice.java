@@ -5,17 +5,19 @@ import java.nio.FloatBuffer;
 import java.util.Objects;
 import org.apache.spark.network.buffer.ManagedBuffer;
 import org.jspecify.annotations.Nullable;
+import org.quorumsgd.disk.FileRange;
 import org.quorumsgd.vector.HeapVector;
 import org.quorumsgd.vector.Patch;
+import org.quorumsgd.vector.Piecewise;
 import org.quorumsgd.vector.StoredVector;
 import org.quorumsgd.vector.Vector;
 import org.quorumsgd.vector.Window;
 
 /**
- * One slice while a task works on it. A block that lies on this heap stays there, locked, and is copied only as far as it is asked
+ * One slice while a task works on it. A block that lies on this heap or in a local file stays there, locked, and is copied only as far as it is asked
  * for; any other is read into a spare array.
  */
-final class GatheredSlice implements StoredVector, Window.Source, SliceBlocks.Reader, AutoCloseable {
+final class GatheredSlice implements StoredVector, Window.Source, Piecewise.Source, SliceBlocks.Reader, AutoCloseable {
     private final int length;
     private @Nullable ManagedBuffer locked;
     private @Nullable FloatBuffer inPlace;
@@ -30,12 +32,25 @@ final class GatheredSlice implements StoredVector, Window.Source, SliceBlocks.Re
 
     @Override
     public synchronized void read(ManagedBuffer data) throws IOException {
+        if (data instanceof FileRange) {
+            locked = data.retain();
+            return;
+        }
         inPlace = SliceBlocks.onThisHeap(data);
         if (inPlace == null) {
             whole = SpareArrays.FLOATS.take(length);
             SliceBlocks.floats(FloatBuffer.wrap(whole)).read(data);
         } else {
             locked = data.retain();
+        }
+    }
+
+    @Override
+    public synchronized void read(int begin, float[] into) {
+        if (whole == null && locked instanceof FileRange range) {
+            range.read(begin, FloatBuffer.wrap(into));
+        } else {
+            System.arraycopy(hostValues(), begin, into, 0, into.length);
         }
     }
 
@@ -56,13 +71,13 @@ final class GatheredSlice implements StoredVector, Window.Source, SliceBlocks.Re
 
     @Override
     public synchronized Window window(int begin, int end) {
-        if (whole != null || patch != null) {
+        if (whole != null || inPlace == null) {
             return Window.of(hostValues());
         }
         if (shown.length < end - begin) {
             shown = new float[end - begin];
         }
-        Objects.requireNonNull(inPlace).get(begin, shown, 0, end - begin);
+        inPlace.get(begin, shown, 0, end - begin);
         return new Window(shown, -begin);
     }
 
@@ -70,7 +85,9 @@ final class GatheredSlice implements StoredVector, Window.Source, SliceBlocks.Re
     public synchronized float[] hostValues() {
         if (whole == null) {
             whole = SpareArrays.FLOATS.take(length);
-            if (patch == null) {
+            if (locked instanceof FileRange range) {
+                range.read(0, FloatBuffer.wrap(whole));
+            } else if (patch == null) {
                 Objects.requireNonNull(inPlace).get(0, whole);
             } else {
                 System.arraycopy(Objects.requireNonNull(base).hostValues(), 0, whole, 0, length);

@@ -1,6 +1,5 @@
 package org.quorumsgd.sharding;
 
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -8,7 +7,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.quorumsgd.vector.ExactSum;
-import org.quorumsgd.vector.HeapVector;
+import org.quorumsgd.vector.Origins;
 import org.quorumsgd.vector.SliceFunction;
 import org.quorumsgd.vector.Vector;
 import org.quorumsgd.vector.VectorStore;
@@ -41,18 +40,13 @@ final class ShardedStore implements VectorStore {
 
         List<SliceBlocks.Holder> holders =
                 done.stream().map(ShardTasks.Done::holder).toList();
-        List<Vector> all = new ArrayList<>(inputs);
-        for (int origin : done.get(0).answer().origins()) {
-            if (origin == all.size()) {
-                all.add(new ShardedVector(fresh.get(origin - inputs.size()), 0, length, holders));
-            } else {
-                all.add(origin == SliceTask.EMPTY ? HeapVector.zeros(0) : all.get(origin));
-            }
-        }
-        forgetUnused(fresh, all);
+        List<Vector> results = Origins.results(
+                done.get(0).answer().origins(),
+                inputs,
+                result -> new ShardedVector(fresh.get(result), 0, length, holders));
+        forgetUnused(fresh, results);
         return new SliceFunction.Result(
-                all.subList(inputs.size(), all.size()),
-                done.stream().map(each -> each.answer().sums()).reduce(List.of(), ExactSum::plus));
+                results, done.stream().map(each -> each.answer().sums()).reduce(List.of(), ExactSum::plus));
     }
 
     @Override

@@ -79,7 +79,6 @@ final class SliceBlocks {
     /** Zeros, as the velocities of plain SGD, are one byte. */
     static void write(RDDBlockId block, FloatBuffer values) {
         if (SliceRoom.isInFiles()) {
-            endIfCancelled();
             SliceFiles.here().write(block, values);
             return;
         }
@@ -203,9 +202,7 @@ final class SliceBlocks {
 
     /** The values where they lie, until the block is released; null unless that is this heap. */
     static @Nullable FloatBuffer onThisHeap(ManagedBuffer data) throws IOException {
-        if (data instanceof FileRange) {
-            return null;
-        }
+
         try (InputStream in = data.createInputStream()) {
             return data.size() > 1 && in instanceof ChunkedByteBufferInputStream ? floats(data.nioByteBuffer()) : null;
         }
@@ -215,7 +212,7 @@ final class SliceBlocks {
     static Reader floats(FloatBuffer into) {
         return data -> {
             if (data instanceof FileRange range) {
-                range.read(into);
+                range.read(0, into);
                 return;
             }
             if (data.size() > 1 && data instanceof NettyManagedBuffer) {

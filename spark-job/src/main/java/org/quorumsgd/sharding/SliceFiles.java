@@ -76,10 +76,39 @@ final class SliceFiles {
     }
 
     void write(RDDBlockId block, FloatBuffer values) {
-        Slot slot = reserve(block.rddId(), values.remaining());
-        try (FileVector file = slot.file) {
-            file.write(slot.begin, values);
+        try (Writer writer = writer(block, values.remaining())) {
+            writer.write(0, values);
+            writer.publish();
+        }
+    }
+
+    Writer writer(RDDBlockId block, int length) {
+        SliceBlocks.endIfCancelled();
+        return new Writer(block, reserve(block.rddId(), length));
+    }
+
+    /** Fills one slice, which others can read once it is published. */
+    final class Writer implements AutoCloseable {
+        private final RDDBlockId block;
+        private final Slot slot;
+
+        private Writer(RDDBlockId block, Slot slot) {
+            this.block = block;
+            this.slot = slot;
+        }
+
+        void write(int begin, FloatBuffer values) {
+            slot.file.write(slot.begin + begin, values);
+        }
+
+        void publish() {
+            SliceBlocks.endIfCancelled();
             add(block, slot);
+        }
+
+        @Override
+        public void close() {
+            slot.file.close();
         }
     }
 

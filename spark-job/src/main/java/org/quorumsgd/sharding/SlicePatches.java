@@ -20,7 +20,8 @@ import org.quorumsgd.vector.Window;
  */
 @SuppressWarnings("ArrayRecordComponent") // no one compares them
 record SlicePatches(ShardedVector base, int group, boolean[] patched) implements Serializable {
-    private static final int SAMPLES = 16;
+    private static final int SAMPLES = 3;
+    private static final int SAMPLE_LENGTH = 256;
 
     /** Leaves the patches that are worthwhile in this JVM, and returns which slices have one. */
     static boolean[] leave(int group, int agent, Vector base, Vector position) {
@@ -50,17 +51,24 @@ record SlicePatches(ShardedVector base, int group, boolean[] patched) implements
                 : new Window(vector.hostValues(), slice * Slices.LENGTH);
     }
 
-    /** Saves reading a slice in which three quarters of a few samples have changed. */
+    /** Saves reading a slice in which each of a few short stretches has mostly changed. */
     private static boolean looksDense(FileVector before, FileVector after, int slice) {
-        float[] pair = new float[2];
-        int changes = 0;
+        int length = Slices.length(before.length(), slice);
+        float[] old = new float[Math.min(SAMPLE_LENGTH, length / SAMPLES)];
+        float[] now = new float[old.length];
         for (int sample = 0; sample < SAMPLES; sample++) {
-            int at = slice * Slices.LENGTH + sample * Slices.length(before.length(), slice) / (SAMPLES + 1);
-            before.read(at, FloatBuffer.wrap(pair, 0, 1));
-            after.read(at, FloatBuffer.wrap(pair, 1, 1));
-            changes += pair[0] == pair[1] ? 0 : 1;
+            int at = slice * Slices.LENGTH + sample * (length / SAMPLES);
+            before.read(at, FloatBuffer.wrap(old));
+            after.read(at, FloatBuffer.wrap(now));
+            int changes = 0;
+            for (int j = 0; j < old.length; j++) {
+                changes += old[j] == now[j] ? 0 : 1;
+            }
+            if (2 * changes < old.length) {
+                return false;
+            }
         }
-        return 4 * changes >= 3 * SAMPLES;
+        return true;
     }
 
     boolean isEmpty() {

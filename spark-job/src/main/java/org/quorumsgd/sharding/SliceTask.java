@@ -1,13 +1,19 @@
 package org.quorumsgd.sharding;
 
 import java.io.Serializable;
+import java.nio.FloatBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
+import org.apache.spark.storage.RDDBlockId;
 import org.quorumsgd.vector.ExactSum;
+import org.quorumsgd.vector.Origins;
+import org.quorumsgd.vector.Piecewise;
 import org.quorumsgd.vector.SliceArrays;
 import org.quorumsgd.vector.SliceFunction;
 import org.quorumsgd.vector.Slices;
@@ -22,12 +28,11 @@ import org.quorumsgd.vector.Vector;
  */
 record SliceTask(List<Vector> inputs, SliceFunction function, List<Integer> groups, int tasks)
         implements Order.Work<Integer, SliceTask.Made> {
-    static final int EMPTY = -1;
 
     /** Up to the inputs of 8 agents, the next slice is fetched ahead. More agents keep the link busy with one, and two would crowd the heap. */
     private static final int FEW_INPUTS = 23;
 
-    /** @param origins of each vector of the result: where it first stands among the inputs followed by the result, or {@link #EMPTY} */
+    /** @param origins the {@link Origins} of the results */
     record Made(List<Integer> origins, List<ExactSum> sums) implements Serializable {}
 
     @Override
@@ -43,9 +48,10 @@ record SliceTask(List<Vector> inputs, SliceFunction function, List<Integer> grou
                 }
                 Gathering current = requested.element();
                 current.completion.run();
-                SliceFunction.Result result = function.apply(slice * Slices.LENGTH, current.slices);
-                made = new Made(
-                        leave(slice, current.slices, result.vectors()), ExactSum.plus(made.sums, result.sums()));
+                Made one = function instanceof Piecewise piecewise && SliceRoom.isInFiles()
+                        ? stream(piecewise, slice, current.slices)
+                        : compute(slice, current.slices);
+                made = new Made(one.origins, ExactSum.plus(made.sums, one.sums));
                 requested.remove().close();
                 arrays.reuse();
             }
@@ -87,19 +93,34 @@ record SliceTask(List<Vector> inputs, SliceFunction function, List<Integer> grou
         return into;
     }
 
-    /** Writes those outputs that are new, and tells the origins of all. */
-    private List<Integer> leave(int slice, List<Vector> slices, List<Vector> outputs) {
-        IdentityHashMap<Vector, Integer> known = new IdentityHashMap<>();
-        for (int i = 0; i < slices.size(); i++) {
-            known.putIfAbsent(slices.get(i), i);
+    private Made compute(int slice, List<Vector> slices) {
+        SliceFunction.Result made = function.apply(slice * Slices.LENGTH, slices);
+        return new Made(
+                Origins.of(
+                        slices,
+                        made.vectors(),
+                        (values, result) -> ShardedVector.leaveSlice(groups.get(result), slice, values.hostValues())),
+                made.sums());
+    }
+
+    /** Writes each piece into its file while it is in the cache. */
+    private Made stream(Piecewise piecewise, int slice, List<Vector> slices) {
+        Map<Integer, SliceFiles.Writer> writers = new HashMap<>();
+        try {
+            Piecewise.Streamed made = piecewise.stream(
+                    slice * Slices.LENGTH,
+                    slices,
+                    (result, begin, values) -> writers.computeIfAbsent(
+                                    result,
+                                    first -> SliceFiles.here()
+                                            .writer(
+                                                    new RDDBlockId(groups.get(result), slice),
+                                                    slices.get(0).length()))
+                            .write(begin, FloatBuffer.wrap(values)));
+            writers.values().forEach(SliceFiles.Writer::publish);
+            return new Made(made.origins(), made.sums());
+        } finally {
+            writers.values().forEach(SliceFiles.Writer::close);
         }
-        List<Integer> origins = new ArrayList<>();
-        for (Vector output : outputs) {
-            if (output.length() > 0 && known.putIfAbsent(output, slices.size() + origins.size()) == null) {
-                ShardedVector.leaveSlice(groups.get(origins.size()), slice, output.hostValues());
-            }
-            origins.add(known.getOrDefault(output, EMPTY));
-        }
-        return origins;
     }
 }

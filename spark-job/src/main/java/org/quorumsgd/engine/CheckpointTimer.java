@@ -6,6 +6,11 @@ import java.util.function.LongSupplier;
 public final class CheckpointTimer {
     private static final int WORK_PER_WRITE = 9;
 
+    /** Copying, hashing and writing on a core that also takes steps. */
+    private static final double BYTES_PER_SECOND = 50e6;
+
+    private static final double LONGEST_EXPECTED_SECONDS = 60;
+
     private final double everyNanos;
     private final LongSupplier nanoTime;
     private long since;
@@ -21,6 +26,11 @@ public final class CheckpointTimer {
         this.everyNanos = everySeconds * 1e9;
         this.nanoTime = nanoTime;
         this.since = nanoTime.getAsLong();
+    }
+
+    /** Estimates the time of a write until one has been measured, so that the first keeps to that share too. */
+    public void expect(double bytesOfAgent) {
+        usualWriteNanos = (long) (1e9 * Math.min(LONGEST_EXPECTED_SECONDS, bytesOfAgent / BYTES_PER_SECOND));
     }
 
     public boolean isDue() {

@@ -53,6 +53,12 @@ final class CheckpointWriter implements AutoCloseable {
         this.timer = new CheckpointTimer(configuration.value(Keys.CHECKPOINT_EVERY_SECONDS));
         this.departures = new Departures(home::isLeaving);
         this.lastSaved = loop.rounds();
+        if (writesInBackground
+                && configuration
+                        .value(Keys.CHECKPOINT_EVERY_SECONDS)
+                        .equals(Keys.CHECKPOINT_EVERY_SECONDS.defaultValue())) {
+            timer.expect(experiment.workload().workers().orElseThrow().checkpointBytes());
+        }
     }
 
     /**

@@ -92,6 +92,11 @@ public record WorkerNeeds(
                 && configuration.value(Keys.THEORY_LANCZOS_STEPS) == 0;
     }
 
+    /** Returns what an agent writes into a checkpoint. */
+    public double checkpointBytes() {
+        return (configuration.value(Keys.EXCHANGE_DELAY) > 0 ? 2 : 1) * vectorBytes() + stateBytes();
+    }
+
     private double vectorBytes() {
         return (double) Float.BYTES * size.parameters();
     }

@@ -26,6 +26,17 @@ final class CheckpointTimerTest {
     }
 
     @Test
+    void aLargeStatePostponesTheFirstWriteWithinALimit() {
+        timer.expect(400e6);
+        assertThat(interval()).isEqualTo(72);
+        timer.wrote(1);
+        assertThat(interval()).isEqualTo(30);
+        timer.restart();
+        timer.expect(1e12);
+        assertThat(interval()).isEqualTo(540);
+    }
+
+    @Test
     void zeroIsNeverDue() {
         CheckpointTimer never = timer(0);
         seconds += 1000;

@@ -33,29 +33,32 @@ def functions(size: str) -> dict[str, Any]:
         return build(AutoConfig.for_model("bert", num_hidden_layers=depth, **shape))
 
     def loss(module: Any, rows: Any) -> Any:
-        tokens = (TOKENS * rows["id"][:, None] + torch.arange(TOKENS)) % 30_000
+        tokens = (TOKENS * rows["id"][:, None] + torch.arange(TOKENS, device=module.device)) % 30_000
         return module(tokens, labels=rows["id"] % 2).loss
 
     return {"model": model, "loss": loss, "optimizer": lambda m: torch.optim.AdamW(m.parameters(), 2e-5, fused=True)}
 
 
-def with_quorum(parts: dict[str, Any], rows: Any, steps: int) -> None:
+def with_quorum(parts: dict[str, Any], rows: Any, steps: int, device: str) -> None:
     from quorumsgd import QuorumTorch
 
-    QuorumTorch(**parts, agents=AGENTS, batch_size=BATCH, epochs=1, progress=False).fit(rows).module()
+    trained = QuorumTorch(**parts, agents=AGENTS, batch_size=BATCH, epochs=1, device=device, progress=False).fit(rows)
+    trained.module()
+    print(", ".join(f"{part} {seconds:.1f} s" for part, seconds in trained.summary["time"].items()))
 
 
-def with_ddp(parts: dict[str, Any], rows: Any, steps: int) -> None:
+def with_ddp(parts: dict[str, Any], rows: Any, steps: int, device: str) -> None:
     import torch
     from pyspark.ml.torch.distributor import TorchDistributor
 
     def train(result: Path) -> None:
         torch.set_num_threads(1)
         torch.distributed.init_process_group("gloo")
-        module, rank = parts["model"](), torch.distributed.get_rank()
+        module, rank = parts["model"]().to(device), torch.distributed.get_rank()
         optimizer = parts["optimizer"](module)
         parallel = torch.nn.parallel.DistributedDataParallel(module, gradient_as_bucket_view=True)
-        batches = [{"id": ids} for ids in torch.arange(steps * AGENTS * BATCH).view(steps, AGENTS, BATCH)[:, rank]]
+        ids = torch.arange(steps * AGENTS * BATCH, device=device).view(steps, AGENTS, BATCH)
+        batches = [{"id": each} for each in ids[:, rank]]
         for batch in batches:
             parts["loss"](parallel, batch).backward()
             optimizer.step()
@@ -64,7 +67,7 @@ def with_ddp(parts: dict[str, Any], rows: Any, steps: int) -> None:
             for batch in batches[: steps // 9]:
                 parts["loss"](module.eval(), batch)
         if rank == 0:
-            torch.save(module.state_dict(), result)
+            torch.save(module.cpu().state_dict(), result)
         torch.distributed.destroy_process_group()
 
     with tempfile.TemporaryDirectory() as folder:
@@ -82,7 +85,7 @@ def timed(program: Any, options: argparse.Namespace, seconds: Any) -> None:
         rows, parts = spark.range(round(options.steps * AGENTS * BATCH / 0.9)), functions(options.model)
         rows.count()
         began = time.perf_counter()
-        program(parts, rows, options.steps)
+        program(parts, rows, options.steps, options.device)
         seconds.value = time.perf_counter() - began
 
 
@@ -105,6 +108,7 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--model", choices=SIZES, default="base")
     parser.add_argument("--steps", type=int, default=20)
+    parser.add_argument("--device", default="cpu", help="both agents share it")
     options = parser.parse_args()
     os.environ.update(SPARK_LOCAL_IP="127.0.0.1", GLOO_SOCKET_IFNAME="lo", PYSPARK_PYTHON=sys.executable)
     ours, peers = measure(with_quorum, options), measure(with_ddp, options)

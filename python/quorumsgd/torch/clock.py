@@ -39,7 +39,7 @@ class ExchangeClock:
 
     def end_round(self) -> float:
         """Returns the seconds since this was last called. The steps before it are the measure of the delayed ones."""
-        self._pace = statistics.median(self._durations or [0])
+        self._pace = statistics.fmean(self._durations or [0])
         seconds, self._seconds = self._seconds, 0.0
         return max(0.0, seconds)
 

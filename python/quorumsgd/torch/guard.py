@@ -19,8 +19,8 @@ _SAMPLES = 32
 class WriteGuard:
     """Compares each parameter's norm before and after a pass.
 
-    For a large model on a CPU, that is done at the first steps and once a round. Other steps compare a few values of
-    each parameter.
+    For a large model, that is done at the first steps and once a round. Other steps compare a few values of each
+    parameter.
     """
 
     def __init__(self, parameters: dict[str, Tensor], is_active: bool) -> None:
@@ -45,7 +45,7 @@ class WriteGuard:
     def step(self, position: Tensor) -> Iterator[None]:
         """`position` is the vector of which the parameters are views."""
         self._full_steps -= 1
-        if self._full_steps >= 0 or len(position) < LARGE or not position.is_cpu or not self._is_active:
+        if self._full_steps >= 0 or len(position) < LARGE or not self._is_active:
             with self.fully():
                 yield
         else:
@@ -59,7 +59,8 @@ class WriteGuard:
         """Evenly spaced coordinates, of shape (parameters, samples)."""
         lengths = [each.numel() for each in self._parameters]
         starts = torch.tensor([0, *accumulate(lengths[:-1])])
-        return starts[:, None] + (torch.tensor(lengths)[:, None] - 1) * torch.arange(_SAMPLES) // (_SAMPLES - 1)
+        offsets = (torch.tensor(lengths)[:, None] - 1) * torch.arange(_SAMPLES) // (_SAMPLES - 1)
+        return (starts[:, None] + offsets).to(self._parameters[0].device)
 
     def _reject(self, changed: Tensor) -> None:
         for index in changed.nonzero().flatten().tolist():

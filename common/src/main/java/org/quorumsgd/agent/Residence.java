@@ -71,7 +71,7 @@ public interface Residence {
         return HeapVector.owning(vector.hostValues());
     }
 
-    /** Returns whether its vectors compute norms and distances in double precision. */
+    /** Returns whether its vectors compute norms and distances in double precision, at least where single precision would overflow. */
     default boolean sumsInDoublePrecision() {
         return false;
     }

@@ -36,7 +36,10 @@ public enum Behaviour {
      * PyTorch model is steered by the run. Commands and fits choose alike.
      */
     V5,
-    /** A large PyTorch model has no probes, and the traits of PyTorch's unmodified Adam, AdamW and SGD are known instead of measured. */
+    /**
+     * A large PyTorch model has no probes, is exchanged in pieces, and on a CPU sums its norms in single precision. The traits of PyTorch's unmodified
+     * Adam, AdamW and SGD are known instead of measured.
+     */
     V6;
 
     /** The version of new runs. */

@@ -22,7 +22,7 @@ import org.quorumsgd.schedule.Steering;
  * @param steering sets each round's length, momentum and clipping in place of the pacing; null unless the run is steered
  * @param merging says where a steered run takes no plain mean of the agents
  * @param delay of the exchanges, which needs agents that begin every round at the quorum variable
- * @param isPiecewise whether the exchanges work in {@link Piecewise pieces}
+ * @param isPiecewise whether the exchanges work in {@link org.quorumsgd.vector.Piecewise pieces}
  */
 public record QuorumRules(
         Gains gains,

@@ -7,6 +7,7 @@ import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import org.quorumsgd.vector.ExactSum;
 import org.quorumsgd.vector.HeapVector;
+import org.quorumsgd.vector.Piecewise;
 import org.quorumsgd.vector.SliceFunction;
 import org.quorumsgd.vector.Slices;
 import org.quorumsgd.vector.Vector;
@@ -95,28 +96,41 @@ public final class PairwiseDistance {
         int pairs = pair(positions.size(), 0);
         float[][] x = positions.stream().map(HeapVector::hostValues).toArray(float[][]::new);
         int n = x[0].length;
-        return IntStream.range(0, (n + CHUNK - 1) / CHUNK)
-                .parallel()
-                .mapToObj(chunk -> roughSquares(rows(x, chunk * CHUNK, Math.min(n, (chunk + 1) * CHUNK))))
+        List<Integer> pieces = IntStream.range(0, 1 + (n - 1) / Piecewise.LENGTH)
+                .mapToObj(piece -> piece * Piecewise.LENGTH)
+                .toList();
+        return Threads.over(pieces, (long) Piecewise.LENGTH * x.length)
+                .map(begin -> roughSquares(x, begin, begin + Math.min(Piecewise.LENGTH, n - begin)))
                 .reduce(new double[pairs], PairwiseDistance::sum);
     }
 
-    /**
-     * A chunk of every agent as rows of their own, filled up with zeros. The compiler uses vector instructions only where all arrays of a loop
-     * have the same index: four times as fast, the copying included.
-     */
-    private static float[][][] rows(float[][] x, int begin, int end) {
+    private static double[] roughSquares(float[][] x, int begin, int end) {
+        double[] squares = new double[pair(x.length, 0)];
         float[][][] rows = new float[x.length][ROWS][LANES];
-        for (int i = 0; i < x.length; i++) {
-            for (int row = 0, from = begin; from < end; row++, from += LANES) {
-                System.arraycopy(x[i], from, rows[i][row], 0, Math.min(LANES, end - from));
-            }
+        for (int from = begin; from < end; from += Math.min(CHUNK, end - from)) {
+            fill(rows, x, from, end);
+            addRoughSquares(rows, squares);
         }
-        return rows;
+        return squares;
     }
 
-    private static double[] roughSquares(float[][][] rows) {
-        double[] squares = new double[pair(rows.length, 0)];
+    /**
+     * Copies a chunk of every agent into rows of their own, filled up with zeros. The compiler uses vector instructions only where all arrays of a loop
+     * have the same index: four times as fast, the copying included.
+     */
+    private static void fill(float[][][] rows, float[][] x, int begin, int end) {
+        for (int i = 0; i < x.length; i++) {
+            int from = begin;
+            for (float[] row : rows[i]) {
+                int count = Math.min(LANES, end - from);
+                System.arraycopy(x[i], from, row, 0, count);
+                Arrays.fill(row, count, LANES, 0);
+                from += count;
+            }
+        }
+    }
+
+    private static void addRoughSquares(float[][][] rows, double[] squares) {
         float[] lanes = new float[LANES];
         for (int i = 0; i < rows.length; i++) {
             for (int j = 0; j < i; j++) {
@@ -124,10 +138,9 @@ public final class PairwiseDistance {
                 for (int row = 0; row < ROWS; row++) {
                     addSquares(rows[i][row], rows[j][row], lanes);
                 }
-                squares[pair(i, j)] = sum(lanes);
+                squares[pair(i, j)] += sum(lanes);
             }
         }
-        return squares;
     }
 
     private static void addSquares(float[] a, float[] b, float[] lanes) {

@@ -1,11 +1,12 @@
 package org.quorumsgd.vector;
 
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 
 /**
  * Applies a function to one short piece of the vectors after another, so that its passes stay in the processor's cache. The vectors are those of the
@@ -27,26 +28,46 @@ public record Piecewise(SliceFunction function) implements SliceFunction {
     }
 
     /** The {@link Origins} of the results, and the sums. */
-    public record Streamed(List<Integer> origins, List<ExactSum> sums) {}
+    public record Streamed(List<Integer> origins, List<ExactSum> sums) {
+        Streamed plus(Streamed next) {
+            return new Streamed(next.origins, ExactSum.plus(sums, next.sums));
+        }
+    }
 
     @Override
     public Result apply(int begin, List<Vector> inputs) {
-        Map<Integer, float[]> results = new HashMap<>();
+        Map<Integer, float[]> results = new ConcurrentHashMap<>();
         IntFunction<float[]> whole = result ->
                 results.computeIfAbsent(result, first -> new float[inputs.get(0).length()]);
-        Streamed done = stream(
-                begin,
-                inputs,
-                (result, at, values) -> System.arraycopy(values, 0, whole.apply(result), at, values.length));
+        Sink sink = (result, at, values) -> System.arraycopy(values, 0, whole.apply(result), at, values.length);
+        Streamed done = SliceArrays.areOpen() ? stream(begin, inputs, sink) : onAllProcessors(begin, inputs, sink);
         return new Result(
                 Origins.results(done.origins, inputs, result -> HeapVector.owning(whole.apply(result))), done.sums);
     }
 
+    @SuppressWarnings("try") // the pieces find the arrays by their thread
+    private Streamed onAllProcessors(int begin, List<Vector> inputs, Sink sink) {
+        int length = inputs.get(0).length();
+        return IntStream.range(0, Slices.count(length))
+                .parallel()
+                .mapToObj(slice -> {
+                    try (SliceArrays unused = SliceArrays.open()) {
+                        int from = slice * Slices.LENGTH;
+                        return stream(begin, inputs, from, from + Slices.length(length, slice), sink);
+                    }
+                })
+                .reduce(Streamed::plus)
+                .orElseThrow();
+    }
+
     /** Applies the function without joining the pieces of its results. */
     public Streamed stream(int begin, List<Vector> inputs, Sink sink) {
+        return stream(begin, inputs, 0, inputs.get(0).length(), sink);
+    }
+
+    private Streamed stream(int begin, List<Vector> inputs, int from, int to, Sink sink) {
         Streamed done = new Streamed(List.of(), List.of());
-        int length = inputs.get(0).length();
-        for (int next = 0; next < length; next += Math.min(LENGTH, length - next)) {
+        for (int next = from; next < to; next += Math.min(LENGTH, to - next)) {
             int at = next;
             IdentityHashMap<Vector, Vector> read = new IdentityHashMap<>();
             List<Vector> pieces = new ArrayList<>();
@@ -54,9 +75,9 @@ public record Piecewise(SliceFunction function) implements SliceFunction {
                 pieces.add(input.length() == 0 ? input : read.computeIfAbsent(input, first -> piece(input, at)));
             }
             Result made = function.apply(begin + at, pieces);
-            done = new Streamed(
+            done = done.plus(new Streamed(
                     Origins.of(pieces, made.vectors(), (piece, result) -> sink.write(result, at, piece.hostValues())),
-                    ExactSum.plus(done.sums, made.sums()));
+                    made.sums()));
             SliceArrays.reusePieces();
         }
         return done;

@@ -16,11 +16,12 @@ import org.quorumsgd.quorum.QuorumState;
 import org.quorumsgd.vector.HeapVector;
 import org.quorumsgd.vector.Piecewise;
 import org.quorumsgd.vector.SliceArrays;
+import org.quorumsgd.vector.Slices;
 import org.quorumsgd.vector.Vector;
 import org.quorumsgd.vector.VectorStore;
 
 final class PiecewiseStepTest {
-    private static final int LENGTH = 2 * Piecewise.LENGTH + 1001;
+    private static final int LENGTH = Slices.LENGTH + Piecewise.LENGTH + 1001;
     private static final Vector NONE = HeapVector.zeros(0);
     private final SplittableRandom random = new SplittableRandom(1);
 
@@ -44,11 +45,13 @@ final class PiecewiseStepTest {
                 null);
         QuorumStep.Taken whole = step.take(VectorStore.HEAP, agents, before, false);
 
+        QuorumStep.Taken parallel = step.take(VectorStore.HEAP, agents, before, true);
         try (SliceArrays arrays = SliceArrays.open()) {
             QuorumStep.Taken pieces = step.take(VectorStore.HEAP, agents, before, true);
             arrays.reuse();
 
             assertThat(pieces.vectors()).isEqualTo(whole.vectors());
+            assertThat(pieces).isEqualTo(parallel);
             assertThat(pieces.vectors().weightedCentre())
                     .isSameAs(pieces.vectors().centre());
             assertThat(pieces.centreMove()).isCloseTo(whole.centreMove(), withinPercentage(1e-10));

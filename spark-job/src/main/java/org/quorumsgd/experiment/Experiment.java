@@ -94,7 +94,7 @@ public record Experiment(
                 .delayedBy(new Delay(configuration.value(Keys.EXCHANGE_DELAY), length().plannedSteps(configuration)))
                 .piecewise(configuration.behaviour().isAtLeast(Behaviour.V6)
                         && configuration.value(Keys.GROUPS) == 1
-                        && workload.workers().filter(WorkerNeeds::prefersFiles).isPresent());
+                        && workload.workers().filter(WorkerNeeds::isLarge).isPresent());
         return length().steering(configuration)
                 .map(rule -> rules.steeredBy(rule, workload.merging()))
                 .orElse(rules);

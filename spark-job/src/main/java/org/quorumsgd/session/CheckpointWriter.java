@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.quorumsgd.config.Behaviour;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.engine.CheckpointTimer;
@@ -37,7 +38,14 @@ final class CheckpointWriter implements AutoCloseable {
     private @Nullable BackgroundCheckpoint pending;
     private int lastSaved;
 
-    CheckpointWriter(Checkpoints checkpoints, Exchange exchange, Experiment experiment, Home home, RunClock clock) {
+    /** @param hasResumed such a run may fail again soon, so its first checkpoint is not postponed */
+    CheckpointWriter(
+            Checkpoints checkpoints,
+            Exchange exchange,
+            Experiment experiment,
+            Home home,
+            RunClock clock,
+            boolean hasResumed) {
         Configuration configuration = experiment.configuration();
         this.clock = clock;
         this.writesInBackground = exchange.store() != VectorStore.HEAP
@@ -54,9 +62,9 @@ final class CheckpointWriter implements AutoCloseable {
         this.departures = new Departures(home::isLeaving);
         this.lastSaved = loop.rounds();
         if (writesInBackground
-                && configuration
-                        .value(Keys.CHECKPOINT_EVERY_SECONDS)
-                        .equals(Keys.CHECKPOINT_EVERY_SECONDS.defaultValue())) {
+                && !hasResumed
+                && configuration.behaviour().isAtLeast(Behaviour.V6)
+                && !configuration.states(Keys.CHECKPOINT_EVERY_SECONDS)) {
             timer.expect(experiment.workload().workers().orElseThrow().checkpointBytes());
         }
     }

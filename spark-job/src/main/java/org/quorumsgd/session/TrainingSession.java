@@ -273,7 +273,13 @@ final class TrainingSession {
     private TrainingRun.Outcome train(Exchange exchange, Interruption interruption) throws IOException {
         TrainingLoop loop = exchange.loop();
         OwnMetrics ownMetrics = new OwnMetrics(warnings);
-        try (CheckpointWriter checkpoint = new CheckpointWriter(checkpoints, exchange, experiment, home, clock);
+        try (CheckpointWriter checkpoint = new CheckpointWriter(
+                        checkpoints,
+                        exchange,
+                        experiment,
+                        home,
+                        clock,
+                        !from.resumptions().isEmpty());
                 RunTables tables = new RunTables(experiment, directory, checkpoints, from.checkpoint());
                 Progress progress = console.progress(configuration.value(Keys.NAME), experiment.plannedRounds())) {
             TrainingRun training = new TrainingRun(

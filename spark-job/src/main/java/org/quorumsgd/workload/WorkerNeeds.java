@@ -85,11 +85,13 @@ public record WorkerNeeds(
         };
     }
 
+    public boolean isLarge() {
+        return size.parameters() >= LARGE;
+    }
+
     /** Returns whether the run is best sharded, whatever the cluster. The forecast and large buffers go through the driver in any case. */
     public boolean prefersFiles() {
-        return size.parameters() >= LARGE
-                && statisticsBytes <= vectorBytes() / 8
-                && configuration.value(Keys.THEORY_LANCZOS_STEPS) == 0;
+        return isLarge() && statisticsBytes <= vectorBytes() / 8 && configuration.value(Keys.THEORY_LANCZOS_STEPS) == 0;
     }
 
     /** Returns what an agent writes into a checkpoint. */

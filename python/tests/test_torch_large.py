@@ -72,6 +72,7 @@ def test_a_buffer_that_would_miss_the_delayed_steps_is_named(spark):
         {"algorithm": "qsgd", "agents": 3, "probe_every_epochs": 0.1},
         {"algorithm": "easgd", "threads": 3, "quorum_filter": "saturating", "quorum_saturation": 0.01},
         {"algorithm": "sd-qsgd", "selection_keep": "best"},
+        {"agents": 1, "selection_keep": "best"},
         {"algorithm": "diloco", "exchange_precision": "int8"},
         {"algorithm": "diloco", "optimizer": None, "gradient_clip_norm": 0.1},
         {"optimizer": None, "optimiser_name": "nesterov", "learning_rate_initial": 1e-3, "coupling_velocity_gain": 9},

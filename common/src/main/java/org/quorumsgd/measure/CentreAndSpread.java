@@ -26,7 +26,9 @@ public record CentreAndSpread(Vector centre, List<ExactSum> squares) {
      */
     public static CentreAndSpread of(List<Vector> positions) {
         if (positions.size() == 1 && positions.get(0) instanceof HeapVector alone) {
-            return new CentreAndSpread(alone, List.of(ExactSum.of(0))); // Groups of one agent are common.
+            // Groups of one agent are common. A piece is copied, because a sharded agent frees its position in the next
+            // round, while the centre is still needed.
+            return new CentreAndSpread(SliceArrays.areOpen() ? alone.copy() : alone, List.of(ExactSum.of(0)));
         }
         int n = positions.get(0).length();
         if (n <= Slices.LENGTH && positions.stream().allMatch(Window.Source.class::isInstance)) {

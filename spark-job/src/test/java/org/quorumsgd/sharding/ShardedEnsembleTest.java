@@ -121,13 +121,20 @@ final class ShardedEnsembleTest {
 
     @Test
     void slicesOnDiskMatchTheReference() {
-        assertSameBits(PROBLEM, NESTEROV, EASGD, AgentHeap.ALL);
+        assertSameBits(PROBLEM, 5, NESTEROV, EASGD, AgentHeap.ALL);
+    }
+
+    /** The centre of one agent equals its position, but must outlive it. */
+    @ParameterizedTest
+    @CsvSource({"1, false", "1, true", "2, true"})
+    void exchangesInPiecesMatchTheReference(int count, boolean inFiles) {
+        assertSameBits(PROBLEM, count, NESTEROV, EASGD.piecewise(true), new AgentHeap(0, 0, inFiles));
     }
 
     /** Agents 0 and 2 are of the same task, and have given up their old vectors by then. */
     @Test
     void aRetriedTaskMatchesTheReference() {
-        assertSameBits(failingOnce(), NESTEROV, EASGD, LEAVES_ROOM);
+        assertSameBits(failingOnce(), 5, NESTEROV, EASGD, LEAVES_ROOM);
         assertThat(HAS_FAILED).isTrue();
     }
 
@@ -471,12 +478,14 @@ final class ShardedEnsembleTest {
     }
 
     private static void assertSameBits(AgentRules agents, QuorumRules rules) {
-        assertSameBits(PROBLEM, agents, rules, LEAVES_ROOM);
+        assertSameBits(PROBLEM, 5, agents, rules, LEAVES_ROOM);
     }
 
-    private static void assertSameBits(Problem problem, AgentRules agents, QuorumRules rules, AgentHeap heap) {
-        QuorumLoop oracle = new QuorumLoop(new LocalEnsemble(PROBLEM, 5, agents, rules.coupled()), agents, rules, 2);
-        try (Ensemble sharded = sharded(problem, 5, agents, rules, heap)) {
+    private static void assertSameBits(
+            Problem problem, int count, AgentRules agents, QuorumRules rules, AgentHeap heap) {
+        QuorumLoop oracle =
+                new QuorumLoop(new LocalEnsemble(PROBLEM, count, agents, rules.coupled()), agents, rules, 2);
+        try (Ensemble sharded = sharded(problem, count, agents, rules, heap)) {
             QuorumLoop loop = new QuorumLoop(sharded, agents, rules, 2);
             for (int round = 0; round < 4; round++) {
                 assertThat(loop.advance().withoutVectors())

@@ -1,11 +1,18 @@
-"""Divides the test loss of QuorumTorch with its default coupling by that of a plain loop, for unlike models.
+"""Divides the test loss of QuorumTorch with the coupling that it chooses by that of a plain loop, for unlike models.
 
 The plain loop has the batch of all agents and the same steps, which is what DistributedDataParallel computes. Like
 Quorum it delivers a moving average with the weight 0.5, taken every coupling.period steps, unless it has batch norm.
+Both start from the same parameters.
+At the tuned rates, both have the plain loop's best rate on a grid of factors of two, chosen without the test rows.
+Results are added to a file, and what it already holds is not measured again.
 """
 
 import argparse
+import json
+import math
 import tempfile
+from functools import cache
+from itertools import cycle, product
 from pathlib import Path
 from typing import Any
 
@@ -25,6 +32,8 @@ from torch.nn.utils import parameters_to_vector, vector_to_parameters
 from quorumsgd import QuorumTorch
 
 VALIDATION_ROWS = 100
+MOST_DOUBLINGS = 6
+RATES = ["usual", "tuned"]
 
 
 def _take(rows: Rows, index: Tensor) -> Rows:
@@ -50,9 +59,31 @@ def plain_loop(family: Family, rows: Rows, seed: int, averaged_every: int | None
     return model
 
 
-def compare(spark: SparkSession, family: Family, seed: int, settings: dict[str, Any]) -> dict[str, float]:
+def _split(family: Family) -> tuple[Tensor, Tensor]:
+    """Returns the test rows and the others."""
     order = torch.randperm(len(family.rows["x"]), generator=torch.Generator().manual_seed(0))
-    test, rest = order[: len(order) // 6], order[len(order) // 6 :]
+    return order[: len(order) // 6], order[len(order) // 6 :]
+
+
+def best_factor(family: Family) -> float:
+    """Doubles or halves the plain loop's rate while that lowers its loss on a fifth of the rows that is held out."""
+    rest = _split(family)[1]
+    held, training = _take(family.rows, rest[: len(rest) // 5]), _take(family.rows, rest[len(rest) // 5 :])
+
+    @cache
+    def loss(doublings: int) -> float:
+        model = plain_loop(family.at_rate(2.0**doublings), training, 0, None).eval()
+        with torch.no_grad():
+            return float(family.loss(model, held).nan_to_num(math.inf))
+
+    best = 0
+    for _ in range(MOST_DOUBLINGS):
+        best = min(best, best - 1, best + 1, key=loss)
+    return 2.0**best
+
+
+def compare(spark: SparkSession, family: Family, seed: int, settings: dict[str, Any]) -> dict[str, Any]:
+    test, rest = _split(family)
     training = rest[VALIDATION_ROWS:]
     columns = {name: list(column.numpy()) for name, column in _take(family.rows, rest).items()}
     with tempfile.TemporaryDirectory() as directory:
@@ -78,6 +109,7 @@ def compare(spark: SparkSession, family: Family, seed: int, settings: dict[str, 
             float(family.loss(model.eval(), _take(family.rows, test))) for model in (trained.module(), plain)
         )
     return {
+        "algorithm": chosen["algorithm"],
         "agents": family.agents,
         "steps": family.steps,
         "rounds": trained.summary["rounds"],
@@ -86,15 +118,29 @@ def compare(spark: SparkSession, family: Family, seed: int, settings: dict[str, 
     }
 
 
-def draw(results: pd.DataFrame, file: Path) -> None:
-    figure = Figure(figsize=(7, 4.2), layout="constrained")
-    axes = figure.subplots()
-    axes.axvline(1, color="grey", linewidth=1)
-    axes.plot(results.ratio, results.family + " (" + results.agents.astype(str) + " agents)", "o")
-    axes.set_xlim(left=0)
+def recorded(file: Path, **wanted: Any) -> list[dict[str, Any]]:
+    lines = file.read_text().splitlines() if file.exists() else []
+    return [each for each in map(json.loads, lines) if wanted.items() <= each.items()]
+
+
+def report(results: pd.DataFrame, file: Path) -> None:
+    results["ratio"] = results.ours / results.plain
+    print(results.pivot_table(["ratio", "rounds"], "family", ["rates", "algorithm"], sort=False).round(2).to_string())
+    real = results[~results.family.str.contains("made up")]
+    for (rates, algorithm), own in real.groupby(["rates", "algorithm"]):
+        mean, rounds = np.exp(np.log(own.ratio).mean()), own.groupby("family").rounds.mean().sum()
+        print(f"{algorithm}, {rates} rates: geometric mean {mean:.3f}, worst {own.ratio.max():.2f}, {rounds} rounds")
+    figure = Figure(figsize=(9, 4.4), layout="constrained")
+    for axes, rates in zip(figure.subplots(1, 2, sharex=True, sharey=True), RATES, strict=True):
+        axes.axvline(1, color="grey", linewidth=1)
+        for (algorithm, own), marker in zip(real[real.rates == rates].groupby("algorithm"), cycle("xo+s")):
+            names = own.family + " (" + own.agents.astype(str) + " agents)"
+            axes.plot(own.ratio, names, marker, alpha=0.8, label=algorithm)
+        axes.set_title(f"{rates} learning rates")
+        axes.grid(axis="y", alpha=0.3)
     axes.invert_yaxis()
-    axes.grid(axis="y", alpha=0.3)
-    axes.set_xlabel("test loss over the plain loop's; one point for each seed")
+    axes.legend()
+    figure.supxlabel("test loss over the plain loop's; one point for each seed", fontsize="medium")
     figure.savefig(file, dpi=110)
 
 
@@ -103,24 +149,30 @@ def main() -> None:
     parser.add_argument("data", type=Path)
     parser.add_argument("--seeds", type=int, nargs="+", default=[1, 2])
     parser.add_argument("--only", nargs="+", metavar="FAMILY")
+    parser.add_argument("--algorithms", nargs="+", default=["qsgd", "diloco"], help="or default")
+    parser.add_argument("--rates", nargs="+", choices=RATES, default=RATES)
+    parser.add_argument("--results", type=Path, default=Path("coupling.jsonl"))
     parser.add_argument("--behaviour", type=int, help="measures the default of an earlier release")
-    parser.add_argument("--delay", type=float, default=0, help="exchange.delay, which the codebook does not allow")
+    parser.add_argument("--delay", type=float, help="exchange.delay, which the codebook does not allow")
     parser.add_argument("--plot", type=Path, default=Path("coupling.png"))
     options = parser.parse_args()
     torch.set_num_threads(1)
     cloudpickle.register_pickle_by_value(families)
     spark = SparkSession.builder.master("local[2]").config("spark.ui.showConsoleProgress", "false").getOrCreate()
     settings = {"behaviour": options.behaviour, "exchange_delay": options.delay}
-    found = []
-    for name, family in families.families(options.data).items():
-        for seed in options.seeds if name in (options.only or [name]) else ():
-            found.append({"family": name, "seed": seed, **compare(spark, family, seed, settings)})
-            print(found[-1], flush=True)
-    results = pd.DataFrame(found)
-    results["ratio"] = results.ours / results.groupby("family").plain.transform("mean")
-    print(results.round(3).to_string(index=False))
-    print(f"Geometric mean {np.exp(np.log(results.ratio).mean()):.3f}, largest {results.ratio.max():.3f}")
-    draw(results, options.plot)
+    models = families.families(options.data)
+    for seed, name, rates, asked in product(options.seeds, options.only or models, options.rates, options.algorithms):
+        case = {"family": name, "asked": asked, "seed": seed, **settings}
+        if recorded(options.results, **case, rates=rates):
+            continue
+        known = recorded(options.results, family=name, rates=rates)
+        factor = known[0]["factor"] if known else best_factor(models[name]) if rates == "tuned" else 1
+        named = settings if asked == "default" else settings | {"algorithm": asked}
+        same = recorded(options.results, **case, factor=factor)
+        losses = same[0] if same else compare(spark, models[name].at_rate(factor).starting_at(seed), seed, named)
+        with options.results.open("a") as file:
+            print(json.dumps(losses | case | {"rates": rates, "factor": factor}), file=file)
+    report(pd.DataFrame(recorded(options.results, **settings)), options.plot)
 
 
 if __name__ == "__main__":

@@ -1,11 +1,12 @@
 """Unlike models with their usual recipes, for beside_plain_loop.py.
 
-DATA holds letter.csv (UCI Letter Recognition, by Slate), shakespeare.txt (Tiny Shakespeare) and the sales.csv that
-benchmarks/tables/industrial.py writes. The digits come with scikit-learn.
+DATA holds letter.csv (UCI Letter Recognition, by Slate), shakespeare.txt (Tiny Shakespeare), banking.csv (the training
+rows of Banking77, by PolyAI) and the sales.csv that benchmarks/tables/industrial.py writes. The digits come with
+scikit-learn, and the pretrained model from Hugging Face.
 """
 
 from collections.abc import Callable, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import partial
 from itertools import pairwise
 from pathlib import Path
@@ -18,10 +19,11 @@ from sklearn.datasets import load_digits
 from torch import Tensor, nn
 from torch.nn import functional
 from torch.optim import SGD, Adagrad, Adam, AdamW, Optimizer, RMSprop
-from torch.optim.lr_scheduler import CosineAnnealingLR, LRScheduler, OneCycleLR
+from torch.optim.lr_scheduler import CosineAnnealingLR, LambdaLR, LRScheduler, OneCycleLR
 
 Rows = Mapping[str, Tensor]
 CONTEXT = 16
+PRETRAINED = "sentence-transformers/all-MiniLM-L6-v2"
 
 
 @dataclass(frozen=True)
@@ -34,6 +36,28 @@ class Family:
     steps: int
     scheduler: Callable[[Optimizer, int], LRScheduler] | None = None
     batch_size: int = 32
+
+    def starting_at(self, seed: int) -> "Family":
+        """Returns the family with the same initial parameters for whoever builds its model."""
+        build = self.model
+
+        def model() -> nn.Module:
+            torch.manual_seed(seed)
+            return build()
+
+        return replace(self, model=model)
+
+    def at_rate(self, factor: float) -> "Family":
+        """Returns the family with a multiple of its learning rate."""
+        usual = self.optimizer  # The function is pickled, so it must not refer to the rows.
+
+        def optimizer(model: nn.Module) -> Optimizer:
+            made = usual(model)
+            for group in made.param_groups:
+                group["lr"] *= factor
+            return made
+
+        return replace(self, optimizer=optimizer)
 
 
 def _perceptron(*widths: int) -> nn.Sequential:
@@ -50,7 +74,7 @@ def _cosine(optimizer: Optimizer, steps: int) -> LRScheduler:
 
 
 def _one_cycle(optimizer: Optimizer, steps: int) -> LRScheduler:
-    return OneCycleLR(optimizer, 0.5, total_steps=steps)
+    return OneCycleLR(optimizer, 10 * optimizer.param_groups[0]["lr"], total_steps=steps)
 
 
 def _classify(model: nn.Module, rows: Rows) -> Tensor:
@@ -170,6 +194,35 @@ def _fine_tuning(letters: Rows) -> Family:
     return Family(rows, model, _classify, _with(AdamW, 0.001), 2, 200, _cosine)
 
 
+class Intents(nn.Module):
+    """Classifies a question with the first two layers of a pretrained BERT: 3.6 million trained parameters."""
+
+    def __init__(self, classes: int) -> None:
+        from transformers import AutoModel  # The workers of the other families need not wait for it.
+
+        super().__init__()
+        self.encoder = AutoModel.from_pretrained(PRETRAINED, num_hidden_layers=2, add_pooling_layer=False).train()
+        self.encoder.embeddings.requires_grad_(False)
+        self.read = nn.Linear(self.encoder.config.hidden_size, classes)
+
+    def forward(self, x: Tensor) -> Any:
+        mask = x != 0
+        return self.read((self.encoder(x, mask).last_hidden_state * mask[..., None]).sum(1) / mask.sum(1, True))
+
+
+def _pretrained(questions: pd.DataFrame) -> Family:
+    from transformers import AutoTokenizer
+
+    def warm_up_and_decay(optimizer: Optimizer, steps: int) -> LRScheduler:
+        return LambdaLR(optimizer, lambda step: min(10 * (step + 1), (steps - step) / 0.9) / steps)
+
+    tokenizer = AutoTokenizer.from_pretrained(PRETRAINED)
+    tokens = tokenizer(list(questions.text), padding="max_length", truncation=True, max_length=CONTEXT)
+    labels, classes = pd.factorize(questions.category)
+    rows = {"x": torch.tensor(tokens.input_ids), "y": torch.tensor(labels)}
+    return Family(rows, partial(Intents, len(classes)), _classify, _with(AdamW, 4e-4), 8, 200, warm_up_and_decay, 4)
+
+
 def families(data: Path) -> dict[str, Family]:
     pixels, classes = load_digits(return_X_y=True)
     digits = {"x": torch.tensor(pixels / 16).float(), "y": torch.tensor(classes)}
@@ -219,4 +272,5 @@ def families(data: Path) -> dict[str, Family]:
         "codebook": Family(letters, Quantizer, _own_loss, _with(Adam, 0.002), 4, 500),
         "bounded deviation": Family(letters, Gaussian, _own_loss, lambda model: Gaussian.optimizer(model), 2, 350),  # type: ignore[arg-type]
         "fine-tuning": _fine_tuning(letters),
+        "pretrained BERT": _pretrained(pd.read_csv(data / "banking.csv")),
     }

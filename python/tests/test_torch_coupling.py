@@ -14,6 +14,7 @@ from quorumsgd import QuorumTorch
 
 PIXELS, CLASSES = load_digits(return_X_y=True)
 DIGITS = {"x": torch.tensor(PIXELS / 16).float(), "y": torch.tensor(CLASSES)}
+UNSTEERED = {"algorithm": "local-sgd", "coupling_period_rule": "fixed"}
 
 
 def fit(spark, rows, **settings):
@@ -66,9 +67,10 @@ class HiddenWeights(torch.optim.SGD):
         self.own = [parameter.clone() for parameter in parameters]
 
 
-def test_master_weights_follow_the_exchanges_and_a_scheduler_of_the_asked_steps_fits(spark):
+@pytest.mark.parametrize("algorithm", [None, pytest.param("diloco", marks=pytest.mark.long)])
+def test_master_weights_follow_the_exchanges_and_a_scheduler_of_the_asked_steps_fits(spark, algorithm):
     steps = math.ceil(3 * 1617 / 64)
-    settings = {"model": perceptron, "loss": cross_entropy, "agents": 2, "epochs": 3}
+    settings = {"model": perceptron, "loss": cross_entropy, "agents": 2, "epochs": 3, "algorithm": algorithm}
     settings["scheduler"] = lambda optimizer: OneCycleLR(optimizer, 0.01, total_steps=steps)
     plain, _ = fit(spark, DIGITS, optimizer=adam, **settings)
     master, _ = fit(spark, DIGITS, optimizer=lambda model: MasterWeights(model.parameters(), 0.01), **settings)
@@ -76,15 +78,14 @@ def test_master_weights_follow_the_exchanges_and_a_scheduler_of_the_asked_steps_
     assert plain.history.local_steps.sum() == steps
     assert all(map(torch.equal, plain.module().parameters(), master.module().parameters()))
     assert not master.warnings
+    assert algorithm or plain.history.rate_factor.max() == pytest.approx(math.sqrt(2))
 
 
 @pytest.mark.long
 def test_an_optimiser_that_undoes_the_exchanges_is_named(spark):
     settings = {"model": perceptron, "loss": cross_entropy, "agents": 2, "epochs": 0.2}
     hidden, _ = fit(spark, DIGITS, optimizer=lambda model: HiddenWeights(model.parameters(), 0.1), **settings)
-    stated, _ = fit(
-        spark, DIGITS, optimizer=lambda model: MasterWeights(model.parameters()), algorithm="local-sgd", **settings
-    )
+    stated, _ = fit(spark, DIGITS, optimizer=lambda model: MasterWeights(model.parameters()), **UNSTEERED, **settings)
 
     assert any("HiddenWeights steps its own copy" in warning for warning in hidden.warnings)
     assert any("MasterWeights steps its own copy" in warning for warning in stated.warnings)
@@ -102,8 +103,8 @@ def test_sgd_gets_no_outer_momentum_even_if_it_clips_or_averages(spark):
 
     settings = {"model": perceptron, "loss": cross_entropy, "optimizer": optimizer, "agents": 2, "epochs": 0.2}
 
-    assert fit(spark, DIGITS, **settings)[0].configuration["outer"]["momentum"] == 0
-    assert not any("own copy" in each for each in fit(spark, DIGITS, algorithm="local-sgd", **settings)[0].warnings)
+    assert fit(spark, DIGITS, algorithm="diloco", **settings)[0].configuration["outer"]["momentum"] == 0
+    assert not any("own copy" in each for each in fit(spark, DIGITS, **UNSTEERED, **settings)[0].warnings)
 
 
 @pytest.mark.long
@@ -129,7 +130,9 @@ def test_bounds_and_buffers_hold_at_every_step(spark):
         made.register_step_post_hook(clamp)
         return made
 
-    trained, _ = fit(spark, DIGITS, model=model, loss=loss, optimizer=optimizer, agents=2, epochs=10)
+    trained, _ = fit(
+        spark, DIGITS, model=model, loss=loss, optimizer=optimizer, agents=2, epochs=10, algorithm="diloco"
+    )
 
     assert 0.5 <= float(trained.module().bounded) < 0.501  # The moving average keeps a trace of the start.
     assert trained.module().seen[0] == math.ceil(10 * 1617 / 64)

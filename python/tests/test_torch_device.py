@@ -63,7 +63,7 @@ def test_steered_rounds_agree_with_the_cpu(rows):
         "agents": 2,
         "batch_size": 8,
         "epochs": 1,
-        "optimizer": lambda model: torch.optim.SGD(model.parameters()),
+        "optimizer": lambda model: torch.optim.SGD(model.parameters(), momentum=0.5),
     }
 
     assert_agree(*(QuorumTorch(**lazy.parts(), **settings, device=each).fit(rows) for each in ("lazy", "cpu")))

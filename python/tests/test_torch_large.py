@@ -72,6 +72,7 @@ def test_a_buffer_that_would_miss_the_delayed_steps_is_named(spark):
         {"algorithm": "qsgd", "agents": 3, "probe_every_epochs": 0.1},
         {"algorithm": "easgd", "threads": 3, "quorum_filter": "saturating", "quorum_saturation": 0.01},
         {"algorithm": "sd-qsgd", "selection_keep": "best"},
+        {"algorithm": "qsgd", "rounds": None, "epochs": 1, "batch_size": 32},
         {"agents": 1, "selection_keep": "best"},
         {"algorithm": "diloco", "exchange_precision": "int8"},
         {"algorithm": "diloco", "optimizer": None, "gradient_clip_norm": 0.1},
@@ -237,7 +238,7 @@ def test_bert_is_fine_tuned_with_default_heaps_to_one_result_everywhere(tmp_path
 
 @pytest.mark.long
 def test_bert_is_fine_tuned_by_qsgd_with_default_heaps(tmp_path):
-    in_a_new_session("trained", tmp_path, CLUSTER, model="base", algorithm="qsgd", epochs=8)
+    in_a_new_session("trained", tmp_path, CLUSTER, model="base", algorithm="qsgd", coupling_period=16, epochs=8)
 
 
 @pytest.mark.long

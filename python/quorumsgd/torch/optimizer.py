@@ -15,6 +15,7 @@ from torch.optim.optimizer import _global_optimizer_post_hooks, _global_optimize
 
 from quorumsgd.torch.definition import Definition
 from quorumsgd.torch.files import VectorFile
+from quorumsgd.torch.momentum import CommonMomentum
 from quorumsgd.torch.network import Network
 from quorumsgd.torch.rejection import RejectedError
 from quorumsgd.torch.vectors import Flat
@@ -77,6 +78,7 @@ class Stepper:
         self._network = network
         self._every = epoch_steps if network.definition.scheduler_interval == "epoch" else 1
         self._periods = math.ceil(steps / self._every)
+        self._momentum: CommonMomentum | None = None
         self._begin()
         self.name = type(self._optimizer).__name__
         self._initial = VectorFile.of(*self.parts())
@@ -140,12 +142,22 @@ class Stepper:
         gradients = (self.is_plain and gradient.parts) or network.views(gradient)
         for index, (parameter, view) in enumerate(zip(network.parameters, gradients, strict=True)):
             parameter.grad = None if index in gradient.unused else view
+        if self._momentum:
+            self._momentum.count_step(self._optimizer)
         self._optimizer.step()
         network.take_steps(position)
         for group, each in rated:
             if group["lr"] == each * scale:
                 group["lr"] = each
         self._advance(self._steps + 1)
+
+    def couple_momentum(self, position: Flat) -> None:
+        """Takes the position after an exchange."""
+        self._network.bind(position)
+        if self._momentum:
+            self._momentum.pull(self._optimizer)
+        else:
+            self._momentum = CommonMomentum.of(self._optimizer)
 
     def save(self) -> Tensor:
         """Returns the `parts` as one vector on the CPU."""
@@ -158,6 +170,8 @@ class Stepper:
         """
         parts: list[Tensor] = []
         state = self._optimizer.state_dict() | ({"scheduled_steps": self._steps} if self._scheduler else {})
+        if self._momentum:
+            state["common_momentum"] = self._momentum.starts, self._momentum.rate_sums
         text = json.dumps(_describe(state, parts), separators=(",", ":")).encode()
         header = torch.tensor(divmod(len(text), 1 << 16), dtype=torch.float32)
         return [header, torch.frombuffer(bytearray(text), dtype=torch.uint8), *parts]
@@ -175,11 +189,14 @@ class Stepper:
 
         if type(self._optimizer).load_state_dict is torch.optim.Optimizer.load_state_dict:
             self._optimizer.state.clear()  # The new state needs its memory.
+        self._momentum = None
         high, low = map(int, take(2))
         description = json.loads(take((high << 16) + low).to(torch.uint8).numpy().tobytes())
         # The host of a GPU may have no room for the moments. Counters of steps stay there.
         home = self._network.device if self.is_plain else _CPU
         restored = _restore(description, lambda length: take(length, home if length > _COUNTER_BYTES else _CPU))
+        if "common_momentum" in restored:
+            self._momentum = CommonMomentum(*restored.pop("common_momentum"))
         if (steps := restored.pop("scheduled_steps", self._steps)) != self._steps:
             self._begin()
             with warnings.catch_warnings():

@@ -222,6 +222,9 @@ class Service(Vectors):
     def follow(self, position: int, copies: list[str], projects: bool) -> None:
         traits.follow(self._network, self._stepper.optimizer, self.flat(position), copies, projects)
 
+    def couple_momentum(self, position: int) -> None:
+        self._stepper.couple_momentum(self.flat(position))
+
     def save_optimizer(self) -> Tensor:
         return self._stepper.save()
 

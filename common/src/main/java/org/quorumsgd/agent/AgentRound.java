@@ -28,7 +28,8 @@ import org.quorumsgd.vector.Vector;
  * adds the later progress to q ({@link ErrorFeedback}).
  *
  * <p>Order of operations as in Zhang et al. 2015, Alg. 1 and 2: gradient and pull see the same old x; velocities couple as in
- * Boffi &amp; Slotine 2020, eqs. 33-34. A pure function of its arguments.
+ * Boffi &amp; Slotine 2020, eqs. 33-34. A steered round pulls first, because the old x is far from where the step is taken.
+ * A pure function of its arguments.
  */
 public final class AgentRound {
     private AgentRound() {}
@@ -140,10 +141,11 @@ public final class AgentRound {
                 : here.writable(at.position());
         Moments moments = Moments.of(at, plan, rules.optimiser(), objective, here);
         Vector velocity = moments.velocity();
-        RoundPlan.Steered steered = fromQuorum ? plan.steered() : null;
+        RoundPlan.Steered steered = fromQuorum || (first == 0 && plan.strength() > 0) ? plan.steered() : null;
         Vector statistics =
                 steered == null ? at.statistics().copy() : here.copyLike(at.statistics(), steered.statistics());
         if (steered != null) {
+            ElasticPull.apply(position, signal.position(), plan.strength());
             here.follow(position);
         }
         GradientClip clip = plan.clip(rules.clip());
@@ -256,7 +258,9 @@ public final class AgentRound {
 
     private static void exchangeAndStep(
             Vector position, Vector velocity, RoundPlan plan, CommonSignal signal, Runnable descend) {
-        ElasticPull.apply(position, signal.position(), plan.strength());
+        if (plan.steered() == null) {
+            ElasticPull.apply(position, signal.position(), plan.strength());
+        }
         if (plan.velocityStrength() == 0) {
             descend.run();
         } else {

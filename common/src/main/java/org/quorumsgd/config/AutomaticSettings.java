@@ -83,6 +83,11 @@ public class AutomaticSettings {
         return false;
     }
 
+    /** Returns whether a deep network that states a part of its coupling has the rest chosen, and QSGD may be the choice. */
+    public boolean completesCouplings() {
+        return true;
+    }
+
     boolean steersPython() {
         return true;
     }
@@ -101,29 +106,39 @@ public class AutomaticSettings {
             return Configuration.chosen(stated, table.choose(), table::reason);
         }
         return stated.get(Keys.MODEL_PRESET) == ModelPreset.RESNET && hasLongRounds()
-                ? Configuration.chosen(stated, new HashMap<>(stated), key -> "")
+                ? Configuration.chosen(stated, LongRounds.beforeData(stated, this), key -> "")
                 : Configuration.stated(stated);
     }
 
     /** @param ownRate the learning rate of the model's own optimiser, if it has one */
     Configuration ofPython(Map<Key<?>, Object> stated, OptionalDouble ownRate) {
-        return Configuration.chosen(stated, PythonSettings.choose(stated, ownRate), key -> PythonSettings.REASON);
+        return Configuration.chosen(
+                stated,
+                PythonSettings.choose(LongRounds.beforeData(stated, this), ownRate),
+                key -> PythonSettings.REASON);
     }
 
     /** Adds the coupling of a deep network to a configuration with these stated values. */
     Configuration coupled(Configuration before, Map<Key<?>, Object> stated, LongRounds rounds, OptionalDouble ownRate) {
-        Map<Key<?>, Object> coupled = rounds.choose(stated, this);
+        Map<Key<?>, Object> coupled = rounds.choose(stated, this, ownRate);
         boolean isPython = PythonSettings.applies(stated);
         Map<Key<?>, Object> given = isPython ? PythonSettings.choose(coupled, ownRate) : new HashMap<>(coupled);
         if (!before.states(Keys.ALGORITHM) && given.get(Keys.ALGORITHM) == Algorithm.DILOCO) {
             // Only a stated diloco brings the inner optimiser of its paper.
-            OuterDefaults.AGENTS_OF_DILOCO.keySet().forEach(key -> given.putIfAbsent(key, before.value(key)));
+            OuterDefaults.AGENTS_OF_DILOCO.keySet().forEach(key -> given.putIfAbsent(key, key.defaultValue()));
+        }
+        if (LongRounds.applies(stated, this)
+                && PythonSettings.value(given, Keys.ALGORITHM).hasGain()
+                && !stated.containsKey(Keys.COUPLING_GAIN)) {
+            // Only now is the learning rate known.
+            coupled.put(Keys.COUPLING_GAIN, LongRounds.gain(given));
+            given.putAll(coupled);
         }
         return Configuration.chosen(
                 stated,
                 given,
                 key -> coupled.containsKey(key)
-                        ? rounds.reason(key, before.value(Keys.AGENTS))
+                        ? rounds.reason(key, given, this)
                         : isPython ? PythonSettings.REASON : "The agents keep their optimiser.");
     }
 }

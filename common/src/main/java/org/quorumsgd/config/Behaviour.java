@@ -38,7 +38,8 @@ public enum Behaviour {
     V5,
     /**
      * A large PyTorch model has no probes, is exchanged in pieces, and on a CPU sums its norms in single precision. The traits of PyTorch's unmodified
-     * Adam, AdamW and SGD are known instead of measured.
+     * Adam, AdamW and SGD are known instead of measured. A deep network that states a part of its coupling has the rest chosen, and a
+     * small PyTorch model gets steered QSGD.
      */
     V6;
 

@@ -217,6 +217,23 @@ public final class Configuration implements Serializable {
         return new Configuration(some);
     }
 
+    /** Returns whether several agents run QSGD, EASGD or SD-QSGD in steered rounds. */
+    public boolean steersGain() {
+        return value(Keys.ALGORITHM).hasGain()
+                && value(Keys.COUPLING_PERIOD_RULE).isSteered()
+                && value(Keys.AGENTS) > 1;
+    }
+
+    /** Returns whether such agents are pulled all the way to their mean. Only then does an agent's move tell that of the mean. */
+    public boolean pullsAllTheWay() {
+        return steersGain()
+                && value(Keys.ALGORITHM) != Algorithm.EASGD
+                && (float) Math.min(
+                                CouplingStrength.largest(this),
+                                CouplingStrength.slowestLearningRate(this) * value(Keys.COUPLING_GAIN))
+                        == 1;
+    }
+
     /** Returns whether the user has given the key. */
     public boolean states(Key<?> key) {
         return stated.containsKey(key);

@@ -264,11 +264,15 @@ final class CrossChecks {
         }
         String rule = " with coupling.period-rule = "
                 + look.value(Keys.COUPLING_PERIOD_RULE).label();
+        boolean isSteered = look.value(Keys.COUPLING_PERIOD_RULE).isSteered();
+        boolean steersGain = isSteered && look.value(Keys.ALGORITHM).hasGain();
         look.refuse(
-                !look.value(Keys.ALGORITHM).beginsAtQuorum(),
+                !look.value(Keys.ALGORITHM).beginsAtQuorum() && !steersGain,
                 Keys.ALGORITHM,
-                "local-sgd, lookahead, slowmo, bmuf or diloco" + rule);
-        if (look.is(Keys.COUPLING_PERIOD_RULE, PeriodRule.STEERED)) {
+                (isSteered ? "qsgd, easgd, sd-qsgd, " : "") + "local-sgd, lookahead, slowmo, bmuf or diloco" + rule);
+        look.refuse(steersGain && !look.is(Keys.CLOCK, ClockName.NONE), Keys.CLOCK, "none" + rule);
+        look.refuse(steersGain && look.value(Keys.COUPLING_GAIN) == 0, Keys.COUPLING_GAIN, "> 0" + rule);
+        if (isSteered) {
             look.refuse(
                     look.value(Keys.ROUNDS).isPresent(),
                     Keys.ROUNDS,

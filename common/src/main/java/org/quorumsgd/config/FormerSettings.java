@@ -8,6 +8,11 @@ final class FormerSettings {
 
     static class V5 extends AutomaticSettings {
         @Override
+        public boolean completesCouplings() {
+            return false;
+        }
+
+        @Override
         boolean probesLargeModels() {
             return true;
         }

@@ -111,7 +111,7 @@ public final class Keys {
             .text("Number tau of local steps per round or, in asynchronous training, between an agent's exchanges.");
     public static final Key<PeriodRule> COUPLING_PERIOD_RULE = choice("coupling.period-rule", PeriodRule.FIXED)
             .text(
-                    "How the steps are divided among the rounds, whose mean length stays coupling.period: equally (fixed), by the inverse square of the learning rate (quadratic), or by the agents' measured spread, which then also scales the outer step (spread). With steered, rounds begin short and grow up to coupling.period while the training loss improves.");
+                    "How the steps are divided among the rounds, whose mean length stays coupling.period: equally (fixed), by the inverse square of the learning rate (quadratic), or by the agents' measured spread, which then also scales the outer step (spread). With steered, rounds begin short and grow up to coupling.period while the training loss improves and, with a gain, the spread is small. steered-fixed steers everything but their length.");
     public static final Key<Double> COUPLING_PERIOD_FROM_EPOCH = key(
                     "coupling.period-from-epoch", numberAtLeast(0), 0.0)
             .unit("epochs")

@@ -4,9 +4,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.OptionalDouble;
 
 /**
- * The coupling of a deep network whose configuration states none: rare exchanges, with an outer momentum that makes up for them. That of a
+ * The coupling of a deep network as far as its configuration leaves it open: rare exchanges, and longer steps that make up for them. That of a
  * PyTorch model is steered by the run. docs/algorithms.md explains the rules.
  *
  * @param examples those of one epoch
@@ -29,9 +30,15 @@ public record LongRounds(
     /** SGD has no outer momentum to keep going, and drifts further at the high rates that it is run with. */
     private static final int FEWEST_ROUNDS_OF_SGD = 70;
 
+    private static final double FEWEST_AVERAGED_ROUNDS = 25;
+
     private static final double LARGEST_MOMENTUM = 0.75;
 
     private static final double DELAY = 0.25;
+
+    /** The keys of the coupling to which the others can be fitted. */
+    private static final String COMPLETED =
+            "algorithm|coupling\\.(gain|period|period-rule|beta-limit)|outer\\..*|quorum\\.(reported|average)";
 
     /** Makes the coupling of a model whose optimiser is adaptive or not its own. */
     public LongRounds(long examples, boolean hasBatchNorm) {
@@ -50,25 +57,106 @@ public record LongRounds(
                         .contains(key);
     }
 
-    String reason(Key<?> key, int agents) {
+    String reason(Key<?> key, Map<Key<?>, Object> given, AutomaticSettings rules) {
         if (isLarge && key.equals(Keys.PROBE_EVERY_EPOCHS)) {
             return "Probes would bring whole vectors of so large a model onto the heap.";
+        }
+        if (key.equals(Keys.STATE_MAGNIFICATION)) {
+            return "A stronger spike would pull the agents past the best one.";
         }
         if (key.equals(Keys.EXCHANGE_DELAY)) {
             return "The agents of so large a model keep computing while it is exchanged.";
         }
-        return String.format(
-                Locale.ROOT, "Rare exchanges, for %d agents and %,d examples in an epoch.", agents, examples);
+        String why = rules.completesCouplings() ? ownReason(key, given) : "";
+        return !why.isEmpty()
+                ? why
+                : String.format(
+                        Locale.ROOT,
+                        "Rare exchanges, for %d agents and %,d examples in an epoch.",
+                        value(given, Keys.AGENTS),
+                        examples);
     }
 
-    private static boolean applies(Map<Key<?>, Object> stated) {
-        return stated.keySet().stream().noneMatch(LongRounds::yieldsTo)
-                && value(stated, Keys.DEADLINE_ACTION) != DeadlineAction.QUORUM_FRACTION;
+    private static String ownReason(Key<?> key, Map<Key<?>, Object> given) {
+        if (key.equals(Keys.COUPLING_GAIN)) {
+            return value(given, Keys.ALGORITHM) == Algorithm.EASGD
+                    ? "A pull of 0.9 / agents keeps EASGD stable."
+                    : "The strongest pull that does not overshoot.";
+        }
+        if (key.equals(Keys.COUPLING_PERIOD_RULE)
+                && value(given, Keys.COUPLING_PERIOD_RULE).isSteered()) {
+            return "The run steers itself by what it measures; coupling.period-rule = fixed turns that off.";
+        }
+        return "";
+    }
+
+    /** Returns whether the preset resnet would have its coupling chosen with these stated keys. */
+    public static boolean applies(Configuration stated, AutomaticSettings rules) {
+        Map<Key<?>, Object> values = new HashMap<>();
+        Keys.all().stream()
+                .filter(LongRounds::yieldsTo)
+                .filter(stated::states)
+                .forEach(key -> values.put(key, stated.value(key)));
+        if (rules.completesCouplings()) {
+            values.put(Keys.DEADLINE_ACTION, stated.value(Keys.DEADLINE_ACTION));
+        }
+        return applies(values, rules);
+    }
+
+    static boolean applies(Map<Key<?>, Object> stated, AutomaticSettings rules) {
+        return rules.hasLongRounds()
+                && value(stated, Keys.DEADLINE_ACTION) != DeadlineAction.QUORUM_FRACTION
+                && (rules.completesCouplings()
+                        ? isOpen(stated)
+                        : stated.keySet().stream().noneMatch(LongRounds::yieldsTo));
+    }
+
+    /** A run that states both how often and how strongly its agents are coupled is the published algorithm. */
+    private static boolean isOpen(Map<Key<?>, Object> stated) {
+        Algorithm algorithm = value(stated, Keys.ALGORITHM);
+        boolean hasPeriod = stated.containsKey(Keys.COUPLING_PERIOD);
+        // The gain of a resnet is meant for an exchange at every step.
+        boolean isWhole = stated.containsKey(Keys.COUPLING_GAIN)
+                ? hasPeriod || value(stated, Keys.COUPLING_GAIN) == 0 || !PythonSettings.applies(stated)
+                : hasPeriod && statesOuterStep(stated);
+        return !isWhole
+                && (algorithm.hasGain() || algorithm.beginsAtQuorum())
+                && (!stated.containsKey(Keys.COUPLING_PERIOD_RULE)
+                        || value(stated, Keys.COUPLING_PERIOD_RULE).isSteered())
+                && stated.keySet().stream()
+                        .filter(LongRounds::yieldsTo)
+                        .allMatch(key -> key.name().matches(COMPLETED));
+    }
+
+    /** Returns the stated values with the algorithm that they imply, so that its keys do not count as unused. */
+    static Map<Key<?>, Object> beforeData(Map<Key<?>, Object> stated, AutomaticSettings rules) {
+        Map<Key<?>, Object> given = new HashMap<>(stated);
+        if (applies(stated, rules) && statesOuterStep(stated) && !stated.containsKey(Keys.COUPLING_GAIN)) {
+            given.putIfAbsent(Keys.ALGORITHM, Algorithm.DILOCO);
+        }
+        return given;
+    }
+
+    private static boolean statesOuterStep(Map<Key<?>, Object> stated) {
+        return stated.keySet().stream().anyMatch(key -> key.name().startsWith("outer."));
+    }
+
+    /** Returns the gain of a steered run, within the limits of {@code theory.StabilityEdge} for a flat loss. */
+    static double gain(Map<Key<?>, Object> given) {
+        Algorithm algorithm = value(given, Keys.ALGORITHM);
+        boolean spikes = algorithm == Algorithm.SD_QSGD && value(given, Keys.STATE_GAINS) == StateGains.SPIKING;
+        double pull = algorithm == Algorithm.EASGD
+                ? PythonSettings.BETA / value(given, Keys.AGENTS)
+                : 1 / (spikes ? Math.max(1, value(given, Keys.STATE_MAGNIFICATION)) : 1);
+        double slowest = value(given, Keys.LEARNING_RATE_MULTIPLIERS).stream()
+                .min(Double::compare)
+                .orElse(1.0);
+        return pull / (value(given, Keys.LEARNING_RATE_INITIAL) * slowest);
     }
 
     /** Returns the stated values and the chosen ones. */
-    Map<Key<?>, Object> choose(Map<Key<?>, Object> stated, AutomaticSettings rules) {
-        Map<Key<?>, Object> given = coupling(stated, rules);
+    Map<Key<?>, Object> choose(Map<Key<?>, Object> stated, AutomaticSettings rules, OptionalDouble ownRate) {
+        Map<Key<?>, Object> given = coupling(stated, rules, ownRate);
         if (isLarge
                 && !rules.probesLargeModels()
                 && value(given, Keys.CLOCK) == ClockName.NONE
@@ -89,41 +177,81 @@ public record LongRounds(
                 && value(given, Keys.DEADLINE_ACTION) != DeadlineAction.QUORUM_FRACTION;
     }
 
-    private Map<Key<?>, Object> coupling(Map<Key<?>, Object> stated, AutomaticSettings rules) {
+    private Map<Key<?>, Object> coupling(Map<Key<?>, Object> stated, AutomaticSettings rules, OptionalDouble ownRate) {
         Map<Key<?>, Object> given = new HashMap<>(stated);
         int agents = value(stated, Keys.AGENTS);
         double ofEpoch = (double) examples / agents / value(stated, Keys.BATCH_SIZE);
         double steps = ofEpoch * value(stated, Keys.EPOCHS);
         boolean isPython = PythonSettings.applies(stated);
         boolean isSteered = isPython && rules.steersPython();
-        if (!rules.hasLongRounds() || !applies(stated) || (isPython && !isSteered && steps < FEWEST_STEPS)) {
+        if (!applies(stated, rules) || (isPython && !isSteered && steps < FEWEST_STEPS)) {
             return given;
         }
+        given.putIfAbsent(Keys.ALGORITHM, algorithm(stated, rules.completesCouplings(), ownRate));
+        Algorithm algorithm = value(given, Keys.ALGORITHM);
+        isSteered |= algorithm.hasGain();
         double period = Math.max(SHORTEST, Math.min(Math.min(LONGEST, Math.sqrt(2 * steps / agents)), ofEpoch));
         double longest = isSteered && agents > 1
                 ? steps / (isAdaptive(stated) ? FEWEST_STEERED_ROUNDS : FEWEST_ROUNDS_OF_SGD)
                 : steps * SHORTEST / FEWEST_STEPS;
-        given.put(Keys.COUPLING_PERIOD, (int) Math.ceil(Math.min(period, Math.max(1, longest))));
-        if (isSteered) {
-            given.put(Keys.COUPLING_PERIOD_RULE, PeriodRule.STEERED);
+        if (stated.containsKey(Keys.COUPLING_GAIN)) {
+            period = PythonSettings.PERIOD; // A weak pull would not hold the agents together for longer.
         }
-        given.put(Keys.ALGORITHM, agents > 1 ? Algorithm.DILOCO : Algorithm.LOCAL_SGD);
+        // The pull of EASGD is stable only up to about 1 / p, so it must come more often.
+        int split = algorithm == Algorithm.EASGD && agents > 1 ? 2 : 1;
+        given.putIfAbsent(Keys.COUPLING_PERIOD, (int) Math.ceil(Math.min(period, Math.max(1, longest)) / split));
+        boolean hasPeriod = stated.containsKey(Keys.COUPLING_PERIOD);
+        if (isSteered) {
+            given.putIfAbsent(Keys.COUPLING_PERIOD_RULE, hasPeriod ? PeriodRule.STEERED_FIXED : PeriodRule.STEERED);
+        }
         given.putIfAbsent(Keys.PROBE_EVERY_EPOCHS, 0.0);
-        if (agents == 1) {
+        if (agents == 1 && !algorithm.hasGain()) {
             return given;
         }
-        given.put(Keys.OUTER_LEARNING_RATE, 1.0);
-        given.put(Keys.OUTER_MOMENTUM, isSteered ? steeredMomentum(stated, agents) : agents > 2 ? 0.6 : 0.5);
-        // The quorum variable runs ahead of the agents, whose mean has the lower loss.
-        given.put(Keys.QUORUM_REPORTED, Reported.CENTRE);
-        if (!isPython && value(stated, Keys.LEARNING_RATE_SCHEDULE) == ScheduleName.COSINE) {
-            given.put(Keys.COUPLING_PERIOD_RULE, PeriodRule.SPREAD);
+        if (algorithm.hasOuterStep()
+                && algorithm != Algorithm.LOOKAHEAD
+                && stated.get(Keys.OUTER_FORM) != OuterForm.ADAM) {
+            given.putIfAbsent(Keys.OUTER_LEARNING_RATE, 1.0);
+            given.putIfAbsent(
+                    Keys.OUTER_MOMENTUM, isSteered ? steeredMomentum(stated, agents) : agents > 2 ? 0.6 : 0.5);
         }
-        if (!hasBatchNorm) {
-            given.put(Keys.QUORUM_AVERAGE, AverageName.EXPONENTIAL);
-            given.put(Keys.QUORUM_AVERAGE_WEIGHT, 0.5);
+        if (algorithm == Algorithm.SD_QSGD && value(stated, Keys.STATE_GAINS) == StateGains.SPIKING) {
+            given.putIfAbsent(Keys.STATE_MAGNIFICATION, 1.0);
+        }
+        // The quorum variable may run ahead of the agents or lag behind them, so their mean has the lower loss.
+        given.putIfAbsent(Keys.QUORUM_REPORTED, Reported.CENTRE);
+        if (!isPython && !hasPeriod && value(stated, Keys.LEARNING_RATE_SCHEDULE) == ScheduleName.COSINE) {
+            given.putIfAbsent(Keys.COUPLING_PERIOD_RULE, PeriodRule.SPREAD);
+        }
+        // A stated period may leave so few rounds that an average would remember the start.
+        if (!hasBatchNorm
+                && agents > 1
+                && (!hasPeriod || value(given, Keys.COUPLING_PERIOD) * FEWEST_AVERAGED_ROUNDS <= steps)) {
+            given.putIfAbsent(Keys.QUORUM_AVERAGE, AverageName.EXPONENTIAL);
+        }
+        if (value(given, Keys.QUORUM_AVERAGE) == AverageName.EXPONENTIAL) {
+            given.putIfAbsent(Keys.QUORUM_AVERAGE_WEIGHT, 0.5);
         }
         return given;
+    }
+
+    /** QSGD needs short rounds or the freedom to shorten them, has no delay, and cannot lengthen the steps of an optimiser that finds its own rate. Such a one has the rate 1. */
+    private Algorithm algorithm(Map<Key<?>, Object> stated, boolean mayBeQsgd, OptionalDouble ownRate) {
+        if (stated.containsKey(Keys.COUPLING_GAIN)) {
+            return Algorithm.QSGD;
+        }
+        if (statesOuterStep(stated)) {
+            return Algorithm.DILOCO;
+        }
+        if (value(stated, Keys.AGENTS) == 1) {
+            return Algorithm.LOCAL_SGD;
+        }
+        boolean findsRate = isAdaptive(stated) && ownRate.orElse(0) == 1;
+        boolean mayBeShort = stated.containsKey(Keys.COUPLING_PERIOD)
+                ? value(stated, Keys.COUPLING_PERIOD) < SHORTEST
+                : PythonSettings.applies(stated);
+        boolean savesExchanges = isLarge || suitsDelay || value(stated, Keys.EXCHANGE_DELAY) > 0;
+        return mayBeQsgd && mayBeShort && !savesExchanges && !findsRate ? Algorithm.QSGD : Algorithm.DILOCO;
     }
 
     /**

@@ -5,5 +5,11 @@ public enum PeriodRule implements Choice {
     FIXED,
     QUADRATIC,
     SPREAD,
-    STEERED
+    STEERED,
+    /** Steers everything but the length of the rounds. */
+    STEERED_FIXED;
+
+    public boolean isSteered() {
+        return this == STEERED || this == STEERED_FIXED;
+    }
 }

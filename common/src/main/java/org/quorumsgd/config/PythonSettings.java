@@ -11,11 +11,11 @@ import java.util.stream.Stream;
 final class PythonSettings {
     static final String REASON = "The default for a PyTorch model, or what its own optimiser has.";
 
-    private static final int PERIOD = 16;
+    static final int PERIOD = 16;
     private static final double ADAM_RATE = 1e-3;
     private static final double VALIDATION_FRACTION = 0.1;
     /** The product of learning rate, gain and agents that Zhang et al. 2015 use for EASGD. */
-    private static final double BETA = 0.9;
+    static final double BETA = 0.9;
 
     /** Keys that describe Quorum's own networks and losses. */
     private static final List<Key<?>> OF_OTHER_MODELS = List.of(

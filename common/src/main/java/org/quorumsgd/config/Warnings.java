@@ -41,7 +41,8 @@ final class Warnings {
                             + momentum);
         }
         double alpha = CouplingStrength.largest(configuration);
-        return algorithm.hasGain() && alpha > share
+        // After a whole pull, a steered agent keeps what it has not sent.
+        return algorithm.hasGain() && alpha > share && !configuration.pullsAllTheWay()
                 ? Optional.of("exchange.top-k = " + share + " slows learning: a coupling of learning rate x gain = "
                         + rounded(alpha) + " undoes updates before they are sent (the effect is small up to " + share
                         + ")")

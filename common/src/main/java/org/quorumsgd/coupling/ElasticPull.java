@@ -32,4 +32,9 @@ public final class ElasticPull {
         pull.scale((float) strength);
         return pull;
     }
+
+    /** Returns whether a strength is as good as 1. The mean of spiking gains varies a little. */
+    public static boolean isWhole(double strength) {
+        return Math.abs(strength - 1) < 1e-3;
+    }
 }

@@ -19,14 +19,16 @@ public record AgentLearningRates(
         multipliers = List.copyOf(multipliers);
     }
 
-    /** What each agent's learning rate is multiplied by; empty when all are the same for good. */
-    List<Double> factors(List<Plateau.State> states) {
-        if (plateau == null) {
+    /** What each agent's learning rate is multiplied by; empty when all are the same. */
+    List<Double> factors(List<Plateau.State> states, double ofAll) {
+        if (plateau == null && ofAll == 1) {
             return multipliers;
         }
         List<Double> factors = new ArrayList<>();
         for (int i = 0; i < states.size(); i++) {
-            factors.add(plateau.factor(states.get(i)) * (multipliers.isEmpty() ? 1 : multipliers.get(i)));
+            factors.add(ofAll
+                    * (plateau == null ? 1 : plateau.factor(states.get(i)))
+                    * (multipliers.isEmpty() ? 1 : multipliers.get(i)));
         }
         return factors;
     }

@@ -18,6 +18,7 @@ import org.quorumsgd.agent.Groups;
 import org.quorumsgd.agent.Model;
 import org.quorumsgd.agent.RoundPlan;
 import org.quorumsgd.agent.Split;
+import org.quorumsgd.coupling.ElasticPull;
 import org.quorumsgd.coupling.Judgement;
 import org.quorumsgd.measure.CentreAndSpread;
 import org.quorumsgd.measure.Synchronization;
@@ -26,10 +27,9 @@ import org.quorumsgd.optimise.GradientClip;
 import org.quorumsgd.quorum.QuorumDynamics;
 import org.quorumsgd.quorum.QuorumState;
 import org.quorumsgd.schedule.Pace;
-import org.quorumsgd.schedule.Pacing;
 import org.quorumsgd.schedule.Period;
 import org.quorumsgd.schedule.Plateau;
-import org.quorumsgd.schedule.Steering;
+import org.quorumsgd.schedule.RoundRule;
 import org.quorumsgd.vector.ExactSum;
 import org.quorumsgd.vector.HeapVector;
 import org.quorumsgd.vector.SliceFunction;
@@ -47,6 +47,7 @@ public final class QuorumLoop implements TrainingLoop {
     private final AgentRules agentRules;
     private final QuorumRules rules;
     private final Period period;
+    private final RoundRule rule;
 
     private final int agents;
     private final Groups groups;
@@ -93,6 +94,7 @@ public final class QuorumLoop implements TrainingLoop {
         this.agentRules = agentRules;
         this.rules = rules;
         this.period = period;
+        this.rule = Objects.requireNonNullElse(rules.roundRule(), period);
         this.reports = ensemble.start();
         this.agents = reports.size();
         this.groups = rules.groups();
@@ -153,62 +155,68 @@ public final class QuorumLoop implements TrainingLoop {
     public RoundRecord advance(Stopwatch evaluation) {
         keepBesideItsOwn(List.of()); // This exchange can reuse the room of what is no longer retained.
 
-        List<Double> factors = rules.learningRates().factors(state.plateaus());
+        RoundRule.Round round = rule.decide(state.rounds(), pace);
+        List<Double> factors = rules.learningRates().factors(state.plateaus(), round.rateFactor());
         List<Double> learningRates = learningRates(factors);
         // One coupling step for all agents, or the pulls would not cancel in the centre (Boffi & Slotine 2020, sec.
         // 3.4).
         double commonRate = Collections.min(learningRates);
-        double strength = commonRate * mean(gains);
-        double[] felt = gains;
-        int coupled = agents / groups.count();
         boolean exchange = period.exchangesBefore(state.rounds());
-        if (!exchange) {
-            strength = 0;
-            felt = new double[agents];
-        } else if (strength * coupled > rules.betaLimit()) {
-            double share = rules.betaLimit() / (strength * coupled);
-            strength = rules.betaLimit() / coupled;
-            felt = Arrays.stream(gains).map(gain -> gain * share).toArray();
-        }
+        Pull pull = exchange ? pull(round, commonRate) : Pull.none(agents);
+        boolean isWhole = round.couplingRate().isPresent() && ElasticPull.isWhole(pull.strength());
         RoundPlan plan = new RoundPlan(
                 state.rounds(),
-                localSteps(),
-                strength,
+                round.steps(),
+                isWhole ? 0 : pull.strength(),
                 exchange ? commonRate * rules.velocityGain() : 0,
                 factors,
-                exchange && rules.dynamics().agentsBeginAtQuorum(),
-                steered(),
-                rules.delay().of(step(), localSteps()));
+                isWhole || (exchange && rules.dynamics().agentsBeginAtQuorum()),
+                round.clipNorm().isEmpty()
+                        ? null
+                        : new RoundPlan.Steered(
+                                statistics(), new GradientClip(round.clipNorm().getAsDouble())),
+                rules.delay().of(step(), round.steps()));
         CommonSignal signal = new CommonSignal(quorum(), common.velocity());
         reports = List.of();
         List<AgentReport> next = ensemble.round(plan, signal);
         next.forEach(report -> DivergedException.refuse(state.rounds(), report));
         double lastRate = agentRules.learningRate().at(step() + plan.localSteps() - 1)
                 * (factors.isEmpty() ? 1 : Collections.min(factors));
-        return complete(next, learningRates, felt, strength * coupled, lastRate, evaluation);
+        return complete(round, next, learningRates, pull, lastRate, evaluation);
+    }
+
+    private Pull pull(RoundRule.Round round, double rate) {
+        return Pull.of(gains, round.couplingRate().orElse(rate), rate)
+                .within(rules.betaLimit(), agents / groups.count());
     }
 
     private RoundRecord complete(
+            RoundRule.Round round,
             List<AgentReport> next,
             List<Double> learningRates,
-            double[] felt,
-            double beta,
+            Pull pull,
             double lastRate,
             Stopwatch evaluation) {
         reports = next;
-        int localSteps = localSteps();
+        int coupled = agents / groups.count();
+        int localSteps = round.steps();
         long nextStep = step() + localSteps;
 
         List<EvaluationSums> verdicts =
                 rules.judging().isDue(step(), nextStep) ? evaluation.time(this::judgeAgents) : List.of();
         Judgement judgement = verdicts.isEmpty() ? state.judgement() : judgement(verdicts, nextStep);
         double[] nextGains = gainsAt(nextStep, judgement);
-        pace = pace.with(steeringAfter(next, localSteps));
+        pace = rule.afterSteps(
+                pace,
+                state.rounds(),
+                localSteps,
+                next.stream().mapToDouble(AgentReport::trainLoss).toArray(),
+                meanOf(next, AgentReport::gradientNorm));
         List<List<AgentReport>> members = groups.split(next);
         List<QuorumStep.Taken> taken = forEachGroup(group -> new QuorumStep(
                         ofGroup(nextGains, group),
-                        dynamics(ofGroups.get(group)),
-                        beta,
+                        dynamics(ofGroups.get(group), round),
+                        pull.strength() * coupled,
                         lastRate,
                         rules.reporting(),
                         state.averaged(),
@@ -230,8 +238,8 @@ public final class QuorumLoop implements TrainingLoop {
                 state.rounds(),
                 nextStep,
                 learningRates,
-                mean(felt),
-                Arrays.stream(felt).boxed().toList(),
+                Pull.mean(pull.gains()),
+                Arrays.stream(pull.gains()).boxed().toList(),
                 meanOf(next, AgentReport::trainLoss),
                 meanOf(next, AgentReport::gradientNorm),
                 Synchronization.within(
@@ -242,7 +250,11 @@ public final class QuorumLoop implements TrainingLoop {
                 next,
                 verdicts,
                 null);
-        pace = pace.after(localSteps, record.synchronization().spread());
+        pace = rule.afterExchange(
+                pace,
+                localSteps,
+                record.synchronization().spread(),
+                record.synchronization().centreNorm());
         gains = nextGains;
 
         keepBesideItsOwn(List.of());
@@ -255,55 +267,27 @@ public final class QuorumLoop implements TrainingLoop {
                 averaged,
                 plateaus(verdicts),
                 judgement,
-                rules.pacing() == null && rules.steering() == null ? null : pace);
+                rules.roundRule() == null ? null : pace);
         return record;
-    }
-
-    private Steering.State steeringState() {
-        return Objects.requireNonNullElse(pace.steering(), Steering.State.START);
-    }
-
-    private RoundPlan.@Nullable Steered steered() {
-        Steering steering = rules.steering();
-        return steering == null
-                ? null
-                : new RoundPlan.Steered(statistics(), new GradientClip(steering.clipNorm(steeringState())));
-    }
-
-    private Steering.@Nullable State steeringAfter(List<AgentReport> next, int localSteps) {
-        Steering steering = rules.steering();
-        return steering == null
-                ? null
-                : steering.after(
-                        steeringState(),
-                        state.rounds(),
-                        localSteps,
-                        next.stream().mapToDouble(AgentReport::trainLoss).toArray(),
-                        meanOf(next, AgentReport::gradientNorm));
     }
 
     @Override
     public long plannedRounds(long atStart) {
-        Steering steering = rules.steering();
-        return steering == null ? atStart : steering.rounds(state.rounds(), step(), steeringState());
-    }
-
-    private int localSteps() {
-        Steering steering = rules.steering();
-        if (steering != null) {
-            return steering.next(state.rounds(), step(), steeringState());
-        }
-        Pacing pacing = rules.pacing();
-        return pacing == null ? period.at(state.rounds()) : pacing.steps(state.rounds(), pace);
+        return rule.plannedRounds(state.rounds(), pace).orElse(atStart);
     }
 
     @Override
     public OptionalDouble nextPull() {
-        if (rules.steering() != null) {
-            return OptionalDouble.of(1);
-        }
-        Pacing pacing = rules.pacing();
-        return pacing == null ? OptionalDouble.empty() : OptionalDouble.of(pacing.pull(state.rounds(), pace));
+        RoundRule.Round round = rule.decide(state.rounds(), pace);
+        return round.couplingRate().isPresent()
+                ? OptionalDouble.of(pull(round, 0).strength())
+                : round.pull();
+    }
+
+    @Override
+    public OptionalDouble nextRateFactor() {
+        RoundRule.Round round = rule.decide(state.rounds(), pace);
+        return round.couplingRate().isPresent() ? OptionalDouble.of(round.rateFactor()) : OptionalDouble.empty();
     }
 
     /** Groups share nothing, so they are worked on in parallel. */
@@ -333,7 +317,7 @@ public final class QuorumLoop implements TrainingLoop {
 
     /** Returns the mean over the groups. */
     private static double updateCosine(List<List<AgentReport>> members, List<QuorumStep.Taken> taken) {
-        return mean(IntStream.range(0, taken.size())
+        return Pull.mean(IntStream.range(0, taken.size())
                 .mapToDouble(group -> UpdateAlignment.cosine(
                         members.get(group).stream()
                                 .mapToDouble(AgentReport::updateNorm)
@@ -343,7 +327,7 @@ public final class QuorumLoop implements TrainingLoop {
     }
 
     /** Of a group in the round that ends; null where the quorum variable does not move after it. */
-    private @Nullable QuorumDynamics dynamics(CommonVectors group) {
+    private @Nullable QuorumDynamics dynamics(CommonVectors group, RoundRule.Round round) {
         if (!rules.dynamics()
                 .movesAfter(period.exchangesBefore(state.rounds()), period.exchangesBefore(state.rounds() + 1))) {
             return null;
@@ -351,12 +335,11 @@ public final class QuorumLoop implements TrainingLoop {
         Vector centre = group.weightedCentre();
         Vector quorum = group.quorum().quorum();
         // Not slice by slice: the order of this sum decides the bits of the run.
-        return (rules.steering() == null
-                        ? rules.dynamics()
-                        : rules.dynamics().withMomentumShare(steeringState().momentumShare()))
+        return rules.dynamics()
+                .withMomentumShare(rule.momentumShare(pace))
                 .byCoordinate(() ->
                         ensemble.store().whole("lag of the quorum", () -> Math.sqrt(centre.squaredDistance(quorum))))
-                .pulledBy(nextPull().orElse(1));
+                .pulledBy(round.pull().orElse(1));
     }
 
     /** Lets the following exchanges apply a function to the centre and the agents' positions, while they have them at hand; null for none. */
@@ -478,17 +461,6 @@ public final class QuorumLoop implements TrainingLoop {
     /** The agents' last reports, in agent order; none after a divergence. */
     public List<AgentReport> reports() {
         return reports;
-    }
-
-    private static double mean(double[] values) {
-        double sum = 0;
-        boolean equal = true;
-        for (double value : values) {
-            sum += value;
-            equal &= value == values[0];
-        }
-        // p times k divided by p need not be k.
-        return equal ? values[0] : sum / values.length;
     }
 
     private static double meanOf(List<AgentReport> reports, ToDoubleFunction<AgentReport> measure) {

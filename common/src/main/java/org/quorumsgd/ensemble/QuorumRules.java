@@ -8,6 +8,7 @@ import org.quorumsgd.quorum.Merging;
 import org.quorumsgd.quorum.QuorumDynamics;
 import org.quorumsgd.schedule.Delay;
 import org.quorumsgd.schedule.Pacing;
+import org.quorumsgd.schedule.RoundRule;
 import org.quorumsgd.schedule.Steering;
 
 /**
@@ -18,8 +19,7 @@ import org.quorumsgd.schedule.Steering;
  * @param betaLimit beta = p eta k is kept at or below it; infinite: no limit
  * @param dynamics of the quorum variable
  * @param groups within which agents are coupled; each has a quorum variable of its own, and p above is its size
- * @param pacing sets each round's length and pull; null for a fixed period
- * @param steering sets each round's length, momentum and clipping in place of the pacing; null unless the run is steered
+ * @param roundRule decides each round; null for a fixed period
  * @param merging says where a steered run takes no plain mean of the agents
  * @param delay of the exchanges, which needs agents that begin every round at the quorum variable
  * @param isPiecewise whether the exchanges work in {@link org.quorumsgd.vector.Piecewise pieces}
@@ -33,8 +33,7 @@ public record QuorumRules(
         Judging judging,
         Reporting reporting,
         Groups groups,
-        @Nullable Pacing pacing,
-        @Nullable Steering steering,
+        @Nullable RoundRule roundRule,
         Merging merging,
         Delay delay,
         boolean isPiecewise) {
@@ -61,8 +60,7 @@ public record QuorumRules(
                 judging,
                 reporting,
                 groups,
-                pacing,
-                steering,
+                steering == null ? pacing : steering,
                 merging,
                 delay,
                 false);
@@ -94,8 +92,13 @@ public record QuorumRules(
                 Delay.NONE);
     }
 
-    /** Returns the rules of a steered run, whose agents must begin each round at the quorum variable and be one group. */
+    /** Returns the rules of a steered run, whose agents must be one group. */
     public QuorumRules steeredBy(Steering rule, Merging how) {
+        return decidedBy(rule, how);
+    }
+
+    /** Does the same for any rule. */
+    public QuorumRules decidedBy(RoundRule rule, Merging how) {
         return new QuorumRules(
                 gains,
                 velocityGain,
@@ -105,7 +108,6 @@ public record QuorumRules(
                 judging,
                 reporting,
                 groups,
-                null,
                 rule,
                 how,
                 delay,
@@ -123,8 +125,7 @@ public record QuorumRules(
                 judging,
                 reporting,
                 groups,
-                pacing,
-                steering,
+                roundRule,
                 merging,
                 other,
                 isPiecewise);
@@ -141,8 +142,7 @@ public record QuorumRules(
                 judging,
                 reporting,
                 groups,
-                pacing,
-                steering,
+                roundRule,
                 merging,
                 delay,
                 inPieces);
@@ -177,6 +177,16 @@ public record QuorumRules(
     public static QuorumRules of(Gains gains, QuorumDynamics dynamics) {
         return new QuorumRules(
                 gains, 0, Double.POSITIVE_INFINITY, dynamics, AgentLearningRates.SAME, Judging.NEVER, Reporting.QUORUM);
+    }
+
+    /** Returns the rule of the rounds if it is of this kind, and otherwise null. */
+    public @Nullable Pacing pacing() {
+        return roundRule instanceof Pacing pacing ? pacing : null;
+    }
+
+    /** Returns the rule of the rounds if it is of this kind, and otherwise null. */
+    public @Nullable Steering steering() {
+        return roundRule instanceof Steering steering ? steering : null;
     }
 
     public Coupled coupled() {

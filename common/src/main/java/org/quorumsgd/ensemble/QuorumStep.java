@@ -71,14 +71,13 @@ record QuorumStep(
         CentreAndSpread spread = CentreAndSpread.of(inputs.subList(0, agents));
         CommonVectors means = CommonVectors.means(spread.centre(), inputs.subList(0, 2 * agents), gains);
         Vector centre = merging.undiluted(begin, means.centre(), before.quorum().quorum(), inputs.subList(0, agents));
+        Vector weighted = means.weightedCentre() == means.centre()
+                ? centre
+                : merging.undiluted(
+                        begin, means.weightedCentre(), before.quorum().quorum(), inputs.subList(0, agents));
         QuorumState quorum = dynamics == null
                 ? before.quorum()
-                : dynamics.next(
-                        before.quorum(),
-                        before.weightedCentre(),
-                        centre == means.centre() ? means.weightedCentre() : centre,
-                        beta,
-                        agentsLearningRate);
+                : dynamics.next(before.quorum(), before.weightedCentre(), weighted, beta, agentsLearningRate);
         if (dynamics != null && !back.isNone()) {
             float[] rounded = back.rounded(
                     quorum.quorum().hostValues(), before.quorum().quorum().hostValues());

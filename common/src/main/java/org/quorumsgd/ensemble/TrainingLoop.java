@@ -44,6 +44,11 @@ public interface TrainingLoop {
         return OptionalDouble.empty();
     }
 
+    /** Returns the factor on the agents' learning rate in the next round, if it is steered. */
+    default OptionalDouble nextRateFactor() {
+        return OptionalDouble.empty();
+    }
+
     /** Returns the rounds that the run has in all, as far as that is known now. Only a steered run comes to have more than at its start. */
     default long plannedRounds(long atStart) {
         return atStart;

@@ -94,8 +94,11 @@ public final class RoundsTable {
 
     public static final Column LOCAL_STEPS =
             COLUMNS.longs("local_steps", "steps of this round, unless coupling.period-rule is fixed");
-    public static final Column PULL =
-            COLUMNS.doubles("pull", "factor of this round's outer step, unless coupling.period-rule is fixed");
+    public static final Column PULL = COLUMNS.doubles(
+            "pull",
+            "factor of this round's outer step, or learning rate x gain; empty if coupling.period-rule is fixed");
+    public static final Column RATE_FACTOR = COLUMNS.doubles(
+            "rate_factor", "steered factor in learning_rate; only for qsgd, easgd and sd-qsgd in steered rounds");
 
     public static final TableSchema SCHEMA = COLUMNS.build();
 

@@ -3,7 +3,7 @@ package org.quorumsgd.schedule;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a {@link Pacing} remembers of the rounds so far. It is part of a checkpoint.
+ * What a {@link RoundRule} remembers of the rounds so far. It is part of a checkpoint.
  *
  * @param step the local steps that each agent has done
  * @param lastSteps those of the last round

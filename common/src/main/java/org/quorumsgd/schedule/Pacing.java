@@ -1,10 +1,12 @@
 package org.quorumsgd.schedule;
 
+import java.util.OptionalDouble;
+
 /**
  * Divides a run's steps among a given number of rounds. A step has the weight eta^k, where eta is the largest learning rate from that step on, and the
  * remaining rounds share the remaining weight equally. The agents' spread may correct that share; see docs/algorithms.md.
  */
-public final class Pacing {
+public final class Pacing implements RoundRule {
     private static final int MOST_CELLS = 1 << 16;
     private static final double SENSITIVITY = 0.3;
     private static final double MOST_CORRECTION = 3;
@@ -49,6 +51,11 @@ public final class Pacing {
     /** Returns the rule by which a large spread shortens the next round and weakens its pull. */
     public static Pacing bySpread(Schedule rate, long rounds, int meanPeriod) {
         return new Pacing(rate, rounds, meanPeriod, 0.5, SENSITIVITY);
+    }
+
+    @Override
+    public Round decide(int done, Pace pace) {
+        return new Round(steps(done, pace), OptionalDouble.of(pull(done, pace)), OptionalDouble.empty());
     }
 
     /** Returns the local steps of the round that follows so many others. It leaves at least one for each later round. */

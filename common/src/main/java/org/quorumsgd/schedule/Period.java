@@ -1,5 +1,7 @@
 package org.quorumsgd.schedule;
 
+import java.util.OptionalDouble;
+
 /**
  * The local steps tau_r of round r = 0, 1, ..., and which rounds begin with an exchange. Of the first rounds each has 1 step, and an exchange: that is
  * post-local SGD (Lin et al. 2020). From then on a round has tau steps, and agents go on where they stand but in one round of {@code
@@ -9,7 +11,7 @@ package org.quorumsgd.schedule;
  * @param singleSteps how many rounds of one step come first
  * @param roundsPerExchange at least 1
  */
-public record Period(int localSteps, long singleSteps, int roundsPerExchange) {
+public record Period(int localSteps, long singleSteps, int roundsPerExchange) implements RoundRule {
     /** Rounds that are all alike. */
     public static Period of(int localSteps) {
         return new Period(localSteps, 0, 1);
@@ -47,5 +49,10 @@ public record Period(int localSteps, long singleSteps, int roundsPerExchange) {
     public long rounds(long steps) {
         long single = Math.min(steps, singleSteps);
         return single + (steps - single + localSteps - 1) / localSteps;
+    }
+
+    @Override
+    public Round decide(int rounds, Pace pace) {
+        return new Round(at(rounds), OptionalDouble.empty(), OptionalDouble.empty());
     }
 }

@@ -1,5 +1,8 @@
 package org.quorumsgd.schedule;
 
+import java.util.Objects;
+import java.util.OptionalDouble;
+import java.util.OptionalLong;
 import java.util.stream.DoubleStream;
 
 /**
@@ -9,8 +12,9 @@ import java.util.stream.DoubleStream;
  * @param steps the local steps of the whole run, which the last round completes exactly
  * @param longest H, the most steps of a round
  * @param agents p; a single agent has nobody to drift from, so its rounds have H steps and its gradients stay as they are
+ * @param mostRounds a round is shorter than H only while the run can still end within so many
  */
-public record Steering(long steps, int longest, int agents) {
+public record Steering(long steps, int longest, int agents, long mostRounds) implements RoundRule {
     private static final double SHORTEST = 2;
     private static final double GROWTH = 1.25;
     /** A loss that exceeds the best one by so many standard errors is a setback. */
@@ -40,12 +44,47 @@ public record Steering(long steps, int longest, int agents) {
     public record State(
             double length, double bestLoss, double bestVariance, double momentumShare, double gradientNorm) {
         public static final State START = new State(SHORTEST, 0, 0, 0, 0);
+
+        static State of(Pace pace) {
+            return Objects.requireNonNullElse(pace.steering(), START);
+        }
+    }
+
+    /** Makes the rule with the usual limit of rounds. */
+    public Steering(long steps, int longest, int agents) {
+        this(steps, longest, agents, Math.max(FREE_ROUNDS, steps / STEPS_PER_ROUND));
+    }
+
+    /** Returns the rule with at most this limit of rounds. With 0, every round has H steps. */
+    public Steering within(long rounds) {
+        return new Steering(steps, longest, agents, Math.min(rounds, mostRounds));
+    }
+
+    @Override
+    public Round decide(int rounds, Pace pace) {
+        State state = State.of(pace);
+        return new Round(next(rounds, pace.step(), state), OptionalDouble.of(1), OptionalDouble.of(clipNorm(state)));
+    }
+
+    @Override
+    public Pace afterSteps(Pace pace, int rounds, int localSteps, double[] losses, double gradientNorm) {
+        return pace.with(after(State.of(pace), rounds, localSteps, losses, gradientNorm));
+    }
+
+    @Override
+    public double momentumShare(Pace pace) {
+        return State.of(pace).momentumShare;
+    }
+
+    @Override
+    public OptionalLong plannedRounds(int rounds, Pace pace) {
+        return OptionalLong.of(rounds(rounds, pace.step(), State.of(pace)));
     }
 
     /** Returns the local steps of the round that follows so many rounds and steps. */
     public int next(long rounds, long step, State state) {
         long rest = Math.max(1, steps - step);
-        long laterRounds = Math.max(FREE_ROUNDS, steps / STEPS_PER_ROUND) - rounds - 1;
+        long laterRounds = mostRounds - rounds - 1;
         long length = agents == 1 ? longest : Math.max((long) state.length, rest - laterRounds * longest);
         return (int) Math.min(Math.min(length, longest), rest);
     }
@@ -73,13 +112,28 @@ public record Steering(long steps, int longest, int agents) {
      * @param gradientNorm the mean norm of all its gradients before clipping
      */
     public State after(State state, long rounds, int localSteps, double[] losses, double gradientNorm) {
+        return after(state, rounds, localSteps, losses, gradientNorm, longest / 2.0, SETBACK);
+    }
+
+    /**
+     * @param settled the length from which the momentum rises
+     * @param setback in standard errors
+     */
+    State after(
+            State state,
+            long rounds,
+            int localSteps,
+            double[] losses,
+            double gradientNorm,
+            double settled,
+            double setback) {
         double loss = sum(DoubleStream.of(losses)) / agents;
         double variance = sum(DoubleStream.of(losses).map(each -> (each - loss) * (each - loss)))
                 / Math.max(1, agents - 1)
                 / agents;
         double weight = Math.max(1.0 / (rounds + 1), 1 - StrictMath.pow(1 - NORM_WEIGHT, localSteps));
         double norm = state.gradientNorm + weight * (Math.min(gradientNorm, clipNorm(state)) - state.gradientNorm);
-        if (rounds > 0 && loss > state.bestLoss + SETBACK * Math.sqrt(variance + state.bestVariance)) {
+        if (rounds > 0 && loss > state.bestLoss + setback * Math.sqrt(variance + state.bestVariance)) {
             return new State(
                     Math.max(SHORTEST, state.length / 2),
                     state.bestLoss + DRIFT * (loss - state.bestLoss),
@@ -87,8 +141,9 @@ public record Steering(long steps, int longest, int agents) {
                     0,
                     norm);
         }
-        double share =
-                2 * state.length >= longest ? Math.min(1, state.momentumShare + MOMENTUM_RISE) : state.momentumShare;
+        double share = state.length >= settled || mostRounds == 0
+                ? Math.min(1, state.momentumShare + MOMENTUM_RISE)
+                : state.momentumShare;
         return rounds == 0 || loss < state.bestLoss
                 ? new State(grown(state.length), loss, variance, share, norm)
                 : new State(state.length, state.bestLoss, state.bestVariance, share, norm);

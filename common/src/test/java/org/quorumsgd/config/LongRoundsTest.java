@@ -33,7 +33,19 @@ final class LongRoundsTest {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"coupling.gain = 5", "coupling.period = 4", "algorithm = easgd", "rounds = 9", "behaviour = 3"})
+            strings = {
+                "coupling.gain = 5, behaviour = 5",
+                "coupling.period = 4, behaviour = 5",
+                "coupling.gain = 0",
+                "algorithm = none",
+                "algorithm = qsgd, coupling.period-rule = fixed",
+                "quorum { average = exponential, average-weight = 0.99 }",
+                "algorithm = easgd, behaviour = 5",
+                "algorithm = qsgd, coupling { gain = 5, period = 4 }",
+                "algorithm = slowmo, coupling.period = 8, outer.momentum = 0.3",
+                "rounds = 9",
+                "behaviour = 3"
+            })
     void aStatedCouplingKeepsItsMeaning(String key) {
         assertThat(chosen(RESNET + key, 50_000)).isEqualTo(load(RESNET + key));
         assertThat(chosen(PYTHON + key, 50_000)).isEqualTo(load(PYTHON + key));
@@ -43,17 +55,70 @@ final class LongRoundsTest {
     @CsvSource({"2, 50, 1, 0.29", "2, 1000, 6, 0.29", "2, 50000, 100, 0.29", "8, 50000, 25, 0.65", "64, 50000, 9, 0.75"
     })
     void aPythonRunOfAnyLengthIsSteered(int agents, long examples, int period, double momentum) {
-        Configuration configuration = chosen(PYTHON + "agents = " + agents, examples);
+        Configuration configuration = chosen(PYTHON + "algorithm = diloco, agents = " + agents, examples);
         assertThat(configuration.value(Keys.COUPLING_PERIOD_RULE)).isEqualTo(PeriodRule.STEERED);
         assertThat(configuration.value(Keys.COUPLING_PERIOD)).isEqualTo(period);
         assertThat(configuration.value(Keys.OUTER_MOMENTUM)).isEqualTo(momentum);
     }
 
+    @ParameterizedTest
+    @CsvSource({"qsgd, 100, 1000", "sd-qsgd, 100, 1000", "easgd, 50, 450"})
+    void aNamedAlgorithmHasTheRestChosen(String algorithm, int period, double gain) {
+        Configuration configuration = chosen(PYTHON + "algorithm = " + algorithm, 50_000);
+
+        assertThat(configuration.value(Keys.ALGORITHM).label()).isEqualTo(algorithm);
+        assertThat(configuration.value(Keys.COUPLING_PERIOD_RULE)).isEqualTo(PeriodRule.STEERED);
+        assertThat(configuration.value(Keys.COUPLING_PERIOD)).isEqualTo(period);
+        assertThat(configuration.value(Keys.COUPLING_GAIN)).isEqualTo(gain);
+        assertThat(configuration.warnings()).isEmpty();
+        assertThat(configuration.pullsAllTheWay()).isEqualTo(gain == 1000);
+        Configuration resnet = chosen(RESNET + "algorithm = " + algorithm, 50_000);
+        assertThat(resnet.steersGain()).isTrue();
+        assertThat(resnet.warnings()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "seed = 1, QSGD, STEERED, 100",
+        "coupling.period = 4, QSGD, STEERED_FIXED, 4",
+        "coupling.period = 200, DILOCO, STEERED_FIXED, 200",
+        "coupling.gain = 5, QSGD, STEERED, 16",
+        "outer.momentum = 0.4, DILOCO, STEERED, 100",
+        "exchange.delay = 0.25, DILOCO, STEERED, 100",
+        "exchange.top-k = 0.1, QSGD, STEERED, 100",
+        "quorum.average = none, QSGD, STEERED, 100",
+        "algorithm = slowmo, SLOWMO, STEERED, 100",
+        "algorithm = local-sgd, LOCAL_SGD, STEERED, 100",
+        "behaviour = 5, DILOCO, STEERED, 100"
+    })
+    void oneStatedSettingStaysAndTheOthersFitIt(String setting, Algorithm algorithm, PeriodRule rule, int period) {
+        Configuration stated = load(PYTHON + setting);
+        Configuration configuration = chosen(PYTHON + setting, 50_000);
+
+        assertThat(configuration.value(Keys.ALGORITHM)).isEqualTo(algorithm);
+        assertThat(configuration.value(Keys.COUPLING_PERIOD_RULE)).isEqualTo(rule);
+        assertThat(configuration.value(Keys.COUPLING_PERIOD)).isEqualTo(period);
+        assertThat(Keys.all())
+                .filteredOn(stated::states)
+                .allMatch(key -> configuration.text(key).equals(stated.text(key)));
+        assertThat(stated.warnings()).isEmpty();
+        assertThat(configuration.warnings()).isEmpty();
+    }
+
+    @Test
+    void aLargeModelKeepsItsLongRounds() {
+        assertThat(load(PYTHON)
+                        .with(new LongRounds(50_000, false, true, false, true), OptionalDouble.empty())
+                        .value(Keys.ALGORITHM))
+                .isEqualTo(Algorithm.DILOCO);
+    }
+
     @Test
     void onlyAnAdaptiveOptimiserGetsAnOuterMomentum() {
-        assertThat(chosen(PYTHON + "optimiser.name = sgd", 50_000).value(Keys.OUTER_MOMENTUM))
+        assertThat(chosen(PYTHON + "algorithm = diloco, optimiser.name = sgd", 50_000)
+                        .value(Keys.OUTER_MOMENTUM))
                 .isZero();
-        assertThat(load(PYTHON)
+        assertThat(load(PYTHON + "algorithm = diloco")
                         .with(new LongRounds(50_000, false, false, false), OptionalDouble.of(0.1))
                         .value(Keys.OUTER_MOMENTUM))
                 .isZero();

@@ -179,7 +179,8 @@ public final class AlarmRules {
         }
         double pull = row.value("learning_rate") * row.value("coupling_gain");
         double step = stepLength.recent();
-        return pull >= STRONG_PULL && Math.sqrt(recent) < STEPS_APART * step
+        // A steered run pulls strongly on purpose.
+        return !(row.value("pull") > 0) && pull >= STRONG_PULL && Math.sqrt(recent) < STEPS_APART * step
                 ? say(
                         "the coupling removes %.2g of the distance at every exchange, and agents stay within %.2g steps of their centre",
                         pull, Math.sqrt(recent) / step)

@@ -29,6 +29,8 @@ const Quorum = (() => {
     {title: 'Spread of the agents', unit: '(1/p) Σ |xⁱ − x̄|²', log: true, alarms: ['Desynchronized', 'Collapsed'], series: [
       measure('spread', 'spread'), {label: 'theory’s bound', dash: [6, 4], of: run => run.spreadBound}]},
     {title: 'Length of a round', unit: 'steps', series: [measure('local_steps', 'local steps')]},
+    {title: 'Steered rate and pull', unit: 'factor', needs: 'rate_factor', series: [
+      measure('rate_factor', 'factor on the learning rate'), measure('pull', 'pull, η k')]},
     {title: 'Distances', unit: 'distance', log: true, series: [
       measure('center_quorum_distance', 'centre to quorum'), measure('pairwise_max_distance', 'farthest two agents')]},
     {title: 'Staleness', unit: 'staleness of a commit', series: [
@@ -39,8 +41,8 @@ const Quorum = (() => {
     {title: 'Gradients in flight', unit: 'gradients', drawn: varies, series: [
       measure('gradients_in_flight', 'in flight'), measure('set_difference', 'in one of two models only')]},
     {title: 'Learning rate', unit: 'η', series: [measure('learning_rate', 'learning rate')]},
-    {title: 'Pull on the quorum variable', unit: 'factor', series: [measure('pull', 'pull')]},
-    {title: 'Coupling gain', unit: 'k', drawn: values => values.some(value => value), series: [measure('coupling_gain', 'gain')]},
+    {title: 'Pull on the quorum variable', unit: 'factor', series: [{...measure('pull', 'pull'), unless: 'rate_factor'}]},
+    {title: 'Coupling gain', unit: 'k', drawn: values => values.some(value => value), series: [{...measure('coupling_gain', 'gain'), unless: 'rate_factor'}]},
     {title: 'Noise of the centre’s gradient', unit: 'centre / agent', series: [
       measure('noise_ratio', 'measured'), {label: '1/√p, independent agents', dash: [6, 4], of: run => 1 / Math.sqrt(run.agents)}]},
     {title: 'Time of a round', unit: 'seconds', log: true, needs: 'slowest_agent_seconds', alarms: ['Agent stuck'], series: [

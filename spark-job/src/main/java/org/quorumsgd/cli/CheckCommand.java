@@ -106,9 +106,9 @@ final class CheckCommand implements Callable<Integer> {
                         experiment.plannedRounds(),
                         experiment.length().localSteps(),
                         switch (experiment.configuration().value(Keys.COUPLING_PERIOD_RULE)) {
-                            case FIXED -> "";
+                            case FIXED, STEERED_FIXED -> "";
                             case QUADRATIC, SPREAD -> " on average";
-                            case STEERED -> " at most, and more rounds after setbacks";
+                            case STEERED -> " at most, and more rounds if the run needs them";
                         }));
         ChosenPlacement placement = run.placement();
         String told = ByteSizes.text(experiment.bytesOfAnAgent() * agents);

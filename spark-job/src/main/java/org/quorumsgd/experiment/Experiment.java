@@ -10,9 +10,11 @@ import org.quorumsgd.config.Algorithm;
 import org.quorumsgd.config.Behaviour;
 import org.quorumsgd.config.ClockName;
 import org.quorumsgd.config.Configuration;
+import org.quorumsgd.config.CouplingStrength;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.OptimiserName;
+import org.quorumsgd.config.PeriodRule;
 import org.quorumsgd.config.PlainLine;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.decentralized.DecentralizedRules;
@@ -22,7 +24,9 @@ import org.quorumsgd.engine.NextGradient;
 import org.quorumsgd.ensemble.QuorumRules;
 import org.quorumsgd.run.Manifest;
 import org.quorumsgd.schedule.Delay;
+import org.quorumsgd.schedule.GainSteering;
 import org.quorumsgd.schedule.Schedule;
+import org.quorumsgd.schedule.Steering;
 import org.quorumsgd.selection.SelectionRules;
 import org.quorumsgd.workload.RunLength;
 import org.quorumsgd.workload.WorkerNeeds;
@@ -96,8 +100,25 @@ public record Experiment(
                         && configuration.value(Keys.GROUPS) == 1
                         && workload.workers().filter(WorkerNeeds::isLarge).isPresent());
         return length().steering(configuration)
-                .map(rule -> rules.steeredBy(rule, workload.merging()))
+                .map(rule -> rules.decidedBy(
+                        configuration.value(Keys.ALGORITHM).hasGain() ? withGain(rule) : rule, workload.merging()))
                 .orElse(rules);
+    }
+
+    /** An adaptive optimiser divides by the noise of one agent's minibatch, which shortens the mean step by up to sqrt(p). */
+    private GainSteering withGain(Steering byLoss) {
+        boolean isAdaptive = workload.hasAdaptiveRate()
+                || configuration.value(Keys.OPTIMISER_NAME).isAdam();
+        double ofOptimiser = isAdaptive ? Math.sqrt(agents()) : 1;
+        // The agents of EASGD drag the quorum variable along, which weighs as much as one of them.
+        double ofFilter =
+                configuration.value(Keys.ALGORITHM) == Algorithm.EASGD && agents() > 1 ? 1 + 1.0 / agents() : 1;
+        return new GainSteering(
+                byLoss,
+                CouplingStrength.slowestLearningRate(configuration),
+                Math.min(GainSteering.LARGEST_FACTOR, ofOptimiser * ofFilter),
+                // After a partial pull, the spread holds that of earlier rounds too.
+                GainSteering.WIDE * (configuration.pullsAllTheWay() ? 1 : 2));
     }
 
     /** Multiplications with an addition each in the forward passes of a round, of all agents; NaN where nobody knows. */
@@ -150,10 +171,11 @@ public record Experiment(
         return Math.min(scheduledRounds(), length.firstPeriodEnd(from, everySteps));
     }
 
-    /** A round that begins at the quorum variable has no gradient that could be begun before that is known. */
+    /** A round that begins with its exchange has no gradient that could be begun before the quorum variable is known. */
     public NextGradient nextGradient() {
         return configuration.value(Keys.GRADIENT_PREFETCH)
                         && !configuration.value(Keys.ALGORITHM).beginsAtQuorum()
+                        && !configuration.value(Keys.COUPLING_PERIOD_RULE).isSteered()
                 ? NextGradient.EARLY
                 : NextGradient.WHEN_ASKED;
     }
@@ -177,13 +199,13 @@ public record Experiment(
                 configuration.value(Keys.GROUPS) == 1 ? "" : " in " + configuration.value(Keys.GROUPS) + " groups",
                 coupling(),
                 switch (configuration.value(Keys.COUPLING_PERIOD_RULE)) {
-                    case FIXED -> "period";
+                    case FIXED, STEERED_FIXED -> "period";
                     case QUADRATIC, SPREAD -> "mean period";
                     case STEERED -> "steered period up to";
                 },
                 length().period().stepsPerExchange(),
                 workload.description(),
-                length().steering(configuration).isPresent() ? "at least " : "",
+                configuration.value(Keys.COUPLING_PERIOD_RULE) == PeriodRule.STEERED ? "at least " : "",
                 plannedRounds());
     }
 

@@ -49,7 +49,9 @@ public final class Forecasts {
                 estimate.noise().agent(),
                 SynchronizationRate.gainThreshold(hessian),
                 gain,
-                agents > 1 && !algorithm.beginsAtQuorum() && spread.holds() ? (Double) spread.spread() : null,
+                agents > 1 && !algorithm.beginsAtQuorum() && !configuration.steersGain() && spread.holds()
+                        ? (Double) spread.spread()
+                        : null,
                 fastest,
                 learningRateLimit(configuration, hessian.largest()),
                 CouplingStrength.largest(configuration),

@@ -113,7 +113,7 @@ final class Rules {
 
     private static @Nullable Pacing pacing(Configuration configuration, RunLength length, Schedule rate) {
         return switch (configuration.value(Keys.COUPLING_PERIOD_RULE)) {
-            case FIXED, STEERED -> null;
+            case FIXED, STEERED, STEERED_FIXED -> null;
             case QUADRATIC -> Pacing.quadratic(rate, length.planned(configuration), length.localSteps());
             case SPREAD -> Pacing.bySpread(rate, length.planned(configuration), length.localSteps());
         };

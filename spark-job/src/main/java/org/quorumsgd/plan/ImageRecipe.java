@@ -173,8 +173,7 @@ public record ImageRecipe(ImageSurvey survey, ImageShape shape, ChosenAgents cho
 
     /** Returns the settings that go with the stated ones. Without {@link LongRounds}, QSGD pulls half of the way at the highest rate. */
     List<ChosenSetting> choices(Configuration stated, AutomaticSettings rules) {
-        boolean hasLongRounds = rules.hasLongRounds()
-                && Keys.all().stream().filter(LongRounds::yieldsTo).noneMatch(stated::states);
+        boolean hasLongRounds = LongRounds.applies(stated, rules);
         List<ChosenSetting> training =
                 new ArrayList<>(training(hasLongRounds ? Math.min(0.1, jointRate()) : jointRate()));
         if (!hasLongRounds) {
@@ -183,10 +182,14 @@ public record ImageRecipe(ImageSurvey survey, ImageShape shape, ChosenAgents cho
                     String.format(Locale.ROOT, "%.2f", 0.5 / jointRate()),
                     "Agents go half of the way to their mean."));
         }
+        // A stated rate may be meant for the algorithm's own optimiser.
+        boolean keepsOptimiser = hasLongRounds && !stated.states(Keys.LEARNING_RATE_INITIAL);
         training.removeIf(choice -> !isResidual(stated)
                 || YIELDS_TO.entrySet().stream()
                         .anyMatch(rule -> choice.key().matches(rule.getKey() + ".*")
-                                && rule.getValue().stream().anyMatch(stated::states)));
+                                && rule.getValue().stream()
+                                        .filter(key -> !(keepsOptimiser && key.equals(Keys.ALGORITHM)))
+                                        .anyMatch(stated::states)));
         if (stated.states(Keys.DATA_VALIDATION_FRACTION)
                 && (!rules.isAlikeEverywhere() || stated.value(Keys.DATA_VALIDATION_FRACTION) == 0)) {
             training.removeIf(choice -> choice.key().equals(Keys.SELECTION_KEEP.name()));

@@ -1,6 +1,7 @@
 package org.quorumsgd.python;
 
 import java.io.Serializable;
+import org.quorumsgd.config.Configuration;
 import org.quorumsgd.resources.Machine;
 
 /**
@@ -37,5 +38,10 @@ public record ModelSize(
                 privateFrozenBytes,
                 onHost,
                 findings.workerBytes());
+    }
+
+    /** Returns the length of its own optimiser's state in a run, at most. A coupled momentum needs the position after the last exchange. */
+    public long optimiserFloatsIn(Configuration configuration) {
+        return optimiserFloats + (configuration.pullsAllTheWay() ? parameters : 0);
     }
 }

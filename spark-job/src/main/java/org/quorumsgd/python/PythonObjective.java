@@ -46,7 +46,7 @@ final class PythonObjective implements Objective {
         this.agent = agent;
         this.worker = worker;
         this.residence = new WorkerResidence(
-                worker, problem.usesOwnOptimiser(), problem.trial().findings(), configuration.behaviour());
+                worker, problem.usesOwnOptimiser(), problem.trial().findings(), configuration);
         this.streams = new RandomStreams(configuration.value(Keys.SEED));
         problem.trial().model().open(worker);
         worker.send("plan", problem.scheduler().steps(), problem.scheduler().epochSteps());

@@ -14,6 +14,7 @@ import org.quorumsgd.agent.NamedMeans;
 import org.quorumsgd.agent.Residence;
 import org.quorumsgd.agent.StepSums;
 import org.quorumsgd.config.Behaviour;
+import org.quorumsgd.config.Configuration;
 import org.quorumsgd.disk.FileVector;
 import org.quorumsgd.vector.HeapVector;
 import org.quorumsgd.vector.StoredVector;
@@ -34,6 +35,7 @@ final class WorkerResidence implements Residence {
     private final OptimiserTraits traits;
     private final boolean hasNotes;
     private final boolean spares;
+    private final boolean couplesMomentum;
     private final AtomicLong numbers = new AtomicLong();
     private final AtomicLong crossedBytes = new AtomicLong();
     private final boolean isTimed;
@@ -50,11 +52,12 @@ final class WorkerResidence implements Residence {
     private record Kept(AgentState host, AgentState here, Leaving left) {}
 
     /** @param ownOptimiser whether the model's own optimiser takes the steps */
-    WorkerResidence(Worker worker, boolean ownOptimiser, Trial.Findings findings, Behaviour behaviour) {
+    WorkerResidence(Worker worker, boolean ownOptimiser, Trial.Findings findings, Configuration configuration) {
+        this.couplesMomentum = ownOptimiser && configuration.pullsAllTheWay();
         this.traits = findings.traits();
         this.hasNotes = findings.hasNotes();
         this.isTimed = findings.layout().dimension() >= TIMED_PARAMETERS;
-        this.spares = !ownOptimiser && behaviour.isAtLeast(Behaviour.V2);
+        this.spares = !ownOptimiser && configuration.behaviour().isAtLeast(Behaviour.V2);
         this.worker = worker;
         this.ownOptimiser = ownOptimiser;
     }
@@ -230,6 +233,10 @@ final class WorkerResidence implements Residence {
         if (ownOptimiser && (traits.projects() || !traits.copies().isEmpty())) {
             stepped = true;
             worker.send("follow", operand(position), traits.copies(), traits.projects());
+        }
+        if (couplesMomentum) {
+            stepped = true;
+            worker.send("couple_momentum", operand(position));
         }
     }
 

@@ -4,12 +4,18 @@ import java.util.Locale;
 import org.quorumsgd.agent.EvaluationSums;
 import org.quorumsgd.config.Algorithm;
 import org.quorumsgd.config.Configuration;
+import org.quorumsgd.config.CouplingStrength;
+import org.quorumsgd.config.GainScheduleName;
 import org.quorumsgd.config.Keys;
+import org.quorumsgd.config.ModelPreset;
+import org.quorumsgd.config.PeriodRule;
+import org.quorumsgd.config.SelectionMetric;
 import org.quorumsgd.experiment.Experiment;
 import org.quorumsgd.page.Alarm;
 import org.quorumsgd.page.AlarmRules;
 import org.quorumsgd.page.ExchangeShare;
 import org.quorumsgd.run.Row;
+import org.quorumsgd.selection.SelectionFigure;
 
 /** Warns, once of each, if agents lose synchrony, if their common model is worse than their own, or if exchanges are slow. */
 final class CouplingWatch {
@@ -17,6 +23,9 @@ final class CouplingWatch {
     private static final double OF_LOSS = 0.25;
     /** It must also exceed it by this share of the run's progress, because two tiny losses may differ by any factor. */
     private static final double OF_PROGRESS = 0.02;
+
+    /** Twice this pull does not overshoot. */
+    private static final double WEAK_PULL = 0.5;
 
     private static final String LOST = "The agents lost synchrony";
 
@@ -60,6 +69,7 @@ final class CouplingWatch {
     void delivered(Exchange exchange, EvaluationSums validation) {
         if (!watches
                 || validation.count() == 0
+                || isChosenByAnotherMetric()
                 || experiment.agents() == 1
                 || configuration.value(Keys.GROUPS) > 1
                 || configuration.value(Keys.ALGORITHM) == Algorithm.NONE) {
@@ -77,15 +87,39 @@ final class CouplingWatch {
         }
     }
 
+    /** Such a model need not have a low loss. */
+    private boolean isChosenByAnotherMetric() {
+        return experiment.selectionRules().keepsBest()
+                && !SelectionFigure.name(configuration).equals(SelectionMetric.LOSS.label());
+    }
+
     private String cure() {
-        return "Lower the learning rate, or "
-                + (configuration.value(Keys.ALGORITHM).hasGain()
-                        ? "raise " + Keys.COUPLING_GAIN.name()
-                        : "shorten " + Keys.COUPLING_PERIOD.name() + otherSettings());
+        if (configuration.value(Keys.COUPLING_SCHEDULE) != GainScheduleName.CONSTANT
+                && configuration.value(Keys.COUPLING_FINAL_GAIN).orElse(Double.NaN)
+                        < configuration.value(Keys.COUPLING_GAIN)) {
+            return "The pull fades, so raise " + Keys.COUPLING_FINAL_GAIN.name();
+        }
+        if (isPullWeak()) {
+            return "For a stronger pull, raise " + Keys.COUPLING_GAIN.name();
+        }
+        // Steered rounds have already been shortened.
+        return configuration.value(Keys.COUPLING_PERIOD) > 1
+                        && configuration.value(Keys.COUPLING_PERIOD_RULE) != PeriodRule.STEERED
+                ? "Shorten " + Keys.COUPLING_PERIOD.name() + otherSettings()
+                : "Lower the learning rate";
+    }
+
+    /** A gain pulls in proportion to the learning rate, so a lower rate would weaken it further. */
+    private boolean isPullWeak() {
+        Algorithm algorithm = configuration.value(Keys.ALGORITHM);
+        int pulls = algorithm == Algorithm.EASGD && !experiment.isAsynchronous() ? experiment.agents() : 1;
+        return algorithm.hasGain() && pulls * CouplingStrength.largest(configuration) <= WEAK_PULL;
     }
 
     private String otherSettings() {
         return configuration.chosenKeys().contains(Keys.OUTER_MOMENTUM)
+                        && !(configuration.automatic().completesCouplings()
+                                && configuration.value(Keys.MODEL_PRESET) != ModelPreset.TABLE)
                 ? "; state the other chosen settings of the coupling with it"
                 : "";
     }

@@ -18,6 +18,7 @@ import org.quorumsgd.workload.RunLength;
  * @param slots how many agents can compute at a time, unless executors have joined since
  * @param length of the run
  * @param pull the factor of its outer step, unless the period is fixed
+ * @param rateFactor the factor on the learning rate, if it is steered
  * @param detail where the round is logged, otherwise null
  * @param gradients where the probe batch was used, otherwise null
  */
@@ -30,6 +31,7 @@ record MeasuredRound(
         RunLength length,
         int localSteps,
         OptionalDouble pull,
+        OptionalDouble rateFactor,
         EvaluationSums validation,
         EvaluationSums test,
         @Nullable RoundDetail detail,
@@ -46,6 +48,7 @@ record MeasuredRound(
                 length,
                 localSteps,
                 pull,
+                rateFactor,
                 validation,
                 test,
                 detail,

@@ -220,6 +220,7 @@ final class RunTables implements Closeable {
         round.pull()
                 .ifPresent(pull -> row.set(RoundsTable.LOCAL_STEPS, (long) round.localSteps())
                         .set(RoundsTable.PULL, pull));
+        round.rateFactor().ifPresent(factor -> row.set(RoundsTable.RATE_FACTOR, factor));
         setGradients(row, round.gradients());
         setVerdict(row, round.validation(), RoundsTable.VALIDATION_LOSS, RoundsTable.VALIDATION_ERROR);
         setVerdict(row, round.test(), RoundsTable.TEST_LOSS, RoundsTable.TEST_ERROR);

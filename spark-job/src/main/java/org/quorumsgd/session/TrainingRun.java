@@ -190,6 +190,7 @@ final class TrainingRun {
         long step = loop.step();
         long scheduled = scheduledRounds();
         OptionalDouble pull = loop.nextPull();
+        OptionalDouble rateFactor = loop.nextRateFactor();
         boolean isLogDue = (loop.rounds() + 1) % logEveryRounds == 0;
         if (isLogDue) {
             exchange.expectDetail(blocks);
@@ -222,6 +223,7 @@ final class TrainingRun {
                 length,
                 Math.toIntExact(record.step() - step),
                 pull,
+                rateFactor,
                 judged ? validation : EvaluationSums.ZERO,
                 judged ? test : EvaluationSums.ZERO,
                 detail,

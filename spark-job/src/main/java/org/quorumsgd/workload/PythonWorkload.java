@@ -235,7 +235,7 @@ record PythonWorkload(
                 table.fittedSplit().time()));
     }
 
-    /** SGD's mean is not diluted, and a stretched move could leave the optimiser's bounds. */
+    /** SGD's mean is not diluted, and a stretched move could leave the optimiser's bounds. The agents of EASGD do not begin near the quorum variable. */
     @Override
     public Merging merging() {
         OptimiserTraits traits = trial.findings().traits();
@@ -248,10 +248,20 @@ record PythonWorkload(
                 : new Merging(
                         spans(
                                 layout.parameters(),
-                                name -> dilutes && trial.findings().embeddings().contains(name)),
+                                name -> dilutes
+                                        && (!configuration.steersGain() || configuration.pullsAllTheWay())
+                                        && trial.findings().embeddings().contains(name)),
                         spans(
                                 layout.buffers(),
                                 name -> !name.endsWith("running_mean") && !name.endsWith("running_var")));
+    }
+
+    /** An optimiser without a rate, or one that finds its own, reports 1. */
+    @Override
+    public boolean hasAdaptiveRate() {
+        return usesOwnOptimiser()
+                && trial.findings().traits().adaptive()
+                && trial.findings().learningRate() != 1;
     }
 
     private static List<Merging.Span> spans(List<Safetensors.Tensor> tensors, Predicate<String> isWanted) {
@@ -323,7 +333,7 @@ record PythonWorkload(
                         .ignoresExchanges(length().steering(configuration).isPresent())) {
             warnings.add("The optimiser " + trial.findings().optimiser()
                     + " steps its own copy of the weights, which undoes every exchange, so the agents are not coupled. Keep that copy in"
-                    + " optimizer.state, and leave the coupling at its default");
+                    + " optimizer.state, and leave the rounds steered");
         }
         return warnings;
     }
@@ -338,7 +348,7 @@ record PythonWorkload(
 
     @Override
     public long optimiserFloats() {
-        return usesOwnOptimiser() ? trial.findings().optimiserFloats() : 0;
+        return usesOwnOptimiser() ? trial.size().optimiserFloatsIn(configuration) : 0;
     }
 
     /** Returns the needs of an agent that is not sharded. The heap holds the optimiser's old and new state. */

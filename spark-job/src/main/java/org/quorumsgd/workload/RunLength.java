@@ -5,6 +5,7 @@ import java.util.Optional;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.PeriodRule;
+import org.quorumsgd.schedule.GainSteering;
 import org.quorumsgd.schedule.Period;
 import org.quorumsgd.schedule.Steering;
 
@@ -51,12 +52,18 @@ public record RunLength(long trainingImages, long imagesPerStep, Period period) 
 
     /** Returns the rule of a steered run. */
     public Optional<Steering> steering(Configuration configuration) {
-        return configuration.value(Keys.COUPLING_PERIOD_RULE) == PeriodRule.STEERED
-                ? Optional.of(new Steering(
-                        Math.max(1, covering(configuration.value(Keys.EPOCHS))),
-                        localSteps(),
-                        configuration.value(Keys.AGENTS)))
-                : Optional.empty();
+        PeriodRule rule = configuration.value(Keys.COUPLING_PERIOD_RULE);
+        if (!rule.isSteered()) {
+            return Optional.empty();
+        }
+        Steering steering = new Steering(
+                Math.max(1, covering(configuration.value(Keys.EPOCHS))),
+                localSteps(),
+                configuration.value(Keys.AGENTS));
+        return Optional.of(
+                rule == PeriodRule.STEERED_FIXED
+                        ? steering.within(0)
+                        : configuration.steersGain() ? GainSteering.limited(steering) : steering);
     }
 
     /**
@@ -64,7 +71,7 @@ public record RunLength(long trainingImages, long imagesPerStep, Period period) 
      * so it counts the whole periods in its steps.
      */
     public long scheduledRounds(Configuration configuration, long rounds, long steps) {
-        return steering(configuration).isPresent() ? steps / localSteps() : rounds;
+        return configuration.value(Keys.COUPLING_PERIOD_RULE) == PeriodRule.STEERED ? steps / localSteps() : rounds;
     }
 
     /** Returns the local steps of the whole run. */

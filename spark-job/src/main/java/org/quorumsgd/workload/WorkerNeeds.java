@@ -105,7 +105,7 @@ public record WorkerNeeds(
 
     private double stateBytes() {
         return usesOwnOptimiser()
-                ? (double) Float.BYTES * size.optimiserFloats()
+                ? (double) Float.BYTES * size.optimiserFloatsIn(configuration)
                 : (configuration.value(Keys.OPTIMISER_NAME).isAdam() ? 2 : 1) * vectorBytes();
     }
 
@@ -131,7 +131,9 @@ public record WorkerNeeds(
 
     /** Adds to the trial's peak a model under evaluation, and the vectors of optimisers that the trial does not run. */
     private double workerBytes(GrantedMemory granted) {
-        double ofOptimiser = !usesOwnOptimiser() || projects ? stateBytes() + 2 * vectorBytes() : 0;
+        double ofOptimiser = !usesOwnOptimiser() || projects
+                ? stateBytes() + 2 * vectorBytes()
+                : stateBytes() - (double) Float.BYTES * size.optimiserFloats();
         return size.workerBytes()
                 + rows.workerBytes()
                 + (size.onHost() ? vectorBytes() + ofOptimiser : 0)
@@ -154,7 +156,7 @@ public record WorkerNeeds(
     /** Adds what the length of a vector, the memory of an executor's machine or its disk rule out. */
     public void check(GrantedMemory granted, boolean isSharded, Problems problems) {
         double disk = isSharded ? diskBytes(granted) : trialDiskBytes();
-        long longest = Math.max(size.parameters(), usesOwnOptimiser() ? size.optimiserFloats() : 0);
+        long longest = Math.max(size.parameters(), usesOwnOptimiser() ? size.optimiserFloatsIn(configuration) : 0);
         if (longest > LONGEST_VECTOR) {
             problems.invalid(
                     "model",

@@ -76,6 +76,11 @@ public interface Workload {
         return Merging.MEAN;
     }
 
+    /** Returns whether the model has an adaptive optimiser of its own, whose rate may be raised. */
+    default boolean hasAdaptiveRate() {
+        return false;
+    }
+
     /** Returns the column that gives the examples a time, if they keep one. */
     default Optional<TimeColumn> time() {
         return Optional.empty();

@@ -29,18 +29,37 @@ final class CouplingWarningsTest {
     }
 
     @Test
+    void aLaggingFilterIsToldToRaiseItsGainWhichHelps() throws IOException {
+        Training training = Training.of(directory, """
+                model { preset = mlp, hidden = [32] }, agents = 2, batch-size = 16, epochs = 5, algorithm = easgd
+                coupling.gain = 1, learning-rate.initial = 0.003, theory.lanczos-steps = 0, probe.every-epochs = 0
+                """);
+
+        assertThat(training.run("lagging").out())
+                .anyMatch(line -> line.endsWith("raise coupling.gain"))
+                .noneMatch(line -> line.contains("Lower the learning rate"));
+        assertThat(training.run("advised", "--set=coupling.gain=10").out())
+                .noneMatch(line -> line.endsWith("raise coupling.gain"));
+        assertThat(training.files("advised").summary().validationLoss())
+                .isLessThan(0.8 * training.files("lagging").summary().validationLoss());
+    }
+
+    @Test
     void aGainThatFadesLosesSynchrony() throws IOException {
-        InProcess run = Training.of(directory, """
+        Training training = Training.of(directory, """
                         problem = quadratic, agents = 4, epochs = 5, theory.lanczos-steps = 0, probe.every-epochs = 0
                         quadratic.dimension = 3, learning-rate.initial = 0.0001
                         coupling { gain = 5000, schedule = linear, final-gain = 0.1, over-epochs = 4 }
-                        """).run("run");
+                        """);
+        InProcess run = training.run("run");
 
         assertThat(run.out())
                 .filteredOn(line -> line.contains("lost synchrony"))
                 .hasSize(1);
         assertThat(directory.resolve("run/warnings.txt"))
                 .content(UTF_8)
-                .contains("The agents lost synchrony in round ", "raise coupling.gain");
+                .contains("The agents lost synchrony in round ", "raise coupling.final-gain");
+        assertThat(training.run("advised", "--set=coupling.final-gain=2500").out())
+                .noneMatch(line -> line.contains("lost synchrony"));
     }
 }

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.quorumsgd.driver.ExitCode;
 import org.quorumsgd.run.RoundsTable;
 import org.quorumsgd.run.Row;
@@ -45,13 +46,18 @@ final class PeriodRuleTest {
         assertThat(rows).anyMatch(row -> row.whole(RoundsTable.LOCAL_STEPS) != 10 && row.number(RoundsTable.PULL) != 1);
     }
 
-    @Test
-    void aSteeredRunTakesItsStepsAndHasOneHashInEveryPlacementAndAfterAResume()
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "algorithm = diloco, outer { momentum = 0.6, learning-rate = 1 }",
+                "algorithm = sd-qsgd, optimiser.name = adam, learning-rate.initial = 0.003, coupling.gain = 150"
+            })
+    void aSteeredRunTakesItsStepsAndHasOneHashInEveryPlacementAndAfterAResume(String algorithm)
             throws IOException, InterruptedException {
         Training training = Training.of(directory, """
-                model { preset = mlp, hidden = [8] }, agents = 3, batch-size = 8, epochs = 4, algorithm = diloco, outer { momentum = 0.6, learning-rate = 1 }
+                model { preset = mlp, hidden = [8] }, agents = 3, batch-size = 8, epochs = 4
                 coupling { period = 8, period-rule = steered }, theory.lanczos-steps = 0, probe.every-epochs = 0, checkpoint.every-rounds = 2
-                """);
+                """ + algorithm);
         RunFiles run = training.files("run");
         assertThat(InProcess.interruptedAfter(8, run, () -> training.run("run", "--set=placement=spread"))
                         .exitCode())

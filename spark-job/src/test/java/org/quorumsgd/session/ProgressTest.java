@@ -94,6 +94,7 @@ final class ProgressTest {
                 length,
                 2,
                 OptionalDouble.empty(),
+                OptionalDouble.empty(),
                 validation,
                 EvaluationSums.ZERO,
                 null,

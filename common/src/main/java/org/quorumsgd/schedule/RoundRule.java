@@ -1,0 +1,45 @@
+package org.quorumsgd.schedule;
+
+import java.util.OptionalDouble;
+import java.util.OptionalLong;
+
+/** Decides each round from the earlier ones. All that it remembers is in a {@link Pace}, so a resumed run decides alike. */
+public interface RoundRule {
+    /**
+     * What is decided of a round.
+     *
+     * @param pull the factor of the outer step; absent with a fixed period
+     * @param clipNorm at which the agents clip their gradients; absent unless the round is steered
+     * @param rateFactor multiplies the agents' learning rate
+     * @param couplingRate multiplies the gain, in place of the agents' current learning rate
+     */
+    record Round(
+            int steps, OptionalDouble pull, OptionalDouble clipNorm, double rateFactor, OptionalDouble couplingRate) {
+        Round(int steps, OptionalDouble pull, OptionalDouble clipNorm) {
+            this(steps, pull, clipNorm, 1, OptionalDouble.empty());
+        }
+    }
+
+    /** Returns the round that follows so many others. */
+    Round decide(int rounds, Pace pace);
+
+    /** Takes each agent's mean loss and their mean gradient norm, before the round's exchange. */
+    default Pace afterSteps(Pace pace, int rounds, int steps, double[] losses, double gradientNorm) {
+        return pace;
+    }
+
+    /** Returns the share of the outer momentum in that exchange. */
+    default double momentumShare(Pace pace) {
+        return 1;
+    }
+
+    /** Completes the round with what its exchange has measured. */
+    default Pace afterExchange(Pace pace, int steps, double spread, double centreNorm) {
+        return pace.after(steps, spread);
+    }
+
+    /** Returns how many rounds the run has at least, if the rule changes that number. */
+    default OptionalLong plannedRounds(int rounds, Pace pace) {
+        return OptionalLong.empty();
+    }
+}

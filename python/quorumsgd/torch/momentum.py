@@ -1,0 +1,67 @@
+"""Couples the momentum of an agent's optimiser without exchanging it."""
+
+from typing import Any
+
+import torch
+from torch import Tensor
+from torch.optim import SGD, Adam, AdamW, Optimizer
+
+_PULL = 0.75
+
+
+class CommonMomentum:
+    """Pulls an agent's momentum towards the one that would have made the common move of the last round.
+
+    An exchange takes back an agent's own way, but its momentum would take it there again. Its move from just after one
+    exchange to just after the next is that of the centre of mass, and so tells the mean momentum.
+    """
+
+    def __init__(self, starts: list[dict[int, Tensor]], rate_sums: list[float]) -> None:
+        """Takes each group's trained parameters after the last exchange, and the sum of its rates since then."""
+        self.starts, self.rate_sums = starts, rate_sums
+
+    @classmethod
+    def of(cls, optimizer: Optimizer) -> "CommonMomentum | None":
+        """Begins at the current parameters. Returns None unless the optimiser has a momentum of a known kind."""
+        groups = optimizer.param_groups
+        has_velocity = isinstance(optimizer, SGD) and any(group["momentum"] for group in groups)
+        if not has_velocity and not isinstance(optimizer, Adam | AdamW):
+            return None
+        starts = [
+            {index: each.detach().clone() for index, each in enumerate(group["params"]) if each.requires_grad}
+            for group in groups
+        ]
+        return cls(starts, [0.0] * len(groups))
+
+    def count_step(self, optimizer: Optimizer) -> None:
+        for index, group in enumerate(optimizer.param_groups):
+            self.rate_sums[index] += float(group["lr"])
+
+    @torch.no_grad()
+    def pull(self, optimizer: Optimizer) -> None:
+        """Takes an optimiser whose parameters have just been exchanged."""
+        for group, starts, rate_sum in zip(optimizer.param_groups, self.starts, self.rate_sums, strict=True):
+            for index, start in starts.items():
+                parameter = group["params"][index]
+                state = optimizer.state.get(parameter)
+                if state and rate_sum > 0:
+                    step = start.to(parameter.device).sub_(parameter).div_(rate_sum)
+                    if isinstance(optimizer, AdamW) or group.get("decoupled_weight_decay"):
+                        step.sub_(parameter, alpha=group["weight_decay"])
+                    _pull_state(state, group, step)
+                start.copy_(parameter)
+        self.rate_sums = [0.0] * len(self.rate_sums)
+
+
+def _pull_state(state: dict[str, Any], group: dict[str, Any], step: Tensor) -> None:
+    """Overwrites `step`, the common step for a rate of 1."""
+    own = state.get("momentum_buffer")
+    if "betas" in group and {"exp_avg", "exp_avg_sq", "step"} <= state.keys():
+        own = state["exp_avg"]
+        first, second = (1 - float(beta) ** float(state["step"]) for beta in group["betas"])
+        squares = state.get("max_exp_avg_sq", state["exp_avg_sq"])
+        step.mul_(squares.div(second).sqrt_().add_(group["eps"])).mul_(first)
+    if own is not None:
+        # The pull never lengthens the momentum, so a move that the optimiser has not made cannot feed on itself.
+        step.mul_((own.norm() / step.norm()).clamp_(max=1)).nan_to_num_(0, 0, 0)
+        own.lerp_(step.to(own.dtype), _PULL)

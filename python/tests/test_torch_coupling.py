@@ -201,3 +201,15 @@ def test_a_codebook_whose_codes_are_drawn_anew_is_delivered(spark):
 
     # Agents put a centre into different rows, so their mean would hold none.
     assert torch.cdist(held["x"], trained.module().codes).amin(1).max() < 0.01
+
+
+@pytest.mark.long
+def test_a_model_that_another_metric_selects_is_no_fault_of_the_coupling(spark):
+    def loss(module, rows):
+        value = cross_entropy(module, rows)
+        return {"loss": value, "doubt": value.detach()}
+
+    trained, _ = fit(spark, DIGITS, model=perceptron, loss=loss, optimizer=adam, agents=2, epochs=5, maximize="doubt")
+
+    assert trained.summary["delivered"]["round"] < trained.summary["rounds"] / 2
+    assert not any("worse than the agents" in warning for warning in trained.warnings)

@@ -29,6 +29,9 @@ public record GainSteering(Steering byLoss, double couplingRate, double largestF
     /** In standard errors of the loss. The spread catches most trouble earlier. */
     private static final double SETBACK = 3;
 
+    /** At first the agents agree, so their mean step is not too short, and a longer one kills ReLUs. */
+    private static final long EARLY_STEPS = 50;
+
     private static final long STEPS_PER_ROUND = 5;
 
     /** Returns the rule with at most one exchange in five steps, unless its period is shorter. */
@@ -48,13 +51,14 @@ public record GainSteering(Steering byLoss, double couplingRate, double largestF
 
     @Override
     public Pace afterSteps(Pace pace, int rounds, int steps, double[] losses, double gradientNorm) {
+        boolean isEarly = pace.step() + steps < Math.min(EARLY_STEPS, byLoss.steps() / 10);
         return pace.with(byLoss.after(
                 Steering.State.of(pace),
                 rounds,
                 steps,
                 losses,
                 gradientNorm,
-                Math.min(SHORTEST, byLoss.longest() / 2.0),
+                isEarly ? Double.POSITIVE_INFINITY : Math.min(SHORTEST, byLoss.settledLength()),
                 SETBACK));
     }
 

@@ -112,7 +112,11 @@ public record Steering(long steps, int longest, int agents, long mostRounds) imp
      * @param gradientNorm the mean norm of all its gradients before clipping
      */
     public State after(State state, long rounds, int localSteps, double[] losses, double gradientNorm) {
-        return after(state, rounds, localSteps, losses, gradientNorm, longest / 2.0, SETBACK);
+        return after(state, rounds, localSteps, losses, gradientNorm, settledLength(), SETBACK);
+    }
+
+    double settledLength() {
+        return mostRounds == 0 ? 0 : longest / 2.0;
     }
 
     /**
@@ -141,9 +145,7 @@ public record Steering(long steps, int longest, int agents, long mostRounds) imp
                     0,
                     norm);
         }
-        double share = state.length >= settled || mostRounds == 0
-                ? Math.min(1, state.momentumShare + MOMENTUM_RISE)
-                : state.momentumShare;
+        double share = state.length >= settled ? Math.min(1, state.momentumShare + MOMENTUM_RISE) : state.momentumShare;
         return rounds == 0 || loss < state.bestLoss
                 ? new State(grown(state.length), loss, variance, share, norm)
                 : new State(state.length, state.bestLoss, state.bestVariance, share, norm);

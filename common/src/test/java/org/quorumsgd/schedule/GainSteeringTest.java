@@ -11,7 +11,7 @@ final class GainSteeringTest {
 
     @Test
     void theSpreadTakesBackTheLengthAndTheFactorUntilItIsSmallAgain() {
-        assertThat(after(1, 0.01).rateFactor()).isEqualTo(1);
+        assertThat(after(6, 0.01).rateFactor()).isEqualTo(1);
         assertThat(after(15, 0.01)).returns(20, RoundRule.Round::steps).returns(2.0, RoundRule.Round::rateFactor);
         assertThat(after(1, 0.125)).returns(12, RoundRule.Round::steps).returns(1.28, RoundRule.Round::rateFactor);
         assertThat(after(1, 1)).returns(4, RoundRule.Round::steps).returns(1.0, RoundRule.Round::rateFactor);

@@ -62,4 +62,31 @@ final class CouplingWarningsTest {
         assertThat(training.run("advised", "--set=coupling.final-gain=2500").out())
                 .noneMatch(line -> line.contains("lost synchrony"));
     }
+
+    @Test
+    void agentsThatMeetTooRarelyAreToldToShortenThePeriodWhichHelps() throws IOException {
+        Training training = Training.of(directory, """
+                model { preset = mlp, hidden = [16, 16, 16] }, agents = 4, batch-size = 16, epochs = 10, algorithm = local-sgd
+                coupling.period = 240, optimiser.name = adam, learning-rate.initial = 0.02, theory.lanczos-steps = 0, probe.every-epochs = 0
+                """);
+
+        assertThat(training.run("rare").out()).anyMatch(line -> line.endsWith("Shorten coupling.period"));
+        assertThat(training.run("advised", "--set=coupling.period=30").out())
+                .noneMatch(line -> line.endsWith("Shorten coupling.period"));
+        assertThat(training.files("advised").summary().validationLoss())
+                .isLessThan(0.8 * training.files("rare").summary().validationLoss());
+    }
+
+    @Test
+    void agentsThatAStrongPullCannotHoldAreToldToLowerTheRateWhichHelps() throws IOException {
+        Training training = Training.of(directory, """
+                problem = quadratic, quadratic.dimension = 30, agents = 4, rounds = 40, optimiser.name = sgd
+                coupling.gain = 0.7, learning-rate.initial = 1.3, theory.lanczos-steps = 0, probe.every-epochs = 0
+                """);
+
+        assertThat(training.run("fast").out())
+                .anyMatch(line -> line.contains("lost synchrony") && line.endsWith("Lower the learning rate"));
+        assertThat(training.run("advised", "--set=learning-rate.initial=0.65").out())
+                .noneMatch(line -> line.contains("lost synchrony"));
+    }
 }

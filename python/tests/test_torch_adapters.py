@@ -144,7 +144,7 @@ def test_a_lightning_module_trains_with_its_scheduler_and_logs(spark, by_value):
     assert history.validation_accuracy.max() == pytest.approx(1 - trained.metrics["validation_error"])
     assert history.validation_accuracy.max() > 0.9
     assert history.learning_rate.iloc[0] == pytest.approx(0.1 / 25)
-    assert history.learning_rate.max() == pytest.approx(0.1, rel=0.05)
+    assert (history.learning_rate / history.rate_factor).max() == pytest.approx(0.1, rel=0.05)
     assert history.train_step.iloc[0] == 0.5
     assert list(trained.module().state_dict()) == ["layers.weight", "layers.bias"]
     assert len(trained.transform(rows.drop("label")).first().prediction) == 10

@@ -139,6 +139,22 @@ def test_bounds_and_buffers_hold_at_every_step(spark):
 
 
 @pytest.mark.long
+def test_an_optimiser_that_decays_its_own_rate_gets_the_factor_once(spark):
+    def optimizer(module):
+        def decay(*_):
+            assert made.param_groups[0]["lr"] < 0.015
+            made.param_groups[0]["lr"] *= 0.999
+
+        made = adam(module)
+        made.register_step_post_hook(decay)
+        return made
+
+    trained, _ = fit(spark, DIGITS, model=perceptron, loss=cross_entropy, optimizer=optimizer, agents=2, epochs=3)
+
+    assert trained.history.rate_factor.max() > 1.4
+
+
+@pytest.mark.long
 def test_an_autoencoder_does_not_collapse(spark):
     def loss(module, rows):
         return functional.mse_loss(module(rows["x"]), rows["x"])

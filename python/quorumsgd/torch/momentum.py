@@ -4,7 +4,7 @@ from typing import Any
 
 import torch
 from torch import Tensor
-from torch.optim import SGD, Adam, AdamW, Optimizer
+from torch.optim import SGD, Adam, AdamW, NAdam, Optimizer
 
 _PULL = 0.75
 
@@ -25,7 +25,7 @@ class CommonMomentum:
         """Begins at the current parameters. Returns None unless the optimiser has a momentum of a known kind."""
         groups = optimizer.param_groups
         has_velocity = isinstance(optimizer, SGD) and any(group["momentum"] for group in groups)
-        if not has_velocity and not isinstance(optimizer, Adam | AdamW):
+        if not has_velocity and not isinstance(optimizer, Adam | AdamW | NAdam):
             return None
         starts = [
             {index: each.detach().clone() for index, each in enumerate(group["params"]) if each.requires_grad}

@@ -142,13 +142,15 @@ class Stepper:
         gradients = (self.is_plain and gradient.parts) or network.views(gradient)
         for index, (parameter, view) in enumerate(zip(network.parameters, gradients, strict=True)):
             parameter.grad = None if index in gradient.unused else view
+        self._optimizer.step()
         if self._momentum:
             self._momentum.count_step(self._optimizer)
-        self._optimizer.step()
         network.take_steps(position)
         for group, each in rated:
             if group["lr"] == each * scale:
                 group["lr"] = each
+            elif scale > 1 and network.behaviour > 5:
+                group["lr"] /= scale  # A steered factor must not pile up in a rate that the optimiser decays itself.
         self._advance(self._steps + 1)
 
     def couple_momentum(self, position: Flat) -> None:

@@ -111,14 +111,12 @@ public record LongRounds(
                         : stated.keySet().stream().noneMatch(LongRounds::yieldsTo));
     }
 
-    /** A run that states both how often and how strongly its agents are coupled is the published algorithm. */
+    /** A run that states its gain, or its outer step and its period, is the published algorithm. A gain is meant for one period and one schedule. */
     private static boolean isOpen(Map<Key<?>, Object> stated) {
         Algorithm algorithm = value(stated, Keys.ALGORITHM);
-        boolean hasPeriod = stated.containsKey(Keys.COUPLING_PERIOD);
-        // The gain of a resnet is meant for an exchange at every step.
-        boolean isWhole = stated.containsKey(Keys.COUPLING_GAIN)
-                ? hasPeriod || value(stated, Keys.COUPLING_GAIN) == 0 || !PythonSettings.applies(stated)
-                : hasPeriod && statesOuterStep(stated);
+        boolean isWhole = algorithm.hasGain()
+                ? stated.containsKey(Keys.COUPLING_GAIN) && !stated.containsKey(Keys.COUPLING_PERIOD_RULE)
+                : algorithm.hasOuterStep() && stated.containsKey(Keys.COUPLING_PERIOD) && statesOuterStep(stated);
         return !isWhole
                 && (algorithm.hasGain() || algorithm.beginsAtQuorum())
                 && (!stated.containsKey(Keys.COUPLING_PERIOD_RULE)
@@ -194,9 +192,7 @@ public record LongRounds(
         double longest = isSteered && agents > 1
                 ? steps / (isAdaptive(stated) ? FEWEST_STEERED_ROUNDS : FEWEST_ROUNDS_OF_SGD)
                 : steps * SHORTEST / FEWEST_STEPS;
-        if (stated.containsKey(Keys.COUPLING_GAIN)) {
-            period = PythonSettings.PERIOD; // A weak pull would not hold the agents together for longer.
-        }
+
         // The pull of EASGD is stable only up to about 1 / p, so it must come more often.
         int split = algorithm == Algorithm.EASGD && agents > 1 ? 2 : 1;
         given.putIfAbsent(Keys.COUPLING_PERIOD, (int) Math.ceil(Math.min(period, Math.max(1, longest)) / split));

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 final class PythonSettings {
     static final String REASON = "The default for a PyTorch model, or what its own optimiser has.";
 
-    static final int PERIOD = 16;
+    private static final int PERIOD = 16;
     private static final double ADAM_RATE = 1e-3;
     private static final double VALIDATION_FRACTION = 0.1;
     /** The product of learning rate, gain and agents that Zhang et al. 2015 use for EASGD. */

@@ -34,9 +34,13 @@ public record GainSteering(Steering byLoss, double couplingRate, double largestF
 
     private static final long STEPS_PER_ROUND = 5;
 
+    /** Even a run with a short period begins with shorter rounds. */
+    private static final long SPARE_ROUNDS = 4;
+
     /** Returns the rule with at most one exchange in five steps, unless its period is shorter. */
     public static Steering limited(Steering byLoss) {
-        return byLoss.within(byLoss.steps() / STEPS_PER_ROUND);
+        return byLoss.within(
+                Math.max(byLoss.steps() / STEPS_PER_ROUND, byLoss.steps() / byLoss.longest() + SPARE_ROUNDS));
     }
 
     @Override

@@ -34,7 +34,7 @@ final class LongRoundsTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "coupling.gain = 5, behaviour = 5",
+                "coupling.gain = 5",
                 "coupling.period = 4, behaviour = 5",
                 "coupling.gain = 0",
                 "algorithm = none",
@@ -82,7 +82,8 @@ final class LongRoundsTest {
         "seed = 1, QSGD, STEERED, 100",
         "coupling.period = 4, QSGD, STEERED_FIXED, 4",
         "coupling.period = 200, DILOCO, STEERED_FIXED, 200",
-        "coupling.gain = 5, QSGD, STEERED, 16",
+        "'coupling { gain = 5, period-rule = steered }', QSGD, STEERED, 100",
+        "'coupling.period = 8, outer.momentum = 0.4', DILOCO, STEERED_FIXED, 8",
         "outer.momentum = 0.4, DILOCO, STEERED, 100",
         "exchange.delay = 0.25, DILOCO, STEERED, 100",
         "exchange.top-k = 0.1, QSGD, STEERED, 100",

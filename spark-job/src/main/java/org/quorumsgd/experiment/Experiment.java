@@ -112,7 +112,9 @@ public record Experiment(
         double ofOptimiser = isAdaptive ? Math.sqrt(agents()) : 1;
         // The agents of EASGD drag the quorum variable along, which weighs as much as one of them.
         double ofFilter =
-                configuration.value(Keys.ALGORITHM) == Algorithm.EASGD && agents() > 1 ? 1 + 1.0 / agents() : 1;
+                configuration.value(Keys.ALGORITHM) == Algorithm.EASGD && agents() > 1 && !workload.findsOwnRate()
+                        ? 1 + 1.0 / agents()
+                        : 1;
         return new GainSteering(
                 byLoss,
                 CouplingStrength.slowestLearningRate(configuration),

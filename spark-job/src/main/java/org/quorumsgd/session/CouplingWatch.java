@@ -113,7 +113,9 @@ final class CouplingWatch {
     private boolean isPullWeak() {
         Algorithm algorithm = configuration.value(Keys.ALGORITHM);
         int pulls = algorithm == Algorithm.EASGD && !experiment.isAsynchronous() ? experiment.agents() : 1;
-        return algorithm.hasGain() && pulls * CouplingStrength.largest(configuration) <= WEAK_PULL;
+        double pull = CouplingStrength.largest(configuration);
+        double limit = configuration.value(Keys.COUPLING_BETA_LIMIT).orElse(Double.POSITIVE_INFINITY);
+        return algorithm.hasGain() && pulls * pull <= WEAK_PULL && pull < limit / experiment.agents();
     }
 
     private String otherSettings() {

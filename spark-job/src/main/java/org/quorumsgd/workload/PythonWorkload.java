@@ -259,9 +259,12 @@ record PythonWorkload(
     /** An optimiser without a rate, or one that finds its own, reports 1. */
     @Override
     public boolean hasAdaptiveRate() {
-        return usesOwnOptimiser()
-                && trial.findings().traits().adaptive()
-                && trial.findings().learningRate() != 1;
+        return usesOwnOptimiser() && trial.findings().traits().adaptive() && !findsOwnRate();
+    }
+
+    @Override
+    public boolean findsOwnRate() {
+        return usesOwnOptimiser() && trial.findings().learningRate() == 1;
     }
 
     private static List<Merging.Span> spans(List<Safetensors.Tensor> tensors, Predicate<String> isWanted) {

@@ -81,6 +81,11 @@ public interface Workload {
         return false;
     }
 
+    /** Returns whether it has no rate or the rate 1, as those have that find their own step length. */
+    default boolean findsOwnRate() {
+        return false;
+    }
+
     /** Returns the column that gives the examples a time, if they keep one. */
     default Optional<TimeColumn> time() {
         return Optional.empty();

@@ -1,6 +1,6 @@
 """Divides the test loss of QuorumTorch with the coupling that it chooses by that of a plain loop, for unlike models.
 
-The plain loop has the batch of all agents and the same steps, which is what DistributedDataParallel computes. Like
+The plain loop has the batch of all agents and the same steps, as DistributedDataParallel with SyncBatchNorm has. Like
 Quorum it delivers a moving average with the weight 0.5, taken every coupling.period steps, unless it has batch norm.
 Both start from the same parameters.
 At the tuned rates, both have the plain loop's best rate on a grid of factors of two, chosen without the test rows.

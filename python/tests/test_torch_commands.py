@@ -91,22 +91,25 @@ def test_a_killed_executor_and_a_killed_worker_on_a_cluster_do_not_change_the_re
     assert weights(home, "cluster") == undisturbed
 
 
-def test_steered_rounds_have_one_result_when_sharded_resumed_and_after_a_killed_executor(home):
+@pytest.mark.parametrize("algorithm", ["qsgd", "easgd", "sd-qsgd", "diloco"])
+def test_steered_rounds_have_one_result_when_sharded_resumed_and_after_a_killed_executor(home, algorithm):
+    steered, disturbed = f"steered-{algorithm}", f"disturbed-{algorithm}"
     (home / "steered.conf").write_text(
         'model.python = "digits.py:awkward", data.path = digits.parquet, agents = 2, batch-size = 32, epochs = 7\n'
-        f'python.arguments = ["disturbances={home}", "prepares=true"], checkpoint.every-rounds = 3'
+        f'python.arguments = ["disturbances={home}", "prepares=true"], checkpoint.every-rounds = 3\n'
+        f"algorithm = {algorithm}"
     )
-    quorum(home, "train", "steered.conf", "--run-id", "steered")
+    quorum(home, "train", "steered.conf", "--run-id", steered)
     (home / "raise-40").touch()
     (home / "jvm-90").touch()
 
-    quorum(home, "train", "steered.conf", "--run-id", "disturbed", "--set=placement=sharded", expected=1)
-    output = quorum(home, "train", "steered.conf", "--run-id", "disturbed", "--resume", spark=CLUSTER)
+    quorum(home, "train", "steered.conf", "--run-id", disturbed, "--set=placement=sharded", expected=1)
+    output = quorum(home, "train", "steered.conf", "--run-id", disturbed, "--resume", spark=CLUSTER)
 
     assert "steered period" in output
     assert "Resuming after round" in output
     assert "Lost executor" in output
-    assert weights(home, "disturbed") == weights(home, "steered")
+    assert weights(home, disturbed) == weights(home, steered)
 
 
 @pytest.mark.long

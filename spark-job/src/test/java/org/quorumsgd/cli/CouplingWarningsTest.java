@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -41,7 +42,9 @@ final class CouplingWarningsTest {
         assertThat(training.run("advised", "--set=coupling.gain=10").out())
                 .noneMatch(line -> line.endsWith("raise coupling.gain"));
         assertThat(training.files("advised").summary().validationLoss())
-                .isLessThan(0.8 * training.files("lagging").summary().validationLoss());
+                .isLessThan(0.8
+                        * Objects.requireNonNull(
+                                training.files("lagging").summary().validationLoss()));
     }
 
     @Test
@@ -74,7 +77,9 @@ final class CouplingWarningsTest {
         assertThat(training.run("advised", "--set=coupling.period=30").out())
                 .noneMatch(line -> line.endsWith("Shorten coupling.period"));
         assertThat(training.files("advised").summary().validationLoss())
-                .isLessThan(0.8 * training.files("rare").summary().validationLoss());
+                .isLessThan(0.8
+                        * Objects.requireNonNull(
+                                training.files("rare").summary().validationLoss()));
     }
 
     @Test

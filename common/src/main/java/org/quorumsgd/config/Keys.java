@@ -297,7 +297,7 @@ public final class Keys {
 
     public static final Key<Boolean> GRADIENT_PREFETCH = key("gradient.prefetch", flag(), true)
             .text(
-                    "Whether an agent starts its next gradient while the driver completes the round. It does not change the result, costs two vectors per agent, and has no effect with local SGD, DiLoCo and their relatives.")
+                    "Whether an agent starts its next gradient while the driver completes the round. It does not change the result, costs two vectors per agent, and has no effect in steered rounds or with local SGD, DiLoCo and their relatives.")
             .free();
 
     public static final Key<Double> LEARNING_RATE_INITIAL =

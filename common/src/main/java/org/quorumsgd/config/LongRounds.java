@@ -114,10 +114,10 @@ public record LongRounds(
     /** A run that states its gain, or its outer step and its period, is the published algorithm. A gain is meant for one period and one schedule. */
     private static boolean isOpen(Map<Key<?>, Object> stated) {
         Algorithm algorithm = value(stated, Keys.ALGORITHM);
-        boolean isWhole = algorithm.hasGain()
+        boolean isFullyStated = algorithm.hasGain()
                 ? stated.containsKey(Keys.COUPLING_GAIN) && !stated.containsKey(Keys.COUPLING_PERIOD_RULE)
                 : algorithm.hasOuterStep() && stated.containsKey(Keys.COUPLING_PERIOD) && statesOuterStep(stated);
-        return !isWhole
+        return !isFullyStated
                 && (algorithm.hasGain() || algorithm.beginsAtQuorum())
                 && (!stated.containsKey(Keys.COUPLING_PERIOD_RULE)
                         || value(stated, Keys.COUPLING_PERIOD_RULE).isSteered())

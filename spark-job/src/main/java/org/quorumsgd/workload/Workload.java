@@ -81,7 +81,7 @@ public interface Workload {
         return false;
     }
 
-    /** Returns whether it has no rate or the rate 1, as those have that find their own step length. */
+    /** Returns whether the model's own optimiser finds its step length itself, which is assumed if its rate is 1 or missing. */
     default boolean findsOwnRate() {
         return false;
     }

@@ -1,27 +1,30 @@
-"""Models of Hugging Face and Lightning, with the real libraries."""
+"""Models of Hugging Face and Lightning, with the real libraries on Spark."""
 
+import dataclasses
+import json
 import re
 import runpy
+import shutil
 import sys
+import zipfile
 from pathlib import Path
 from pydoc_data.topics import topics
 
 import lightning
+import mlflow
 import pandas as pd
-import pyarrow as pa
 import pytest
 import torch
-import torchmetrics
 import transformers
+from one_agent import Agent
 from pyspark import cloudpickle
 from sklearn.datasets import load_digits
-from test_torch_worker import CPU, table, tried
+from test_torch_huggingface import STEADY, TASKS, by_trainer, require_same, training_arguments
 from torch import nn
 from torch.nn import functional
 
-from quorumsgd.torch import QuorumTorch, from_lightning, from_transformers, pickling, trial
-from quorumsgd.torch.definition import Definition
-from quorumsgd.torch.rejection import RejectedError
+from quorumsgd.torch import QuorumTorch, from_lightning, from_transformers
+from quorumsgd.torch.adapters import base
 
 EXAMPLE = Path(__file__).parents[1] / "examples" / "fine_tuning.py"
 LINES = pd.DataFrame(
@@ -57,7 +60,7 @@ def test_the_example_fine_tunes_a_model_that_goes_back_with_save_pretrained(
     monkeypatch.setattr(sys, "argv", ["", *map(str, arguments)])
 
     trained = runpy.run_path(str(EXAMPLE), run_name="__main__")["trained"]
-    trained.module().save_pretrained(tmp_path / "tuned")
+    trained.save_pretrained(tmp_path / "tuned")
 
     assert len(EXAMPLE.read_text().splitlines()) <= 25
     assert float(re.findall(r"\|\s*(\d\.\d+)\|", capsys.readouterr().out)[0]) > 0.8
@@ -66,37 +69,69 @@ def test_the_example_fine_tunes_a_model_that_goes_back_with_save_pretrained(
     torch.testing.assert_close(loaded.state_dict(), trained.module().state_dict(), rtol=0, atol=0)
 
 
-@pytest.mark.long
-def test_the_guide_fine_tunes_as_it_is_written(spark, pretrained, tmp_path, monkeypatch):
-    (code,) = re.findall(r"(?s)```py\n(.*?)```", (EXAMPLE.parents[2] / "docs" / "guide-pytorch.md").read_text())
-    texts = spark.createDataFrame(LINES).selectExpr("text", "int(category = 'debugger') label")
-    monkeypatch.chdir(tmp_path)
+def test_a_fit_has_the_parameters_of_trainer_and_is_served_without_its_base(spark, tmp_path):
+    task, seen = TASKS["names"], tmp_path / "minibatches"
+    model = task.model(tmp_path / "base")
+    args = training_arguments(tmp_path, **STEADY, max_steps=10, warmup_steps=2, max_grad_norm=0.1, seed=7)
+    parts = from_transformers(model, task.processor(), label="intent", args=args)
 
-    exec(
-        code.replace("sentence-transformers/all-MiniLM-L6-v2", str(pretrained)),
-        {"__name__": "__main__", "texts": texts},
-    )
+    def loss(module, rows):
+        if rows.training:
+            with seen.open("a") as file:
+                print(rows.step, *rows["id"].tolist(), file=file)
+        return parts["loss"](module, rows)
 
-    assert transformers.AutoConfig.from_pretrained(tmp_path / "tuned").num_labels == 77
+    rows = spark.createDataFrame(pd.DataFrame(task.columns).rename_axis("id").reset_index())
+    keys = {"agents": 1, "batch_size": 4, "progress": False, "output_dir": str(tmp_path), "resume": "run"}
+    QuorumTorch(**parts | {"loss": loss}, **keys, prediction_col="topic").save(tmp_path / "estimator")
+    trained = QuorumTorch.load(tmp_path / "estimator").fit(rows)
+
+    minibatches = {int(line.split()[0]): line.split()[1:] for line in seen.read_text().splitlines()}
+    examples = task.dataset(task.processor())
+    order = [examples[int(row)] for step in range(10) for row in minibatches[step]]
+    args.per_device_train_batch_size = 4
+    expected, start = by_trainer(dataclasses.replace(task, dataset=lambda _: order), model(), args), model()
+    shutil.rmtree(tmp_path / "base")
+    require_same(trained.module(), expected, start)
+    assert len(minibatches) == 10
+    assert "validation_error" in trained.metrics
+    manifest = json.loads(trained.run_file("manifest.json"))
+    assert manifest["configuration"]["seed"] == 7
+    assert "As in the model's own trainer" in json.dumps(manifest["choices"])
+    scored = trained.transform(rows.drop("intent")).toPandas()
+    assert list(scored.columns[2:]) == ["topic", "topic_label", "topic_probability"]
+    served = mlflow.pyfunc.load_model(str(tmp_path / "run")).predict(scored[["text"]])
+    assert list(served.prediction_label) == list(scored.topic_label)
+    assert f"transformers=={transformers.__version__}" in (tmp_path / "run" / "requirements.txt").read_text()
+    with zipfile.ZipFile(tmp_path / "run" / "quorumsgd.zip") as code:
+        assert "quorumsgd/torch/adapters/huggingface/adapter.py" in code.namelist()
 
 
-@pytest.mark.parametrize("is_masked", [False, True])
-def test_language_models_pass_the_trial(pretrained, is_masked):
-    tokenizer = transformers.AutoTokenizer.from_pretrained(pretrained)
-    collator = transformers.DataCollatorForLanguageModeling(tokenizer, mlm_probability=0.5) if is_masked else None
+def test_a_run_of_behaviour_5_keeps_the_functions_of_its_release(tmp_path):
+    """A file of model.python calls today's adapter when its run is resumed or scored."""
+    task = TASKS["numbers"]
+    model, tokenizer = task.model(tmp_path), task.processor()
 
-    def model():
-        if is_masked:
-            return transformers.AutoModelForMaskedLM.from_pretrained(pretrained)
-        return transformers.GPT2LMHeadModel(transformers.GPT2Config(vocab_size=len(tokenizer), **SIZES))
+    def prepare(rows):
+        return {"tokens": dict(tokenizer(rows["text"], padding=True, return_tensors="pt"))}
 
-    code = pickling.dumps(from_transformers(model, tokenizer, label=None, collator=collator, precision="bfloat16"))
-    sample = table(pa.record_batch({"text": [*LINES.text[:7], None]}))
+    released = {
+        "model": model,
+        "prepare": prepare,
+        "loss": lambda module, rows: module(**rows["tokens"], labels=rows["label"].long()).loss,
+        "predict": lambda module, rows: module(**rows["tokens"]).logits,
+        "optimizer": lambda module: torch.optim.AdamW(module.parameters(), 5e-5, weight_decay=0, fused=True),
+        "scheduler": lambda optimizer, steps: torch.optim.lr_scheduler.LambdaLR(optimizer, lambda t: 1 - t / steps),
+    }
+    outer = base.BUILDING.set(base.Run(behaviour=5))
+    parts = from_transformers(model, tokenizer, lr=1, weight_decay=1)
+    base.BUILDING.reset(outer)
+    before, now = (Agent(each, task.columns, behaviour=5) for each in (released, parts))
 
-    _, findings = trial.run(lambda: Definition.build("model.pkl", code, [], 1), CPU, sample, 4, "label", behaviour=5)
-
-    assert findings["reproducible"]
-    assert not findings["predicts"]
+    assert now.train(2) == before.train(2)
+    assert now.settings == {}
+    assert torch.equal(now.service.save_optimizer(), before.service.save_optimizer())
+    assert now.transform(task.columns) == before.transform(task.columns)
 
 
 class Classifier(lightning.LightningModule):
@@ -148,41 +183,3 @@ def test_a_lightning_module_trains_with_its_scheduler_and_logs(spark, by_value):
     assert history.train_step.iloc[0] == 0.5
     assert list(trained.module().state_dict()) == ["layers.weight", "layers.bias"]
     assert len(trained.transform(rows.drop("label")).first().prediction) == 10
-
-
-@pytest.mark.parametrize(
-    ("members", "message"),
-    [
-        ({"automatic_optimization": False}, "LightningModule: manual optimization"),
-        ({"on_train_epoch_end": print}, r"it has on_train_epoch_end \(expected no hooks, or skip=\['on_train_epoch_e"),
-        ({"configure_optimizers": lambda self: [torch.optim.SGD(self.parameters())] * 2}, "2 optimizers and 0 sched"),
-        ({"training_step": lambda self, *_: self.current_epoch}, "it reads trainer.current_epoch"),
-    ],
-)
-def test_what_a_trainer_would_do_and_quorum_cannot_is_named(members, message, by_value):
-    with pytest.raises(RejectedError, match=message):
-        tried(**from_lightning(type("Other", (Classifier,), members), batch))
-
-
-def test_a_compiled_module_with_short_signatures_and_torchmetrics_keeps_its_logs(by_value):
-    class Short(lightning.LightningModule):
-        def __init__(self):
-            super().__init__()
-            self.layer, self.accuracy = nn.Linear(64, 10), torchmetrics.Accuracy("multiclass", num_classes=10)
-
-        def forward(self, x, mask):
-            return self.layer(x * mask)
-
-        def training_step(self, batch):
-            self.accuracy.update(scores := self(batch[0], 1), batch[1])
-            self.log("train_accuracy", self.accuracy)
-            return functional.cross_entropy(scores, batch[1])
-
-        def configure_optimizers(self):
-            return torch.optim.Adam(self.parameters())
-
-    _, findings = tried(**from_lightning(lambda: torch.compile(Short(), backend="eager"), batch))
-
-    assert findings["metricNames"] == ["accuracy_per_batch"]
-    assert findings["reproducible"]
-    assert not findings["predicts"]

@@ -9,13 +9,14 @@ import random
 import sys
 import types
 from collections.abc import Callable, Collection, Iterable, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Any
 
 import numpy as np
 import torch
 from torch import Tensor, nn
 
+from quorumsgd.torch.adapters.base import BUILDING, Adapter, Run
 from quorumsgd.torch.rejection import RejectedError
 from quorumsgd.torch.rows import Rows
 
@@ -48,43 +49,50 @@ class Definition:
     scheduler_interval: str | None = None
     micro_batch_size: int | None = None
     prepare: Callable[[Rows], Mapping[str, Any]] | None = None
+    adapter: Adapter = field(default_factory=Adapter)
 
     def at_once(self, batch_size: int) -> int:
         """Returns the number of rows that go through the module at a time."""
-        return min(batch_size, self.micro_batch_size or batch_size)
+        return min(batch_size, self.micro_batch_size or self.adapter.micro_batch_size or batch_size)
 
     @staticmethod
-    def build(reference: str, content: bytes, arguments: list[str], seed: int) -> "Definition":
+    def build(reference: str, content: bytes, arguments: list[str], seed: int, run: Run | None = None) -> "Definition":
         """Builds the model of a PythonCode.java. The same seed gives the same initial values."""
         cpu = torch.device("cpu")
         seed_all(seed, cpu)
-        if reference.endswith(".pkl"):
-            parts = pickle.loads(content)
-        else:
-            function = _function(reference, content)
-            seed_all(seed, cpu)
-            parts = function(**dict(map(_keyword, arguments)))
+        outer = BUILDING.set(run)
+        try:
+            if reference.endswith(".pkl"):
+                parts = pickle.loads(content)
+            else:
+                function = _function(reference, content)
+                seed_all(seed, cpu)
+                parts = function(**dict(map(_keyword, arguments)))
+        finally:
+            BUILDING.reset(outer)
         _check(reference, parts)
-        module = parts["model"] if isinstance(parts["model"], nn.Module) else parts["model"]()
-        if not isinstance(module, nn.Module):
-            raise RejectedError("model", type(module).__name__, "a function that returns a torch.nn.Module")
+        adapter = parts.get("adapter") or Adapter()
+        module = adapter.build(adapter.from_blueprint(run.blueprint) if run and run.blueprint else parts["model"])
         for name, tensor in tensors(module).items():
             if nn.parameter.is_lazy(tensor):
                 raise RejectedError(
                     f"parameter {name}", "not initialised", "a shape; call a lazy module once where you build it"
                 )
-        later = {name: parts.get(name) for name in (*_PARTS[4:], *_OPTIONS)}
+        later: dict[str, Any] = {name: parts.get(name) for name in (*_PARTS[4:], *_OPTIONS)}
+        later["adapter"] = adapter
         return Definition(module, parts["loss"], parts.get("predict"), parts.get("optimizer"), seed, **later)
 
 
 def _check(reference: str, parts: Any) -> None:
-    if not isinstance(parts, Mapping) or not {"model", "loss"} <= set(parts) <= {*_PARTS, *_OPTIONS}:
+    if not isinstance(parts, Mapping) or not {"model", "loss"} <= set(parts) <= {*_PARTS, *_OPTIONS, "adapter"}:
         found = f"the keys {', '.join(map(str, parts))}" if isinstance(parts, Mapping) else type(parts).__name__
         optional = ", ".join(_PARTS[2:] + _OPTIONS)
         raise RejectedError(f"result of {reference}", found, f"a dict of model, loss and optionally {optional}")
     for name in _PARTS:
         if not callable(part := parts.get(name)) and (part is not None or name in ("model", "loss")):
             raise RejectedError(name, type(part).__name__, "a function")
+    if not isinstance(parts.get("adapter"), Adapter | None):
+        raise RejectedError("adapter", type(parts["adapter"]).__name__, "that of from_transformers or from_lightning")
     if parts.get("scheduler") and not parts.get("optimizer"):
         raise RejectedError("optimizer", "none", "the function whose optimiser the scheduler gets")
     if parts.get("scheduler_interval") not in (None, "step", "epoch"):

@@ -84,6 +84,8 @@ class QuorumTorch(TorchStage, Estimator[QuorumTorchModel], HasInputCols, HasLabe
         How often the scheduler steps.
     metrics : (model, minibatches) -> dict of numbers, optional
         Computes metrics from all held-out rows, at each evaluation and for the delivered model.
+    adapter : optional
+        Comes with the functions of `from_transformers` and `from_lightning`.
     maximize, minimize : str, optional
         The metric or part of the loss by which the run selects its model and stops early.
     micro_batch_size : int, optional
@@ -121,6 +123,7 @@ class QuorumTorch(TorchStage, Estimator[QuorumTorchModel], HasInputCols, HasLabe
     scheduler_interval = declare("scheduler_interval", "How often the scheduler steps: step or epoch.", str)
     metrics = declare("metrics", "Function of the model and all held-out minibatches that returns a dict of numbers.")
     prepare = declare("prepare", "Function of a minibatch that returns further values, computed ahead of the step.")
+    adapter = declare("adapter", "Comes with the functions of from_transformers and from_lightning.")
     maximize = declare("maximize", "The own metric whose highest value selects the model.", str)
     minimize = declare("minimize", "The own metric whose lowest value selects the model.", str)
     micro_batch_size = declare("micro_batch_size", "The rows in each part of a minibatch whose gradients add up.", int)
@@ -140,6 +143,7 @@ class QuorumTorch(TorchStage, Estimator[QuorumTorchModel], HasInputCols, HasLabe
         scheduler_interval: str | None = None,
         metrics: Callable[[Any, Any], Any] | None = None,
         prepare: Callable[[Any], Any] | None = None,
+        adapter: Any = None,
         maximize: str | None = None,
         minimize: str | None = None,
         micro_batch_size: int | None = None,
@@ -203,6 +207,8 @@ class QuorumTorch(TorchStage, Estimator[QuorumTorchModel], HasInputCols, HasLabe
                 raise ParameterError(f"Invalid {name}: {type(function).__name__} (expected a function)")
         if functions["prepare"] is None:  # Earlier releases, which do not know it, can then open the model.
             del functions["prepare"]
+        if self._given("adapter") is not None:
+            functions["adapter"] = self._given("adapter")
         try:
             return pickling.dumps(functions | {name: self._given(name) for name in _OPTIONS})
         except Exception as error:
@@ -213,16 +219,18 @@ class QuorumTorch(TorchStage, Estimator[QuorumTorchModel], HasInputCols, HasLabe
 
     def _saved_params(self) -> dict[str, Any]:
         saved = super()._saved_params()
-        for name in saved.keys() & _FUNCTIONS:
+        if "adapter" in saved:  # The functions are its methods, so they share one pickle.
+            saved["adapter"] = {name: saved.pop(name) for name in (*_FUNCTIONS, "adapter") if name in saved}
+        for name in saved.keys() & {*_FUNCTIONS, "adapter"}:
             saved[name] = base64.b64encode(pickling.dumps(saved[name])).decode()
         return saved
 
     @classmethod
     def _restored(cls, path: str, params: dict[str, Any]) -> QuorumTorch:
         with live_classes.restored():
-            for name in params.keys() & _FUNCTIONS:
+            for name in params.keys() & {*_FUNCTIONS, "adapter"}:
                 params[name] = pickle.loads(base64.b64decode(params[name]))
-        return cls().setParams(**params)
+        return cls().setParams(**params | params.get("adapter", {}))
 
 
 def _require_room(code: bytes, dataset: DataFrame) -> None:

@@ -35,8 +35,9 @@ def sums(
             parts = network.parts or {}
             if network.label is not None:
                 rows = batch._fresh()
-                scores = network.predict(rows)
-                labels = rows[network.label].nan_to_num(-1)
+                scores, labels = network.scores(rows), network.definition.adapter.classes(rows, network.label)
+                assert labels is not None
+                labels = labels.nan_to_num(-1)
                 known = (labels >= 0) & (labels < scores.shape[1]) & (labels != network.ignored_label)
                 known |= network.behaviour == 1
                 errors += int(((scores.argmax(1) != labels) & known).sum())
@@ -50,15 +51,20 @@ def sums(
 
 @torch.no_grad()
 def metrics(network: Network, table: Table, batch_size: int, key: int) -> dict[str, float]:
-    """Returns what the user's function `metrics` computes from all rows."""
-    if network.definition.metrics is None or not len(table):
+    """Returns what the adapter and the user's function `metrics` compute from all rows."""
+    if not len(table):
         return {}
+    seed_all(key, network.device)
+    of_adapter = network.definition.adapter.metrics(network.module, _Minibatches(network, table, batch_size, key))
+    if network.definition.metrics is None:
+        return of_adapter
     seed_all(key, network.device)
     found = network.definition.metrics(network.module, _Minibatches(network, table, batch_size, key))
     if not isinstance(found, Mapping) or any(torch.as_tensor(each).numel() != 1 for each in found.values()):
         raise RejectedError("result of metrics", type(found).__name__, "a dict of single numbers")
     require_own(found.keys())
-    return {str(name): float(each.item() if isinstance(each, Tensor) else each) for name, each in found.items()}
+    own = {str(name): float(each.item() if isinstance(each, Tensor) else each) for name, each in found.items()}
+    return of_adapter | own
 
 
 def early_metrics(network: Network, table: Table, batch_size: int, key: int) -> dict[str, float]:

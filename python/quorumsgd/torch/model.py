@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -36,6 +37,16 @@ class QuorumTorchModel(TorchStage, Model, RunResults):
         from quorumsgd.torch.saved import restore
 
         return restore(self._required_file)
+
+    def save_pretrained(self, path: str | os.PathLike[str], *, merge: bool = True) -> None:
+        """Writes a model of `from_transformers` with its configuration and tokenizer to a local directory.
+
+        `pipeline` and `from_pretrained` open it. LoRA is merged into the model, in float32; with `merge=False`, the
+        directory gets only the adapters.
+        """
+        from quorumsgd.torch.saved import save_pretrained
+
+        save_pretrained(self._required_file, path, merge=merge)
 
     def run_file(self, name: str) -> bytes | None:
         if copy := self._run.localCopy(name):

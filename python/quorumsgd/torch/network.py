@@ -69,8 +69,7 @@ class Network:
         self._checksums = state.checksums(self.module, self._exchanged) if self.behaviour > 1 else {}
         self._bound: Flat | None = None
         self._loaded = Flat(torch.empty(0))
-        # A frozen part that model() has put in evaluation mode stays in it, with its batch statistics.
-        self._evaluating = [part for part in self.module.modules() if not part.training and _is_frozen(part)]
+        self._evaluating = definition.adapter.evaluating(self.module)
         self._train(True)
 
     def _train(self, training: bool) -> None:
@@ -104,8 +103,9 @@ class Network:
     def ahead(self, batches: Iterable[tuple[pa.RecordBatch, int]]) -> Iterator[Rows]:
         """Yields rows to evaluate, each with its key, while the next ones are prepared."""
         started = (self.rows(batch, key=key) for batch, key in batches)
-        for rows in self.preparer.ahead(started) if self.preparer else started:
+        for index, rows in enumerate(self.preparer.ahead(started) if self.preparer else started):
             self.reset_buffers()
+            rows._index = index
             yield rows._ready()
 
     def views(self, flat: Flat) -> list[Tensor]:
@@ -264,18 +264,22 @@ class Network:
         return iter(self.minibatch(rows.arrow, rows.step)._micro_batches)
 
     def backward(self, rows: Rows, key: int, scale: float = 1) -> Tensor:
-        """Returns the loss, and leaves its gradient with the parameters. Micro-batches count by their rows."""
+        """Returns the loss, and leaves its gradient with the parameters. Micro-batches count by rows or tokens."""
         versions = [parameter._version for parameter in self.parameters]
         seed_all(key, self.device)
         losses = []
-        for part in self._micro_batches(rows):
+        parts = list(self._micro_batches(rows))
+        weights = [self.definition.adapter.weight(part) for part in parts] if len(parts) > 1 else [1]
+        for part, weight in zip(parts, weights, strict=True):
+            if not weight and any(weights):
+                continue
             loss = self.loss(part)
             if not loss.requires_grad:
                 raise RejectedError(
                     "loss", "a tensor without a gradient", "one that is computed from the model's parameters"
                 )
             self.notes.add(self.parts or {}, part.size)
-            loss = loss if part.size == rows.size else loss * (part.size / rows.size)
+            loss = loss if weight == sum(weights) else loss * (weight / sum(weights))
             (loss if scale == 1 else loss.float() * scale).backward()
             losses.append(loss.detach().double().reshape(()))
         for name, parameter, version in zip(self._trained, self.parameters, versions, strict=True):
@@ -297,9 +301,10 @@ class Network:
         assert self.definition.predict is not None
         return self.definition.predict(self.module, rows._ready())
 
-
-def _is_frozen(module: torch.nn.Module) -> bool:
-    return {parameter.requires_grad for parameter in module.parameters()} == {False}
+    def scores(self, rows: Rows) -> Any:
+        """Returns the column `prediction`, in which a classifier has a score for each class."""
+        result = self.predict(rows)
+        return result.get("prediction") if isinstance(result, Mapping) and self.behaviour > 5 else result
 
 
 def _views(flat: Flat, shapes: list[list[int]]) -> list[Tensor]:

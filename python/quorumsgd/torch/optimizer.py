@@ -2,7 +2,6 @@
 
 import inspect
 import json
-import math
 import warnings
 from collections.abc import Callable
 from typing import Any
@@ -14,6 +13,7 @@ from torch.optim.lr_scheduler import LRScheduler, ReduceLROnPlateau
 from torch.optim.optimizer import _global_optimizer_post_hooks, _global_optimizer_pre_hooks
 
 from quorumsgd.torch.definition import Definition
+from quorumsgd.torch.epochs import epoch_of
 from quorumsgd.torch.files import VectorFile
 from quorumsgd.torch.momentum import CommonMomentum
 from quorumsgd.torch.network import Network
@@ -73,11 +73,11 @@ class Stepper:
     The executor gives each step a rate for the first group that has one; the others keep their proportions to it.
     """
 
-    def __init__(self, network: Network, steps: int = 1, epoch_steps: int = 1) -> None:
+    def __init__(self, network: Network, steps: int = 1, epoch_steps: float = 1) -> None:
         """`steps` is the length of the run."""
         self._network = network
         self._every = epoch_steps if network.definition.scheduler_interval == "epoch" else 1
-        self._periods = math.ceil(steps / self._every)
+        self._periods = epoch_of(steps - 1, self._every) + 1
         self._momentum: CommonMomentum | None = None
         self._begin()
         self.name = type(self._optimizer).__name__
@@ -109,8 +109,8 @@ class Stepper:
 
     def _advance(self, steps: int) -> None:
         """Brings the scheduler to a step. It depends on the step alone, so no other state is saved."""
-        for step in range(self._steps + 1, steps + 1):
-            if self._scheduler and step % self._every == 0 and step // self._every < self._periods:
+        if self._scheduler:
+            for _ in range(epoch_of(self._steps, self._every), min(epoch_of(steps, self._every), self._periods - 1)):
                 self._scheduler.step()
         self._steps = steps
 
@@ -120,7 +120,8 @@ class Stepper:
         with warnings.catch_warnings():
             warnings.simplefilter("ignore")  # that the optimiser does not step
             for period in range(self._periods):
-                self._advance(period * self._every)
+                if period and self._scheduler:
+                    self._scheduler.step()
                 rate = _rate(self._optimizer.param_groups[self._first])
                 factors.append(rate / self.first_rate if any(self._rates) else 1)
         self._begin()

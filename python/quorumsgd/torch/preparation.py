@@ -204,8 +204,17 @@ def _end_with_worker() -> None:
     os._exit(0)
 
 
+def dumps(values: Any) -> bytes:
+    try:
+        return pickle.dumps(values, pickle.HIGHEST_PROTOCOL)
+    except (pickle.PicklingError, AttributeError):  # A notebook's named tuple or dataclass cannot be imported.
+        from quorumsgd.torch import pickling
+
+        return pickling.dumps(values)
+
+
 def _pickled(compute: Callable[[_Task], Prepared], task: _Task) -> bytes:
     try:
-        return pickle.dumps(compute(task), pickle.HIGHEST_PROTOCOL)
+        return dumps(compute(task))
     except Exception:
         return b""

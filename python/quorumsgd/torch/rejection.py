@@ -6,3 +6,7 @@ class RejectedError(ValueError):
 
     def __init__(self, what: str, value: object, expected: str) -> None:
         super().__init__(f"Invalid {what}: {value} (expected {expected})")
+        self._parts = what, str(value), expected
+
+    def __reduce__(self) -> tuple[type["RejectedError"], tuple[str, str, str]]:
+        return RejectedError, self._parts

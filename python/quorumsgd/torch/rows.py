@@ -56,6 +56,8 @@ class Rows(Mapping[str, Any]):
         self._prepared: Callable[[], Prepared] | None = None
         self._added: set[str] | None = None
         self._micro_batches: list[Rows] = []
+        # The position among the minibatches of an evaluation.
+        self._index = 0
         self.training = False
 
     def _ready(self) -> "Rows":
@@ -79,7 +81,7 @@ class Rows(Mapping[str, Any]):
     def _fresh(self) -> "Rows":
         """Returns the same rows without what a function may have changed in them."""
         rows = Rows(self.arrow, self.device, self.step, self._shapes)
-        rows._prepared, rows.training = self._prepared, self.training
+        rows._prepared, rows.training, rows._index = self._prepared, self.training, self._index
         return rows
 
     def __getitem__(self, name: str) -> Any:

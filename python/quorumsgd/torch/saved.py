@@ -10,10 +10,11 @@ import numpy as np
 import torch
 
 from quorumsgd.torch import live_classes
+from quorumsgd.torch.adapters.base import Run
 from quorumsgd.torch.definition import Definition, require_layout, tensors
 from quorumsgd.torch.rejection import RejectedError
 
-_VERSIONS = (1, 2)
+_VERSIONS = (1, 2, 3)
 
 
 def load_module(run: str | os.PathLike[str]) -> torch.nn.Module:
@@ -30,6 +31,12 @@ def restore(read: Callable[[str], bytes]) -> torch.nn.Module:
     return _uncompiled(module) if json.loads(read("python.json"))["layout"].get("behaviour", 1) >= 5 else module
 
 
+def save_pretrained(read: Callable[[str], bytes], path: str | os.PathLike[str], *, merge: bool) -> None:
+    """Writes a Hugging Face model with its configuration and its tokenizer."""
+    definition = restore_definition(read)
+    definition.adapter.save_pretrained(_uncompiled(definition.module), os.fspath(path), merge=merge)
+
+
 def _uncompiled(module: torch.nn.Module) -> torch.nn.Module:
     """Removes the wrappers of torch.compile, which would put _orig_mod into the names of the state_dict."""
     inner = module._modules.get("_orig_mod")
@@ -44,19 +51,20 @@ def restore_definition(read: Callable[[str], bytes]) -> Definition:
     """Returns the trained module together with its functions."""
     saved = json.loads(read("python.json"))
     if saved["version"] not in _VERSIONS:
-        raise RejectedError("version of python.json", saved["version"], "1 or 2; a later Quorum reads it")
-    code = saved["code"]
+        raise RejectedError("version of python.json", saved["version"], "1, 2 or 3; a later Quorum reads it")
+    code, layout = saved["code"], saved["layout"]
+    run = Run(layout.get("behaviour") or 1, layout.get("shapes"), layout.get("blueprint"))
     content = read("model.pkl") if code.endswith(".pkl") else read("model.py") if ".py:" in code else b""
     generators = random.getstate(), np.random.get_state(), torch.get_rng_state()
     try:
         with live_classes.restored():
-            definition = Definition.build(code, content, saved["arguments"], saved["layout"]["seed"])
+            definition = Definition.build(code, content, saved["arguments"], layout["seed"], run)
     finally:
         random.setstate(generators[0])
         np.random.set_state(generators[1])
         torch.set_rng_state(generators[2])
     module = definition.module
-    require_layout(module, saved["layout"])
+    require_layout(module, layout)
     weights = read("model.safetensors")
     data = 8 + int.from_bytes(weights[:8], "little")
     header = json.loads(weights[8:data])

@@ -11,6 +11,7 @@ import torch
 from torch import Tensor
 
 from quorumsgd.torch import evaluation, predictions, traits, trial
+from quorumsgd.torch.adapters.base import Run
 from quorumsgd.torch.clock import ExchangeClock
 from quorumsgd.torch.definition import Definition, require_layout, tensors
 from quorumsgd.torch.files import VectorFile
@@ -47,7 +48,7 @@ class Service(Vectors):
         self._processes = processes
         self._clock = ExchangeClock(self.device)
         self._ahead: dict[int, Rows] = {}
-        self._length = 1, 1
+        self._length: tuple[int, float] = 1, 1
         self._spared: list[tuple[Tensor, Tensor]] = []
         self._tables: dict[str, Table] = {}
         self._sums: list[Tensor] = []
@@ -57,11 +58,12 @@ class Service(Vectors):
         if trial.versions() != expected:
             raise RejectedError("versions on an executor", trial.versions(), f"{expected}, as on the others")
 
-    def build(self, reference: str, content: bytes, arguments: list[str], seed: int) -> None:
+    def build(self, reference: str, content: bytes, arguments: list[str], seed: int, run: dict[str, Any]) -> None:
         """Names the model. One that has been built ahead is kept."""
-        if self._build is None or self._build.args != (reference, content, arguments, seed):
+        given = reference, content, arguments, seed, Run(**run)
+        if self._build is None or self._build.args != given:
             self._forget()
-        self._build = partial(Definition.build, reference, content, arguments, seed)
+        self._build = partial(Definition.build, *given)
 
     def _forget(self) -> None:
         for name in ("_definition", "_network", "_stepper"):
@@ -84,6 +86,9 @@ class Service(Vectors):
     @cached_property
     def _definition(self) -> Definition:
         return self._unused_definition()
+
+    def settings(self) -> dict[str, dict[str, Any]]:
+        return self._definition.adapter.settings()
 
     def size(self) -> dict[str, Any]:
         return trial.size(self._definition, self.device)
@@ -194,9 +199,13 @@ class Service(Vectors):
         self._checks_each_step = not math.isfinite(sum(totals))
         return totals
 
-    def plan(self, steps: int, epoch_steps: int) -> None:
+    def plan(self, steps: int, epoch_steps: float) -> None:
         """Tells the length of the run, which a scheduler may need."""
-        self._length = steps, epoch_steps
+        self._length = self._definition.adapter.length = steps, epoch_steps
+
+    def at_step(self, step: int) -> None:
+        """Tells the step of the model whose metrics follow."""
+        self._definition.adapter.evaluated_step = step
 
     def schedule(self) -> Tensor:
         return self._stepper.factors()

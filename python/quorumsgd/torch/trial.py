@@ -1,14 +1,15 @@
 """Tries a model on a few rows before training, and describes it for Trial.java."""
 
+import copy
 import gc
 import math
-import pickle
 import platform
 import resource
 import time
 from collections import ChainMap
 from collections.abc import Callable, Mapping
 from contextlib import suppress
+from dataclasses import replace
 from pathlib import Path
 from typing import Any, NamedTuple
 
@@ -18,7 +19,7 @@ from torch import Tensor
 from torch.overrides import TorchFunctionMode
 from torch.utils._pytree import tree_leaves
 
-from quorumsgd.torch import evaluation, loss_scale, optimizer, state, traits
+from quorumsgd.torch import evaluation, loss_scale, optimizer, predictions, preparation, requirements, state, traits
 from quorumsgd.torch.definition import Definition, frozen_sha256, require_layout, seed_all, tensors
 from quorumsgd.torch.files import TensorFile, VectorFile
 from quorumsgd.torch.guard import changed_parameter
@@ -78,12 +79,16 @@ def run(
     """Returns the network, with its initial values, and the findings."""
     half = max(1, len(sample) // 2)
     batches = [sample.take([(first + row % half) % len(sample) for row in range(batch_size)]) for first in (0, half)]
-    layout, reference = _first_module(build(), device, batches, {"behaviour": behaviour, "shapes": shapes or {}})
+    given = {"behaviour": behaviour, "shapes": shapes or {}}
+    layout, reference, failed_guess = _first_module(build(), device, batches, given)
     gc.collect()  # Two modules may not fit on the device.
 
     # This module starts with another minibatch, as a worker does that replaces a lost one.
     definition = build()
     require_layout(definition.module, layout)
+    definition.adapter.is_on_trial = True
+    if failed_guess:
+        definition = replace(definition, predict=None)
     network = Network(definition, layout, device)
     module = network.module
     unsaved = state.unsaved(module) if behaviour > 1 else {}
@@ -117,12 +122,17 @@ def run(
         )
     del gradient
     network.load(position.reset(), buffers, training=False)
-    layout |= _predicted(network, batches[0], label)
+    layout |= _predicted(network, batches[0], definition.adapter.label or label)
+    if behaviour > 5:
+        layout["blueprint"] = _blueprint(network, layout, batches[1], position, buffers)
+        layout["derivedColumns"] = list(definition.adapter.derived_columns)
+    layout["requirements"] = requirements.of(definition)
     evaluation.sums(network, sample, batch_size, 0, parts := Notes())
     names, metrics = list(parts.take()), evaluation.early_metrics(network, sample, batch_size, 0)
     if twice := metrics.keys() & names:
         raise RejectedError("name of a metric", min(twice), "another one than that of a part of the loss")
     worker_bytes = _peak_bytes() + _preparing_bytes(network, batches[0], processes)
+    has_metrics = definition.metrics is not None or definition.adapter.has_metrics
     of_optimizer = {
         "optimiser": stepper.name if stepper else None,
         "learningRate": stepper.first_rate if stepper else 0,
@@ -144,13 +154,14 @@ def run(
         "reproducible": reproducible,
         "unsaved": state.differing(unsaved, state.unsaved(module)) if behaviour > 1 else [],
         "schedulerInterval": definition.scheduler and (definition.scheduler_interval or "step"),
-        "hasMetrics": definition.metrics is not None,
+        "hasMetrics": has_metrics,
         "prepares": definition.prepare is not None,
         "hasParts": network.parts is not None,
         # A function that has failed on the few rows of the trial may return any names later.
-        "metricNames": [*names, *metrics] if metrics or not definition.metrics else None,
+        "metricNames": [*names, *metrics] if metrics or not has_metrics else None,
         "traits": found,
         "embeddings": _embeddings(module),
+        "warnings": [*definition.adapter.warnings, *filter(None, [failed_guess])],
     }
 
 
@@ -167,7 +178,7 @@ def _preparing_bytes(network: Network, batch: pa.RecordBatch, processes: int) ->
         return 0
     values = network.preparer.start(batch, 0, 0, True)().values
     try:
-        size = len(pickle.dumps(values)) + batch.nbytes
+        size = len(preparation.dumps(values)) + batch.nbytes
     except Exception as error:
         raise RejectedError("result of prepare", error, "values that can be pickled") from None
     # Together they keep the parameters of model(), which the worker frees after it has forked them.
@@ -204,8 +215,8 @@ class _Reference(NamedTuple):
 
 def _first_module(
     definition: Definition, device: torch.device, batches: list[pa.RecordBatch], given: dict[str, Any]
-) -> tuple[dict[str, Any], _Reference]:
-    """Returns the layout of a module, its initial values and its result for a minibatch."""
+) -> tuple[dict[str, Any], _Reference, str | None]:
+    """Returns the layout of a module, its initial values and its result for a minibatch, and why it cannot predict."""
     module = definition.module
     layout: dict[str, Any] = given | {
         "seed": definition.seed,
@@ -224,7 +235,45 @@ def _first_module(
     layout["frozenSha256"] = frozen_sha256(module, [each["name"] for each in layout["parameters"] + layout["buffers"]])
     network, gradient = Network(definition, layout, device), zeros(len(position.values), device)
     rest = _gradient(network, network.minibatch(batches[0]), position, buffers, gradient)
-    return layout, _Reference(position.initial, buffers, _digests(network, gradient, rest))
+    reference = _Reference(position.initial, buffers, _digests(network, gradient, rest))
+    network.load(position, Flat(buffers.to(device)), training=False)
+    return layout, reference, _failed_guess(network, batches[0])
+
+
+def _failed_guess(network: Network, batch: pa.RecordBatch) -> str | None:
+    """Returns a warning if the adapter's own `predict` does not suit the module."""
+    adapter = network.definition.adapter
+    adapter.is_on_trial = True
+    try:
+        if adapter.guesses(network.definition.predict):
+            predictions.of(network, [batch], None)
+    except Exception as error:
+        cause = f"{type(error).__name__}: {error}".splitlines()[0]
+        return f"The model has no transform, because the adapter's predict fails with {cause}. Pass your own predict"
+    return None
+
+
+def _blueprint(
+    network: Network, layout: dict[str, Any], batch: pa.RecordBatch, position: Flat, buffers: Flat
+) -> str | None:
+    """Returns the adapter's blueprint if the module that it describes computes what this one does."""
+    definition, rebuilt = network.definition, copy.copy(network.definition.adapter)
+    try:
+        if (blueprint := rebuilt.blueprint(network.module)) is None:
+            return None
+        twin = rebuilt.build(rebuilt.from_blueprint(blueprint))
+        if [type(part) for part in twin.modules()] != [type(part) for part in network.module.modules()]:
+            return None
+        if list(tensors(twin)) != list(tensors(network.module)):
+            return None
+        require_layout(twin, layout)
+        for own, other in zip(twin.parameters(), network.module.parameters(), strict=True):
+            own.data = other.data  # before they are moved, so that they take no memory
+        twin_network = Network(replace(definition, module=twin), layout, network.device)
+        results = [_outputs(each, batch, position, buffers) for each in (twin_network, network)]
+    except Exception:  # model() builds it then.
+        return None
+    return blueprint if state.same_bits(*results) else None
 
 
 def _gradient(network: Network, rows: Rows, position: Flat, buffers: Tensor, gradient: Flat) -> list[Tensor]:
@@ -376,8 +425,8 @@ def _predicted(network: Network, batch: pa.RecordBatch, label: str) -> dict[str,
         return {"inputs": []}
     batch = batch.slice(0, network.definition.at_once(batch.num_rows))
     rows = network.rows(batch)
-    scores, classes = network.predict(rows), rows.get(label)
-    inputs = set(rows._required)
+    scores, inputs = network.scores(rows), set(rows._required)
+    classes = network.definition.adapter.classes(rows, label)
     if label in inputs:  # rows.items() and **rows read the label without needing it
         with suppress(Exception):
             network.predict(network.rows(batch.select([name for name in rows if name != label])))
@@ -386,7 +435,7 @@ def _predicted(network: Network, batch: pa.RecordBatch, label: str) -> dict[str,
     with torch.no_grad(), targets:
         network.definition.loss(network.module, of_loss)
     classifies = (
-        label in of_loss._read
+        (label in of_loss._read or label == network.definition.adapter.label)
         and isinstance(scores, Tensor)
         and scores.dtype in (torch.float32, torch.float16, torch.bfloat16)
         and scores.ndim == 2

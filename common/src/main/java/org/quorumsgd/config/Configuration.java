@@ -119,6 +119,21 @@ public final class Configuration implements Serializable {
                 : this;
     }
 
+    /** Does the same for a Python model with settings of its own. */
+    public Configuration with(LongRounds rounds, OptionalDouble ownRate, ModelSettings settings) {
+        if (!chooses) {
+            return this;
+        }
+        Map<Key<?>, Object> given = settings.beside(stated, rounds.examples());
+        Configuration coupled = automatic().coupled(this, given, rounds, ownRate);
+        Map<Key<?>, String> reasons = new LinkedHashMap<>();
+        Keys.all().stream()
+                .filter(key -> given.containsKey(key) && !states(key))
+                .forEach(key -> reasons.put(key, ModelSettings.REASON));
+        reasons.putAll(coupled.chosen);
+        return checked(new Configuration(coupled.values, stated, true, reasons, false));
+    }
+
     private Configuration checked(Configuration complete) {
         KeyProblems problems = new KeyProblems();
         problems.checkTogether(complete);

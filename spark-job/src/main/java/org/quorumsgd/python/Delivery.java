@@ -109,7 +109,8 @@ public record Delivery(PythonProblem problem) implements Serializable {
 
     private Found here(Worker worker, Model saved, int task, int tasks) {
         HeldOutRows rows = new HeldOutRows(problem, worker);
-        problem.trial().model().open(worker);
+        worker.send("require_versions", problem.trial().model().versions());
+        problem.trial().model().buildTrained(worker);
         float[] buffers = problem.settles() ? rows.settled(saved.parameters(), saved.statistics()) : new float[0];
         worker.send("restore", saved.parameters(), problem.settles() ? buffers : saved.statistics());
         EvaluationSums sums = EvaluationSums.ZERO;

@@ -38,6 +38,9 @@ import org.quorumsgd.vector.ZeroVector;
  * @param ignoredLabel the {@code ignore_index} of the loss
  * @param directions the buffers that hold unit vectors
  * @param scalesLoss whether the loss is computed in float16
+ * @param blueprint lets the model's adapter build it without the files that {@code model()} reads; null if it cannot
+ * @param derivedColumns the predicted columns whose names follow that of the column {@code prediction}
+ * @param requirements the packages that the model needs beside PyTorch, as pip names them
  */
 public record Layout(
         long seed,
@@ -50,7 +53,14 @@ public record Layout(
         @Nullable Map<String, List<Integer>> shapes,
         @Nullable Long ignoredLabel,
         @Nullable List<Direction> directions,
-        @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean scalesLoss)
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean scalesLoss,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String blueprint,
+
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) @Nullable
+        List<String> derivedColumns,
+
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) @Nullable
+        List<String> requirements)
         implements Serializable {
     private static final int PIECE_LENGTH = 1 << 14;
 

@@ -49,7 +49,7 @@ public record Predictions(Broadcast<Sent> sent, Interpreter interpreter, StructT
     private Worker start() {
         TrainedModule trained = sent.value().trained;
         return Worker.start(interpreter, worker -> {
-            trained.model().build(worker);
+            trained.model().buildTrained(worker);
             worker.send(
                     "restore", trained.values().parameters(), trained.values().statistics());
             AssignedGpu.warnIfUnused(worker.ask(String.class, "device_type"));

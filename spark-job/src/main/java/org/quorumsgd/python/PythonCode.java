@@ -5,11 +5,13 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.Serializable;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.hadoop.fs.Path;
+import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
@@ -49,6 +51,17 @@ public record PythonCode(String reference, byte[] content, List<String> argument
                     + " (expected a file that the driver can read, which in cluster mode --files provides; "
                     + e.getMessage() + ")");
         }
+    }
+
+    /** What the code may know of its run, as {@code Run} in {@code adapters/base.py}. See {@link Layout}. */
+    record Run(
+            int behaviour,
+            @Nullable Map<String, List<Integer>> shapes,
+            @Nullable String blueprint) implements Serializable {}
+
+    /** Tells a worker which model to build. */
+    void sendTo(Worker worker, long seed, Run run) {
+        worker.send("build", reference, content, arguments, seed, run);
     }
 
     /** Returns the name under which a run keeps the file of a reference; a module has none. */

@@ -41,9 +41,9 @@ public record PythonModel(
 
     private static final String DESCRIPTION = "python.json";
     static final String WEIGHTS = "model.safetensors";
-    private static final int VERSION = 2;
+    private static final int VERSION = 3;
 
-    /** The content of {@code python.json}, which {@code saved.py} reads too. Version 1 ends with the versions. */
+    /** The content of {@code python.json}, which {@code saved.py} reads too. Version 1 ends with the versions, and the layout of version 2 with {@code scalesLoss}. */
     record Description(
             int version,
             String code,
@@ -62,7 +62,16 @@ public record PythonModel(
     }
 
     void build(Worker worker) {
-        worker.send("build", code.reference(), code.content(), code.arguments(), layout.seed());
+        build(worker, null);
+    }
+
+    /** Lets a worker build a model that is only to be restored, which may not need the files that it began with. */
+    void buildTrained(Worker worker) {
+        build(worker, layout.blueprint());
+    }
+
+    private void build(Worker worker, @Nullable String blueprint) {
+        code.sendTo(worker, layout.seed(), new PythonCode.Run(layout.behaviour(), layout.shapes(), blueprint));
         worker.send("adopt", layout);
     }
 

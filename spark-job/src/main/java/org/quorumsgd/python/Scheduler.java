@@ -6,20 +6,29 @@ import org.quorumsgd.schedule.Schedule;
 /**
  * The learning rates of the model's own scheduler, as multiples of its optimiser's. The coupling and the tables of a run need them too.
  *
+ * @param epochSteps need not be a whole number; {@code epochs.py} divides the steps in the same way
  * @param factors one for each step of the scheduler; the last one stays
  * @param every the optimiser's steps in one of the scheduler
  */
 @SuppressWarnings("ArrayRecordComponent") // nobody compares them
-public record Scheduler(long steps, long epochSteps, float[] factors, long every) implements Schedule {
-    /** That of a model without a scheduler. */
-    public static final Scheduler NONE = new Scheduler(1, 1, new float[] {1}, 1);
+public record Scheduler(long steps, double epochSteps, float[] factors, double every) implements Schedule {
+    private static final double ROUNDING = 1e-9;
+
+    /** Returns that of a model without a scheduler. */
+    public static Scheduler none(long steps, double epochSteps) {
+        return new Scheduler(steps, epochSteps, new float[0], 1);
+    }
+
+    public boolean exists() {
+        return factors.length > 0;
+    }
 
     /** Lets a worker step the scheduler through a run of so many steps, if the model has one. */
     public static Scheduler of(
-            JavaSparkContext context, Interpreter interpreter, Trial trial, long steps, long epochSteps) {
+            JavaSparkContext context, Interpreter interpreter, Trial trial, long steps, double epochSteps) {
         String interval = trial.findings().schedulerInterval();
         if (interval == null) {
-            return NONE;
+            return none(steps, epochSteps);
         }
         PythonModel model = trial.model();
         float[] factors = Tasks.beforeTraining(
@@ -38,6 +47,6 @@ public record Scheduler(long steps, long epochSteps, float[] factors, long every
 
     @Override
     public double at(long step) {
-        return factors[(int) Math.min(step / every, factors.length - 1)];
+        return exists() ? factors[(int) Math.min(step / every + ROUNDING, factors.length - 1)] : 1;
     }
 }

@@ -10,10 +10,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.apache.spark.sql.types.StructField;
+import org.jspecify.annotations.Nullable;
 import org.quorumsgd.model.MlflowModel;
 import org.quorumsgd.model.ModelWriter;
 
@@ -46,6 +48,7 @@ final class ServedModule {
             requirements.add("pyspark=="
                     + org.apache.spark.package$.MODULE$.SPARK_VERSION_SHORT().replaceFirst("\\d+$", "*"));
         }
+        requirements.addAll(Objects.requireNonNullElse(model.layout().requirements(), List.of()));
         files.putAll(MlflowModel.ofPython(
                 model.versions().getOrDefault("python", ""),
                 requirements,
@@ -73,15 +76,19 @@ final class ServedModule {
         Path code = Path.of(Interpreter.ownCode());
         ZipOutputStream zip = new ZipOutputStream(out);
         try (FileSystem jar = Files.isDirectory(code) ? null : FileSystems.newFileSystem(code);
-                Stream<Path> modules = Files.list(jar == null ? code.resolve(PACKAGE) : jar.getPath(PACKAGE))) {
+                Stream<Path> modules = Files.walk(directory(code, jar))) {
             add(zip, "quorumsgd/__init__.py", new byte[0]);
             for (Path module : modules.filter(each -> each.toString().endsWith(".py"))
                     .sorted()
                     .toList()) {
-                add(zip, PACKAGE + "/" + module.getFileName(), Files.readAllBytes(module));
+                add(zip, PACKAGE + "/" + directory(code, jar).relativize(module), Files.readAllBytes(module));
             }
         }
         zip.finish();
+    }
+
+    private static Path directory(Path code, @Nullable FileSystem jar) {
+        return jar == null ? code.resolve(PACKAGE) : jar.getPath(PACKAGE);
     }
 
     private static void add(ZipOutputStream zip, String name, byte[] content) throws IOException {

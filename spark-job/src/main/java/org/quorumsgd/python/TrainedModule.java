@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.sql.Column;
@@ -42,6 +43,14 @@ public record TrainedModule(Configuration configuration, PythonModel model, Mode
         PythonModel.requireFamily(run);
         PythonModel model = PythonModel.read(run);
         return new TrainedModule(run.configuration(), model, model.values(run));
+    }
+
+    /** Returns the name of a predicted column if the user calls {@link #PREDICTION} by another name. */
+    public String columnName(String column, String predictionName) {
+        List<String> derived = Objects.requireNonNullElse(model.layout().derivedColumns(), List.of());
+        return column.equals(PREDICTION) || derived.contains(column)
+                ? predictionName + column.substring(PREDICTION.length())
+                : column;
     }
 
     /**

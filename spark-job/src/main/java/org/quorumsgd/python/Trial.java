@@ -20,6 +20,7 @@ import org.quorumsgd.arrow.ArrowTable;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
+import org.quorumsgd.config.ModelSettings;
 import org.quorumsgd.config.StartPoint;
 import org.quorumsgd.disk.FileVector;
 import org.quorumsgd.model.SavedRun;
@@ -42,6 +43,7 @@ import org.quorumsgd.vector.Vector;
 public record Trial(
         PythonModel model,
         Findings findings,
+        ModelSettings settings,
         List<Model> starts,
         byte[] sample,
         ModelSize size,
@@ -88,7 +90,8 @@ public record Trial(
             boolean hasParts,
             @Nullable List<String> metricNames,
             OptimiserTraits traits,
-            List<String> embeddings)
+            List<String> embeddings,
+            List<String> warnings)
             implements Serializable {
         /** Returns whether a round has numbers of the model's own. */
         public boolean hasNotes() {
@@ -119,7 +122,15 @@ public record Trial(
                                 Keys.BATCH_SIZES)
                         .map(configuration::value)
                         .toList(),
-                starts(configuration));
+                starts(configuration),
+                Open.of(configuration));
+    }
+
+    /** Which of the trial's own settings the model may choose. A configuration forgets that on its way to an executor. */
+    private record Open(boolean seed, boolean batchSize) implements Serializable {
+        static Open of(Configuration configuration) {
+            return new Open(!configuration.states(Keys.SEED), !configuration.states(Keys.BATCH_SIZE));
+        }
     }
 
     private static int starts(Configuration configuration) {
@@ -140,7 +151,8 @@ public record Trial(
             ModelSize.Admission admission) {
         byte[] sample = table.sample();
         StructType schema = table.schema();
-        Map<String, List<Integer>> shapes = table.shapes();
+        PythonCode.Run run = new PythonCode.Run(configuration.behaviour().number(), table.shapes(), null);
+        Open open = Open.of(configuration);
         UUID id = UUID.randomUUID();
         List<Integer> groups = Stream.generate(context.sc()::newRddId)
                 .limit(2L * starts(configuration))
@@ -153,9 +165,18 @@ public record Trial(
                                     interpreter,
                                     id,
                                     (worker, task) -> here(
-                                            worker, configuration, code, sample, schema, shapes, groups, admission, id),
+                                            worker,
+                                            configuration,
+                                            open,
+                                            code,
+                                            sample,
+                                            schema,
+                                            run,
+                                            groups,
+                                            admission,
+                                            id),
                                     workers(context, configuration) - 1,
-                                    (worker, task) -> build(worker, configuration, code, 0))
+                                    (worker, task) -> begin(worker, configuration, open, code, run))
                             .fetched();
                 } catch (ShardsLostException e) { // The executor has gone with the initial values.
                     if (attempt == ATTEMPTS) {
@@ -177,11 +198,20 @@ public record Trial(
         return Math.min(configuration.value(Keys.AGENTS), context.defaultParallelism());
     }
 
-    /** Names the model with an agent's initial values, and returns its seed. */
-    private static long build(Worker worker, Configuration configuration, PythonCode code, int agent) {
-        long seed = new RandomStreams(configuration.value(Keys.SEED)).key(Purpose.START, agent, 0);
-        worker.send("build", code.reference(), code.content(), code.arguments(), seed);
+    /** Names the model with the first agent's initial values, and returns the seed of the run, which the model may have chosen. */
+    private static long begin(
+            Worker worker, Configuration configuration, Open open, PythonCode code, PythonCode.Run run) {
+        long seed = configuration.value(Keys.SEED);
+        build(worker, seed, code, run, 0);
+        if (open.seed) {
+            seed = worker.ask(ModelSettings.class, "settings").value(Keys.SEED, seed);
+            build(worker, seed, code, run, 0);
+        }
         return seed;
+    }
+
+    private static void build(Worker worker, long seed, PythonCode code, PythonCode.Run run, int agent) {
+        code.sendTo(worker, new RandomStreams(seed).key(Purpose.START, agent, 0), run);
     }
 
     /** Returns this trial with its initial values on the driver. */
@@ -189,7 +219,7 @@ public record Trial(
         List<Model> here = starts.stream()
                 .map(start -> new Model(DriverVector.of(start.parameters()), DriverVector.of(start.statistics())))
                 .toList();
-        return new Trial(model, findings, here, sample, size, machine, id);
+        return new Trial(model, findings, settings, here, sample, size, machine, id);
     }
 
     private static Vector initial(Worker worker, List<Safetensors.Tensor> tensors, int length, int group) {
@@ -201,18 +231,20 @@ public record Trial(
     private static Trial here(
             Worker worker,
             Configuration configuration,
+            Open open,
             PythonCode code,
             byte[] sample,
             StructType schema,
-            Map<String, List<Integer>> shapes,
+            PythonCode.Run run,
             List<Integer> groups,
             ModelSize.Admission admission,
             UUID id) {
-
+        long seed = begin(worker, configuration, open, code, run);
+        ModelSettings settings = worker.ask(ModelSettings.class, "settings");
+        int stated = configuration.value(Keys.BATCH_SIZE);
         int batchSize = configuration.value(Keys.BATCH_SIZES).stream()
                 .max(Integer::compare)
-                .orElse(configuration.value(Keys.BATCH_SIZE));
-        build(worker, configuration, code, 0);
+                .orElse(open.batchSize ? settings.value(Keys.BATCH_SIZE, stated) : stated);
         ModelSize size = worker.ask(ModelSize.class, "size");
         Machine machine = Machine.here();
         admission.check(size, machine);
@@ -222,15 +254,15 @@ public record Trial(
                 sample,
                 batchSize,
                 configuration.value(Keys.DATA_LABEL_COLUMN),
-                shapes,
-                configuration.behaviour().number());
+                run.shapes(),
+                run.behaviour());
         StructType predictions = findings.predicts
                 ? ArrowInput.schema(worker.ask(byte[].class, "predict", sample, batchSize, null))
                 : new StructType();
         List<Model> starts = new ArrayList<>();
         for (int agent = 0; agent < starts(configuration); agent++) {
             if (agent > 0) {
-                build(worker, configuration, code, agent);
+                build(worker, seed, code, run, agent);
             }
             Layout layout = findings.layout;
             starts.add(new Model(
@@ -252,6 +284,7 @@ public record Trial(
         return new Trial(
                 model,
                 findings,
+                settings,
                 starts,
                 findings.layout.hasDirections() ? sample : new byte[0],
                 size.measuredBy(findings),
@@ -271,7 +304,7 @@ public record Trial(
                         + run.directory().path()
                         + " (expected a run with the same frozen parameters; random ones need the same seed)");
             }
-            return new Trial(model, findings, List.of(values), sample, size, machine, id);
+            return new Trial(model, findings, settings, List.of(values), sample, size, machine, id);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

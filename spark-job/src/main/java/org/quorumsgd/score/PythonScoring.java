@@ -79,7 +79,7 @@ public final class PythonScoring {
         List<StructField> fields = new ArrayList<>();
         List<String> taken = new ArrayList<>(List.of(rows.columns()));
         for (StructField prediction : trained.model().predictions().fields()) {
-            String name = prediction.name().equals(TrainedModule.PREDICTION) ? predictionName : prediction.name();
+            String name = trained.columnName(prediction.name(), predictionName);
             if (taken.stream().anyMatch(name::equalsIgnoreCase)) {
                 throw InvalidInputException.of(
                         "Invalid column: " + name + " (expected another name, because the model writes this one)");

@@ -110,18 +110,21 @@ record PythonWorkload(
                             trial.size().parameters() >= WorkerNeeds.LARGE),
                     trial.findings().optimiser() == null
                             ? OptionalDouble.empty()
-                            : OptionalDouble.of(trial.findings().learningRate()));
+                            : OptionalDouble.of(trial.findings().learningRate()),
+                    trial.settings());
             check(configuration, table, trial.findings());
             RunLength length = RunLength.of(configuration, table.trainingRows());
             long steps = length.plannedSteps(configuration);
+            double epochSteps =
+                    configuration.behaviour().isAtLeast(Behaviour.V6) ? 1 / length.epochs(1) : length.steps(1);
             return new PythonWorkload(
                     configuration,
                     table,
                     interpreter,
                     earlier.map(trial::startedFrom).orElse(trial),
                     configuration.value(Keys.OPTIMISER_NAME) == OptimiserName.PYTHON
-                            ? Scheduler.of(context, interpreter, trial, steps, length.steps(1))
-                            : Scheduler.NONE,
+                            ? Scheduler.of(context, interpreter, trial, steps, epochSteps)
+                            : Scheduler.none(steps, epochSteps),
                     earlier.map(run -> Map.of(
                                     given.value(Keys.START_FROM).orElseThrow() + "/"
                                             + run.card().file(),
@@ -321,6 +324,7 @@ record PythonWorkload(
     public List<String> warnings() {
         List<String> warnings = new ArrayList<>(table.notes());
         warnings.addAll(leaks.warnings());
+        warnings.addAll(trial.findings().warnings());
         if (!trial.findings().reproducible()) {
             warnings.add("The result is not reproducible, and a failure changes it: " + HIDDEN_STATE
                     + trial.findings().suspects());
@@ -425,7 +429,7 @@ record PythonWorkload(
 
     @Override
     public Optional<Schedule> learningRateFactor() {
-        return scheduler.equals(Scheduler.NONE) ? Optional.empty() : Optional.of(scheduler);
+        return scheduler.exists() ? Optional.of(scheduler) : Optional.empty();
     }
 
     @Override

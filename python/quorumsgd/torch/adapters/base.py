@@ -1,0 +1,131 @@
+"""What a library's trainer decides beyond the user's functions."""
+
+import contextlib
+from collections.abc import Iterable, Mapping, Sequence
+from contextvars import ContextVar
+from typing import Any, NamedTuple
+
+import torch
+from torch import Tensor, nn
+
+from quorumsgd.torch.rejection import RejectedError
+from quorumsgd.torch.rows import Rows
+
+_PRECISIONS = {"float32": None, "bfloat16": torch.bfloat16, "float16": torch.float16}
+
+
+class Run(NamedTuple):
+    """What is known of the run for which a model is built. Its fields are those of Layout.java."""
+
+    behaviour: int = 6
+    shapes: Mapping[str, Sequence[int]] | None = None
+    # Only for a module whose trained values follow.
+    blueprint: str | None = None
+
+
+# Set while the user's code is loaded, so that the adapters of an earlier run act as they did then.
+BUILDING: ContextVar[Run | None] = ContextVar("building", default=None)
+
+
+def current_run() -> Run:
+    return BUILDING.get() or Run()
+
+
+class Adapter:
+    """This class is the adapter of plain functions, and decides nothing.
+
+    An adapter is pickled as the call of its constructor, so that call is part of the format of saved models.
+    """
+
+    # The column of a classifier's labels, in place of the run's.
+    label: str | None = None
+    micro_batch_size: int | None = None
+    # The columns of `predict` whose names follow that of the column `prediction`.
+    derived_columns: Sequence[str] = ()
+    has_metrics = False
+    # Whether results are only looked at for their types and their reproducibility.
+    is_on_trial = False
+    # The agent's step at which the model of `metrics` stands.
+    evaluated_step = 0
+    # The steps of the run, and those of an epoch.
+    length: tuple[int, float] = 1000, 1
+
+    def __init__(self, model: Any = None, *arguments: Any) -> None:
+        self._model, self._arguments = model, (model, *arguments)
+        self._has_adopted = False
+        self.run = current_run()
+        self.warnings: list[str] = []
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        return type(self), self._arguments
+
+    def model(self) -> Any:
+        """Is the function `model` of an adapter's dict."""
+        return self.build(self._model)
+
+    def build(self, model: Any) -> Any:
+        """Returns an adopted module. The user may have wrapped or replaced the adapter's own function."""
+        self._has_adopted = False
+        module = model if isinstance(model, nn.Module) else model()
+        if not isinstance(module, nn.Module):
+            raise RejectedError("model", type(module).__name__, "a function that returns a torch.nn.Module")
+        if not self._has_adopted:
+            self.adopt(module)
+        self._has_adopted = True
+        return module
+
+    def adopt(self, module: nn.Module) -> None:
+        """Does to a newly built module what the trainer would do before training."""
+
+    def settings(self) -> dict[str, dict[str, Any]]:
+        """Returns the values of keys that the user leaves open, for ModelSettings.java."""
+        return {"values": {}, "steps": {}}
+
+    def evaluating(self, module: nn.Module) -> list[nn.Module]:
+        """Returns the parts that stay in evaluation mode: frozen ones that model() has put in it."""
+        return [
+            part
+            for part in module.modules()
+            if not part.training and {each.requires_grad for each in part.parameters()} == {False}
+        ]
+
+    def weight(self, rows: Rows) -> int:
+        """Returns the number of terms in the mean loss of a micro-batch."""
+        return rows.size
+
+    def classes(self, rows: Rows, label: str) -> Tensor | None:
+        """Returns the class numbers in a label column."""
+        found = rows.get(label)
+        return found if isinstance(found, Tensor) else None
+
+    def guesses(self, predict: Any) -> bool:
+        """Returns whether the function is the adapter's own guess, without which the model can still be trained."""
+        return False
+
+    def metrics(self, module: nn.Module, minibatches: Iterable[Rows]) -> dict[str, float]:
+        return {}
+
+    def packages(self) -> list[str]:
+        """Returns the distributions that the saved model needs beside those of its layers."""
+        return []
+
+    def blueprint(self, module: nn.Module) -> str | None:
+        """Returns a description from which `from_blueprint` may be able to build the module without its files."""
+        return None
+
+    def from_blueprint(self, blueprint: str) -> nn.Module:
+        raise NotImplementedError
+
+    def save_pretrained(self, module: nn.Module, path: str, *, merge: bool) -> None:
+        raise RejectedError("model for save_pretrained", type(module).__name__, "one that from_transformers has tuned")
+
+
+def checked_precision(precision: str) -> str:
+    if precision not in _PRECISIONS:
+        raise RejectedError("precision", precision, "float32, bfloat16 or float16")
+    return precision
+
+
+def autocast(precision: str, rows: Rows) -> Any:
+    dtype = _PRECISIONS[precision]
+    return torch.autocast(rows.device.type, dtype) if dtype else contextlib.nullcontext()

@@ -1,0 +1,1 @@
+"""Fine-tunes the models of Hugging Face as its Trainer does."""

@@ -1,0 +1,250 @@
+"""The adapter of Hugging Face's models."""
+
+import copy
+import difflib
+import inspect
+from collections.abc import Callable, Mapping, Sequence
+from functools import cached_property
+from typing import Any
+
+import torch
+from torch import Tensor, nn
+
+from quorumsgd.torch.adapters.base import Adapter, autocast, checked_precision, current_run
+from quorumsgd.torch.adapters.huggingface import arguments, checkpoints, classification, language
+from quorumsgd.torch.adapters.huggingface.columns import IGNORED
+from quorumsgd.torch.adapters.huggingface.task import Collator, Source, Task
+from quorumsgd.torch.rejection import RejectedError
+from quorumsgd.torch.rows import Rows
+
+# These would change what one row becomes.
+_NOT_TOKENIZER_OPTIONS = {"kwargs", "text_pair", "text_target", "text_pair_target", "return_overflowing_tokens"}
+_SYNONYMS = {"lr": "learning_rate", "epochs": "num_train_epochs", "batch_size": "per_device_train_batch_size"}
+
+
+def from_transformers(
+    model: Callable[[], Any],
+    tokenizer: Any,
+    text: str | Sequence[str] = "text",
+    label: str | Sequence[str] | None = "label",
+    *,
+    image: str | None = None,
+    args: Any = None,
+    collator: Collator | None = None,
+    learning_rate: float | None = None,
+    precision: str | None = None,
+    **keywords: Any,
+) -> dict[str, Any]:
+    """Returns the functions that fine-tune a Hugging Face model as its Trainer does. The model's head decides the task.
+
+    >>> tuned = QuorumTorch(**from_transformers(model, tokenizer), agents=2).fit(df)
+    >>> tuned.save_pretrained("tuned")
+
+    Parameters
+    ----------
+    model : () -> PreTrainedModel or PeftModel
+        Loads the model on an executor.
+    tokenizer : tokenizer or image processor
+    text : str, or two of them
+        The column of the texts, prompts or words, or the columns of a pair.
+    label : str, several of them, or None
+        The column of classes, numbers, completions or target texts. With None a language model learns the texts.
+    image : str, optional
+        The column of the images; by default "image" or "content".
+    args : TrainingArguments, optional
+        What they leave open is as in Trainer. The keywords of QuorumTorch take precedence.
+    collator : (examples) -> dict of tensors, optional
+        Replaces the task's usual data collator.
+    learning_rate : float, default 5e-5
+    precision : "float32", "bfloat16" or "float16"
+    **keywords
+        Single training arguments such as weight_decay, the tokenizer's options such as max_length, and max_new_tokens.
+    """
+    is_tokenizer = hasattr(tokenizer, "pad_token_id")
+    known = set(inspect.signature(tokenizer.__call__).parameters) | {"split_special_tokens"} if is_tokenizer else set()
+    options = {name: value for name, value in keywords.items() if name in known - _NOT_TOKENIZER_OPTIONS}
+    others = {name: value for name, value in keywords.items() if name not in options}
+    options.pop("return_tensors", None)
+    stated = {"learning_rate": learning_rate} if learning_rate is not None else {}
+    if precision is not None:
+        stated |= {"bf16": checked_precision(precision) == "bfloat16", "fp16": precision == "float16"}
+    adapter = HuggingFaceAdapter(
+        model,
+        tokenizer,
+        _names(image or text),
+        _names(label),
+        collator,
+        options,
+        arguments.of(args),
+        _training_keywords(others, known - _NOT_TOKENIZER_OPTIONS) if others and current_run().behaviour > 5 else {},
+        stated,
+    )
+    functions = ("model", "prepare", "loss", "predict", "optimizer", "scheduler")
+    return {name: getattr(adapter, name) for name in functions} | {"adapter": adapter}
+
+
+def _names(columns: str | Sequence[str] | None) -> list[str]:
+    return [columns] if isinstance(columns, str) else list(columns or ())
+
+
+def _training_keywords(given: Mapping[str, Any], of_tokenizer: set[str]) -> dict[str, Any]:
+    known = arguments.names()
+    for name in given.keys() - known:
+        close = _SYNONYMS.get(name) or next(
+            iter(difflib.get_close_matches(name, known | of_tokenizer | {"collator"})), ""
+        )
+        expected = "a training argument or an option of the tokenizer" + f", such as {close}" * bool(close)
+        raise RejectedError("keyword of from_transformers", name, expected)
+    return arguments.honoured(given)
+
+
+class HuggingFaceAdapter(Adapter):
+    """Holds the arguments of from_transformers, and the task once a module has been built."""
+
+    def __init__(
+        self,
+        model: Callable[[], Any],
+        processor: Any,
+        inputs: list[str],
+        labels: list[str],
+        collator: Collator | None,
+        options: dict[str, Any],
+        args: dict[str, Any],
+        keywords: dict[str, Any],
+        stated: dict[str, Any],
+    ) -> None:
+        super().__init__(model, processor, inputs, labels, collator, options, args, keywords, stated)
+        if getattr(processor, "pad_token", "") is None:  # GPT-2 and Llama have none.
+            processor = copy.deepcopy(processor)
+            processor.pad_token = processor.eos_token or processor.unk_token
+        # Until behaviour 5, the tokenizer got these keywords and ignored them.
+        self._args = arguments.Arguments(args | (keywords if self.run.behaviour > 5 else {}) | stated)
+        self._has_settings = self.run.behaviour > 5 or bool(args)
+        self._source = Source(processor, inputs, labels, collator, options, self.run)
+        self._precision = "bfloat16" if self._args.bf16 else "float16" if self._args.fp16 else "float32"
+        self.label = labels[0] if labels else None
+        if self._args.gradient_accumulation_steps > 1:
+            self.micro_batch_size = self._args.per_device_train_batch_size
+
+    def adopt(self, module: nn.Module) -> None:
+        head, kind = _recognised(module, self._source)
+        self._task = task = kind(self._source, getattr(head, "config", None))
+        self.derived_columns = task.derived_columns
+        if self._args.label_smoothing_factor and not getattr(task, "problem", "single").startswith("single"):
+            raise RejectedError("label_smoothing_factor", self._args.label_smoothing_factor, "0 without single classes")
+        checkpoints.train_in_float32(module)
+        if hasattr(head, "generate") and hasattr(head, "generation_config"):
+            checkpoints.set_generation(head, self._args.generation(), task.positions)
+        if self._args.gradient_checkpointing:
+            head.gradient_checkpointing_enable(self._args.gradient_checkpointing_kwargs)
+        if self.run.behaviour > 5:
+            module.train()  # from_pretrained has chosen evaluation mode, and not the user.
+            if task.config is not None:
+                checkpoints.align_special_tokens(head, self._source.processor)
+
+    @cached_property
+    def _task(self) -> Task:
+        """Is needed only if `prepare` is called before any module has been built."""
+        with torch.random.fork_rng([]):
+            self.model()
+        task: Task = vars(self)["_task"]
+        return task
+
+    def settings(self) -> dict[str, dict[str, Any]]:
+        return self._args.settings() if self._has_settings else super().settings()
+
+    def prepare(self, rows: Rows) -> dict[str, Any]:
+        """New rows need no valid labels, so it is the loss that refuses them."""
+        task = self._task
+        try:
+            examples = task.examples(rows)
+        except RejectedError as error:
+            return {"tokens": task.pad(task.inputs(rows)), "invalid_label": error, "labelled_tokens": 1}
+        tokens = dict((self._source.collator or task.collator())(examples))
+        if not task.labels_tokens or "labels" not in tokens:
+            return {"tokens": tokens}
+        labels = tokens["labels"][..., 1:] if task.shifts_labels else tokens["labels"]
+        return {"tokens": tokens, "labelled_tokens": int((labels != IGNORED).sum())}
+
+    def weight(self, rows: Rows) -> int:
+        by_tokens = self._task.labels_tokens and self.run.behaviour > 5
+        return int(rows._ready().get("labelled_tokens", rows.size)) if by_tokens else rows.size
+
+    def loss(self, module: Any, rows: Rows) -> Any:
+        if isinstance(invalid := rows.get("invalid_label"), RejectedError):
+            raise invalid
+        if self._args.use_cpu and rows.device.type != "cpu":
+            raise RejectedError("training argument use_cpu", True, "False, or device='cpu' in QuorumTorch")
+        tokens = self._task.tokens(module, rows)
+        if "labels" not in tokens and (self._source.labels or not self._source.collator or self._task.labels_tokens):
+            tokens["labels"] = self._task.labels(rows)
+        with autocast(self._precision, rows):
+            outputs = module(**tokens)
+            if not self._args.label_smoothing_factor:
+                return outputs.loss
+        from transformers.trainer_pt_utils import LabelSmoother
+
+        count = max(1, rows.get("labelled_tokens") or int((tokens["labels"] != IGNORED).sum()))
+        smoother = LabelSmoother(self._args.label_smoothing_factor)
+        return smoother({"logits": outputs.logits.float()}, tokens["labels"], self._task.shifts_labels, count)
+
+    def classes(self, rows: Rows, label: str) -> Tensor | None:
+        return self._task.classes(rows)
+
+    def predict(self, module: Any, rows: Rows) -> Any:
+        with autocast(self._precision, rows):
+            if self.run.behaviour < 6 and self._source.labels:
+                return module(**{name: each for name, each in rows["tokens"].items() if name != "labels"}).logits
+            return self._task.predict(module, rows, briefly=self.is_on_trial)
+
+    def guesses(self, predict: Any) -> bool:
+        return bool(predict == self.predict) and not self._source.labels
+
+    def optimizer(self, module: nn.Module) -> Any:
+        return self._args.optimizer(module)
+
+    def scheduler(self, optimizer: Any, steps: int) -> Any:
+        return self._args.scheduler(optimizer, steps)
+
+    def packages(self) -> list[str]:
+        is_image = isinstance(self._task, classification.ImageClassification)
+        return ["transformers", "tokenizers", *(["pillow", "torchvision"] if is_image else ["sentencepiece"])]
+
+    def blueprint(self, module: nn.Module) -> str | None:
+        return checkpoints.blueprint(module)
+
+    def from_blueprint(self, blueprint: str) -> nn.Module:
+        module: nn.Module = checkpoints.from_blueprint(blueprint)
+        return module
+
+    def save_pretrained(self, module: nn.Module, path: str, *, merge: bool) -> None:
+        checkpoints.save(module, self._source.processor, path, merge=merge)
+
+
+def _recognised(module: nn.Module, source: Source) -> tuple[Any, type[Task]]:
+    """Returns the model inside any wrappers, such as peft's, and its task."""
+    from transformers import PreTrainedModel
+
+    head: Any = next((part for part in module.modules() if isinstance(part, PreTrainedModel)), module)
+    names = " ".join(kind.__name__ for kind in type(head).__mro__)
+    is_bare = isinstance(head, PreTrainedModel) and "labels" not in inspect.signature(head.forward).parameters
+    if is_bare and head is not module and not checkpoints.is_peft(module):  # The user has written the head.
+        head, names, is_bare = module, "", False
+    if not hasattr(source.processor, "pad_token_id"):
+        if "Classification" not in names and names:
+            raise RejectedError("model", type(head).__name__, "an image classifier, or a tokenizer beside it")
+        return head, classification.ImageClassification
+    if "ForImageClassification" in names:
+        raise RejectedError("tokenizer", type(source.processor).__name__, "the model's image processor")
+    if "ForTokenClassification" in names:
+        return head, classification.TokenClassification
+    if "ForMaskedLM" in names or "WithLMHeadModel" in names:
+        return head, language.MaskedLanguage
+    if "GenerationMixin" in names and not is_bare:
+        return head, language.SequenceToSequence if head.config.is_encoder_decoder else language.CausalLanguage
+    if (is_bare or "ForPreTraining" in names) and not source.collator:
+        expected = "one with a head for classes, numbers, tokens or text, such as AutoModelForSequenceClassification"
+        raise RejectedError("model", type(head).__name__, expected)
+    if not source.labels and "Classification" not in names:
+        return head, Task if source.collator else language.CausalLanguage
+    return head, classification.TextClassification

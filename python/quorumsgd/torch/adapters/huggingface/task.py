@@ -1,0 +1,93 @@
+"""What all tasks share: examples as a Trainer's dataset would hold them, and the collator that joins them."""
+
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import dataclass
+from typing import Any
+
+from torch import Tensor, nn
+
+from quorumsgd.torch.adapters.base import Run
+from quorumsgd.torch.adapters.huggingface import columns
+from quorumsgd.torch.rejection import RejectedError
+from quorumsgd.torch.rows import Rows
+
+Example = dict[str, Any]
+Collator = Callable[[list[Any]], Mapping[str, Any]]
+
+
+@dataclass(frozen=True)
+class Source:
+    """How the user's columns become the model's inputs."""
+
+    processor: Any
+    inputs: Sequence[str]
+    labels: Sequence[str]
+    collator: Collator | None
+    options: Mapping[str, Any]
+    run: Run
+
+
+class Task:
+    """A kind of model with its labels and predictions. This class leaves the labels to the user's collator."""
+
+    # Whether the loss is a mean over labelled tokens, which `examples` provides.
+    labels_tokens = False
+    # Whether the model predicts each label from the tokens before it.
+    shifts_labels = False
+    derived_columns: Sequence[str] = ("prediction_label", "prediction_probability")
+
+    def __init__(self, source: Source, config: Any) -> None:
+        self.source, self.config, self.tokenizer = source, config, source.processor
+        self.options = {"truncation": True} | dict(source.options)
+        self.positions: int | None = getattr(config, "max_position_embeddings", None)
+        longest = getattr(self.tokenizer, "model_max_length", 0)
+        if source.run.behaviour > 5 and self.options["truncation"] and 0 < (self.positions or 0) < longest:
+            self.options.setdefault("max_length", self.positions)
+
+    def encode(self, *texts: list[Any], **options: Any) -> list[Example]:
+        encoded = self.tokenizer(*texts, **self.options | options)
+        return [dict(zip(encoded, row, strict=True)) for row in zip(*encoded.values(), strict=True)]
+
+    def inputs(self, rows: Rows) -> list[Example]:
+        """Returns the examples without their labels."""
+        return self.encode(*(columns.texts(rows, name) for name in self.source.inputs))
+
+    def examples(self, rows: Rows) -> list[Example]:
+        return self.inputs(rows)
+
+    def collator(self) -> Collator:
+        return self.pad
+
+    def pad(self, examples: list[Example], **options: Any) -> Mapping[str, Any]:
+        """Does what DataCollatorWithPadding does."""
+        side = {name: value for name, value in self.options.items() if name in ("pad_to_multiple_of", "padding_side")}
+        return dict(self.tokenizer.pad(examples, return_tensors="pt", **side | options))
+
+    def tokens(self, module: nn.Module, rows: Rows) -> dict[str, Any]:
+        """Returns the model's inputs."""
+        return dict(rows["tokens"])
+
+    def labels(self, rows: Rows) -> Tensor:
+        """Returns the labels of a minibatch whose examples have none."""
+        raise RejectedError("collator", type(self.source.collator).__name__, "one that returns labels")
+
+    def classes(self, rows: Rows) -> Tensor | None:
+        return None
+
+    def predict(self, module: nn.Module, rows: Rows, *, briefly: bool) -> Any:
+        return module(**self.padded_inputs(rows, self.inputs(rows))).logits
+
+    def padded_inputs(self, rows: Rows, examples: list[Example], **options: Any) -> dict[str, Tensor]:
+        return {name: each.to(rows.device) for name, each in self.pad(examples, **options).items()}
+
+    def with_token_labels(
+        self, examples: list[Example], labels: list[Any], read: Callable[[Any], int]
+    ) -> list[Example]:
+        """Adds labels that the user has aligned with the tokens."""
+        for example, own in zip(examples, labels, strict=True):
+            if not isinstance(own, list) or len(own) != len(example["input_ids"]):
+                expected = (
+                    f"one for each of the text's {len(example['input_ids'])} tokens, or an array of words as text"
+                )
+                raise columns.invalid("labels", self.source.labels[0], own, expected)
+        return [example | {"labels": list(map(read, own))} for example, own in zip(examples, labels, strict=True)]

@@ -1,0 +1,1 @@
+"""Trains a LightningModule as its Trainer does."""

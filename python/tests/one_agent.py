@@ -1,0 +1,93 @@
+"""One agent in this process: the worker's own code, called as an executor calls it, on minibatches in a fixed order."""
+
+import json
+import math
+
+import pyarrow as pa
+import torch
+from test_torch_worker import table
+
+from quorumsgd.torch import pickling, predictions
+from quorumsgd.torch.columns import RAGGED
+from quorumsgd.torch.service import Service
+from quorumsgd.torch.trial import joined
+
+POSITION, BUFFERS, GRADIENT = range(3)
+
+
+def shapes_of(rows):
+    arrays = {
+        name: rows[name].value_lengths().unique().to_pylist() for name in rows.schema.names if is_list(rows, name)
+    }
+    return {name: lengths if len(lengths) == 1 else [RAGGED] for name, lengths in arrays.items()}
+
+
+def is_list(rows, name):
+    return pa.types.is_list(rows.schema.field(name).type)
+
+
+def stream(rows):
+    sink = pa.BufferOutputStream()
+    with pa.ipc.new_stream(sink, rows.schema) as writer:
+        writer.write_batch(rows)
+    return sink.getvalue()
+
+
+class Agent:
+    def __init__(self, parts, columns, behaviour=6, batch_size=8):
+        self.rows = pa.record_batch(columns)
+        run = {"behaviour": behaviour, "shapes": shapes_of(self.rows)}
+        self._build = "model.pkl", pickling.dumps(parts), [], 1, run
+        tried = self.worker()
+        self.settings = tried.settings()["values"]
+        self.batch_size = self.settings.get("batch-size", batch_size)
+        found = tried.trial(stream(self.rows.slice(0, 16)), self.batch_size, "label", run["shapes"], behaviour)
+        self.findings = json.loads(json.dumps(found))
+        assert self.findings["reproducible"], self.findings["unsaved"]
+        self.layout = self.findings["layout"]
+        self.service = self.worker()
+        self.service.adopt(self.layout)
+        self.service._tables["training"] = table(self.rows)
+        self.network = self.service._network
+        self.module, self.adapter = self.network.module, self.network.definition.adapter
+        self.service.copy(POSITION, joined(self.module, self.layout["parameters"]))
+        self.service.copy(BUFFERS, joined(self.module, self.layout["buffers"]))
+        self.service.zeros(GRADIENT, len(self.service.values(POSITION)))
+        if self.layout.get("scalesLoss"):
+            self.service.copy(BUFFERS, torch.cat([self.service.values(BUFFERS), torch.zeros(2)]))
+
+    def worker(self):
+        service = Service("cpu", 1)
+        service.build(*self._build)
+        return service
+
+    def train(self, epochs=None):
+        """Returns the losses."""
+        service, per_epoch = self.service, self.rows.num_rows // self.batch_size
+        steps = math.ceil(per_epoch * (epochs or self.settings["epochs"]))
+        service.plan(steps, per_epoch)
+        factors, losses = service.schedule().tolist(), []
+        every = per_epoch if self.findings["schedulerInterval"] == "epoch" else 1
+        for step in range(steps):
+            rows = [step % per_epoch * self.batch_size + row for row in range(self.batch_size)]
+            losses.append(service.gradient(rows, step, 1000 * step, POSITION, BUFFERS, GRADIENT))
+            norm, limit = math.sqrt(service.dot(GRADIENT, GRADIENT)), self.settings.get("gradient.clip-norm", math.inf)
+            if norm > limit:
+                service.scale(GRADIENT, limit / norm, 0, 1 << 30)
+            service.step(POSITION, GRADIENT, self.findings["learningRate"] * factors[step // every])
+        service.at_step(steps)
+        service.restore(POSITION, BUFFERS)
+        return losses
+
+    def validate(self):
+        """Returns the loss, its parts and the metrics on all rows."""
+        self.service.restore(POSITION, BUFFERS)
+        total, _, count, parts = self.service.evaluate("training", self.batch_size, 0)
+        means = {name: value / weight for name, (value, weight) in parts.items()}
+        metrics = self.service.metrics("training", self.batch_size, 0) if self.findings["hasMetrics"] else {}
+        assert not means.keys() & metrics.keys()
+        return {"loss": total / count} | means | metrics
+
+    def transform(self, columns):
+        self.service.restore(POSITION, BUFFERS)
+        return predictions.of(self.network, [pa.record_batch(columns)], None)[0].to_pydict()

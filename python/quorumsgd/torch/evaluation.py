@@ -35,7 +35,7 @@ def sums(
             parts = network.parts or {}
             if network.label is not None:
                 rows = batch._fresh()
-                scores, labels = network.scores(rows), network.definition.adapter.classes(rows, network.label)
+                scores, labels = network.predict(rows), network.definition.adapter.classes(rows, network.label)
                 assert labels is not None
                 labels = labels.nan_to_num(-1)
                 known = (labels >= 0) & (labels < scores.shape[1]) & (labels != network.ignored_label)

@@ -301,10 +301,12 @@ class Network:
         assert self.definition.predict is not None
         return self.definition.predict(self.module, rows._ready())
 
-    def scores(self, rows: Rows) -> Any:
-        """Returns the column `prediction`, in which a classifier has a score for each class."""
-        result = self.predict(rows)
-        return result.get("prediction") if isinstance(result, Mapping) and self.behaviour > 5 else result
+    @torch.no_grad()
+    def columns(self, rows: Rows) -> Any:
+        """Returns what `transform` adds."""
+        if self.definition.adapter.has_columns(self.definition.predict):
+            return self.definition.adapter.columns(self.module, rows._ready())
+        return self.predict(rows)
 
 
 def _views(flat: Flat, shapes: list[list[int]]) -> list[Tensor]:

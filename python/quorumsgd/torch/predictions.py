@@ -38,7 +38,7 @@ def _results(network: Network, batches: Iterable[pa.RecordBatch]) -> Iterator[tu
     keyed, keys = itertools.tee((part, zlib.crc32(part.serialize())) for part in parts)
     for rows, (_, key) in zip(network.ahead(keyed), keys, strict=True):
         seed_all(key, network.device)
-        yield network.predict(rows), rows.size
+        yield network.columns(rows), rows.size
 
 
 def _parts(network: Network, batch: pa.RecordBatch) -> Iterator[pa.RecordBatch]:

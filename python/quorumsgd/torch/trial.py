@@ -125,6 +125,7 @@ def run(
     layout |= _predicted(network, batches[0], definition.adapter.label or label)
     if behaviour > 5:
         layout["blueprint"] = _blueprint(network, layout, batches[1], position, buffers)
+    if definition.adapter.has_columns(definition.predict):
         layout["derivedColumns"] = list(definition.adapter.derived_columns)
     layout["requirements"] = requirements.of(definition)
     evaluation.sums(network, sample, batch_size, 0, parts := Notes())
@@ -425,7 +426,7 @@ def _predicted(network: Network, batch: pa.RecordBatch, label: str) -> dict[str,
         return {"inputs": []}
     batch = batch.slice(0, network.definition.at_once(batch.num_rows))
     rows = network.rows(batch)
-    scores, inputs = network.scores(rows), set(rows._required)
+    scores, inputs = network.predict(rows), set(rows._required)
     classes = network.definition.adapter.classes(rows, label)
     if label in inputs:  # rows.items() and **rows read the label without needing it
         with suppress(Exception):

@@ -40,7 +40,7 @@ class Adapter:
     # The column of a classifier's labels, in place of the run's.
     label: str | None = None
     micro_batch_size: int | None = None
-    # The columns of `predict` whose names follow that of the column `prediction`.
+    # Those of its `columns` whose names follow that of the column `prediction`.
     derived_columns: Sequence[str] = ()
     has_metrics = False
     # Whether results are only looked at for their types and their reproducibility.
@@ -101,6 +101,13 @@ class Adapter:
     def guesses(self, predict: Any) -> bool:
         """Returns whether the function is the adapter's own guess, without which the model can still be trained."""
         return False
+
+    def has_columns(self, predict: Any) -> bool:
+        """Returns whether `transform` takes `columns` in place of this function."""
+        return False
+
+    def columns(self, module: nn.Module, rows: Rows) -> Any:
+        raise NotImplementedError
 
     def metrics(self, module: nn.Module, minibatches: Iterable[Rows]) -> dict[str, float]:
         return {}

@@ -12,7 +12,7 @@ from torch import Tensor, nn
 
 from quorumsgd.torch.adapters.base import Adapter, autocast, checked_precision, current_run
 from quorumsgd.torch.adapters.huggingface import arguments, checkpoints, classification, language
-from quorumsgd.torch.adapters.huggingface.columns import IGNORED
+from quorumsgd.torch.adapters.huggingface.reading import IGNORED
 from quorumsgd.torch.adapters.huggingface.task import Collator, Source, Task
 from quorumsgd.torch.rejection import RejectedError
 from quorumsgd.torch.rows import Rows
@@ -193,9 +193,14 @@ class HuggingFaceAdapter(Adapter):
 
     def predict(self, module: Any, rows: Rows) -> Any:
         with autocast(self._precision, rows):
-            if self.run.behaviour < 6 and self._source.labels:
-                return module(**{name: each for name, each in rows["tokens"].items() if name != "labels"}).logits
             return self._task.predict(module, rows, briefly=self.is_on_trial)
+
+    def has_columns(self, predict: Any) -> bool:
+        return bool(predict == self.predict) and self.run.behaviour > 5
+
+    def columns(self, module: nn.Module, rows: Rows) -> Any:
+        with autocast(self._precision, rows):
+            return self._task.columns(module, rows, briefly=self.is_on_trial)
 
     def guesses(self, predict: Any) -> bool:
         return bool(predict == self.predict) and not self._source.labels

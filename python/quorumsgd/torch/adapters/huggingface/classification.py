@@ -7,7 +7,7 @@ import pyarrow as pa
 import torch
 from torch import Tensor, nn
 
-from quorumsgd.torch.adapters.huggingface import columns
+from quorumsgd.torch.adapters.huggingface import reading
 from quorumsgd.torch.adapters.huggingface.task import Collator, Example, Source, Task
 from quorumsgd.torch.columns import RAGGED
 from quorumsgd.torch.rejection import RejectedError
@@ -21,7 +21,7 @@ class TextClassification(Task):
 
     def __init__(self, source: Source, config: Any) -> None:
         super().__init__(source, config)
-        self._classes = columns.Classes(config)
+        self._classes = reading.Classes(config)
         self._shape = (source.run.shapes or {}).get(source.labels[0]) if source.labels else None
         if not source.labels and not source.collator:
             raise RejectedError("label", None, "the column that the classifier learns")
@@ -39,7 +39,7 @@ class TextClassification(Task):
     def labels(self, rows: Rows) -> Tensor:
         if not self.source.labels:
             return super().labels(rows)
-        name, given = ", ".join(self.source.labels), [columns.values(rows, each) for each in self.source.labels]
+        name, given = ", ".join(self.source.labels), [reading.values(rows, each) for each in self.source.labels]
         values = given[0] if len(given) == 1 else [list(row) for row in zip(*given, strict=True)]
         if getattr(self.config, "problem_type", None) is None and isinstance(values[0], list):
             self.config.problem_type = _SEVERAL
@@ -48,7 +48,7 @@ class TextClassification(Task):
         else:
             labels = torch.tensor([self._targets(each, name) for each in values], dtype=torch.float32)
             labels = labels[:, 0] if self.problem == _REGRESSION and not self._has_several() else labels
-        return labels.to(rows.device, non_blocking=True)
+        return labels.to(reading.device(rows), non_blocking=True)
 
     def _targets(self, value: Any, name: str) -> list[float]:
         count, listed = self._classes.count, value if isinstance(value, list) else [value]
@@ -57,21 +57,21 @@ class TextClassification(Task):
             present = {self._classes.number(each, name) for each in listed}
             if len(present) < len(listed) and not isinstance(listed[0], str):
                 expected = f"each class once, or arrays that all have the length {count}"
-                raise columns.invalid("labels", name, value, expected)
+                raise reading.invalid("labels", name, value, expected)
             return [float(index in present) for index in range(count)]
-        targets = [columns.number(each, name) for each in listed]
+        targets = [reading.number(each, name) for each in listed]
         if len(targets) != count:
-            raise columns.invalid("label", name, value, f"as many numbers as the model has outputs: {count}")
+            raise reading.invalid("label", name, value, f"as many numbers as the model has outputs: {count}")
         if self.problem == _SEVERAL and not all(0 <= each <= 1 for each in targets):
             expected = "numbers from 0 to 1, or a model with problem_type='regression'"
-            raise columns.invalid("labels", name, value, expected)
+            raise reading.invalid("labels", name, value, expected)
         return targets
 
     def classes(self, rows: Rows) -> Tensor | None:
         return self.labels(rows) if self.problem == _SINGLE and self.source.labels else None
 
-    def predict(self, module: nn.Module, rows: Rows, *, briefly: bool) -> Any:
-        logits, names = module(**self.tokens(module, rows)).logits, self._classes.names
+    def columns(self, module: nn.Module, rows: Rows, *, briefly: bool) -> Any:
+        logits, names = self.predict(module, rows, briefly=briefly), self._classes.names
         if self.problem == _REGRESSION or logits.ndim != 2:
             return logits
         if self.problem == _SINGLE:
@@ -89,7 +89,7 @@ class ImageClassification(TextClassification):
         name = self.source.inputs[0]
         if name == "text" and name not in rows:  # Spark's binaryFile calls the column content.
             name = "content" if "content" in rows and "image" not in rows else "image"
-        images = [columns.image(each, name) for each in columns.inputs(rows, name)]
+        images = [reading.image(each, name) for each in reading.inputs(rows, name)]
         return [{"pixel_values": each} for each in self.source.processor(images, return_tensors="pt")["pixel_values"]]
 
     def pad(self, examples: list[Example], **options: Any) -> Mapping[str, Any]:
@@ -107,18 +107,18 @@ class TokenClassification(Task):
 
     def __init__(self, source: Source, config: Any) -> None:
         super().__init__(source, config)
-        self._classes = columns.Classes(config)
+        self._classes = reading.Classes(config)
         if len(source.labels) != 1 and not source.collator:
             raise RejectedError("label", list(source.labels) or None, "the column with an array of classes")
 
     def _words(self, rows: Rows) -> list[list[str]] | None:
         name = self.source.inputs[0]
-        found = columns.inputs(rows, name)
-        if not pa.types.is_list(rows.arrow.schema.field(name).type):
+        found = reading.inputs(rows, name)
+        if name not in (self.source.run.shapes or ()) and not any(isinstance(each, list) for each in found):
             return None
         for words in found:
             if words is not None and not (isinstance(words, list) and all(isinstance(w, str | None) for w in words)):
-                raise columns.invalid("words", name, words, "an array of strings")
+                raise reading.invalid("words", name, words, "an array of strings")
         return [[word or "" for word in words or []] for words in found]
 
     def _aligned(self, words: list[str]) -> tuple[Example, dict[int, int]]:
@@ -136,15 +136,15 @@ class TokenClassification(Task):
         if not self.source.labels:
             return self.inputs(rows)
         name, texts = self.source.labels[0], self._words(rows)
-        given = columns.values(rows, name)
+        given = reading.values(rows, name)
         if texts is None:
             return self.with_token_labels(self.inputs(rows), given, lambda each: self._classes.number(each, name))
         examples = []
         for words, own in zip(texts, given, strict=True):
             if not isinstance(own, list) or len(own) != len(words):
-                raise columns.invalid("labels", name, own, f"an array with one for each of the {len(words)} words")
+                raise reading.invalid("labels", name, own, f"an array with one for each of the {len(words)} words")
             example, first = self._aligned(words)
-            labels = [columns.IGNORED] * len(example["input_ids"])
+            labels = [reading.IGNORED] * len(example["input_ids"])
             for word, position in first.items():
                 labels[position] = self._classes.number(own[word], name)
             examples.append(example | {"labels": labels})
@@ -157,7 +157,7 @@ class TokenClassification(Task):
         collator: Collator = DataCollatorForTokenClassification(self.tokenizer, pad_to_multiple_of=multiple)
         return collator
 
-    def predict(self, module: nn.Module, rows: Rows, *, briefly: bool) -> Any:
+    def columns(self, module: nn.Module, rows: Rows, *, briefly: bool) -> Any:
         texts = self._words(rows)
         places: list[list[int | None]]
         if texts is None:

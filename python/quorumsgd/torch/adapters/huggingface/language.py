@@ -6,7 +6,7 @@ from typing import Any
 import pyarrow as pa
 from torch import nn
 
-from quorumsgd.torch.adapters.huggingface import columns
+from quorumsgd.torch.adapters.huggingface import reading
 from quorumsgd.torch.adapters.huggingface.task import Collator, Example, Source, Task
 from quorumsgd.torch.rejection import RejectedError
 from quorumsgd.torch.rows import Rows
@@ -19,11 +19,11 @@ class _Language(Task):
         """Returns the label column, or None if the texts themselves are learnt."""
         if not self.source.labels or (self.source.labels[0] == "label" and "label" not in rows):
             return None
-        return columns.values(rows, self.source.labels[0])
+        return reading.values(rows, self.source.labels[0])
 
     def token(self, value: Any) -> int:
-        if not isinstance(value, int) or not (value == columns.IGNORED or 0 <= value < len(self.tokenizer)):
-            raise columns.invalid("label", self.source.labels[0], value, "the id of a token, or -100")
+        if not isinstance(value, int) or not (value == reading.IGNORED or 0 <= value < len(self.tokenizer)):
+            raise reading.invalid("label", self.source.labels[0], value, "the id of a token, or -100")
         return value
 
     def require_mlm(self, mlm: bool | None) -> None:
@@ -43,7 +43,7 @@ class _Language(Task):
     def padding_ignored(self, example: Example) -> list[int]:
         mask = example.get("attention_mask") or [1] * len(example["input_ids"])
         return [
-            token if is_real else columns.IGNORED for token, is_real in zip(example["input_ids"], mask, strict=True)
+            token if is_real else reading.IGNORED for token, is_real in zip(example["input_ids"], mask, strict=True)
         ]
 
 
@@ -58,7 +58,7 @@ class MaskedLanguage(_Language):
         given = self.targets(rows)
         if given is not None and not isinstance(given[0], list):
             expected = "label=None, because a masked language model learns the texts"
-            raise columns.invalid("label", self.source.labels[0], given[0], expected)
+            raise reading.invalid("label", self.source.labels[0], given[0], expected)
         return self.inputs(rows) if given is None else self.with_token_labels(self.inputs(rows), given, self.token)
 
     def collator(self) -> Collator:
@@ -68,7 +68,7 @@ class MaskedLanguage(_Language):
         masking = DataCollatorForLanguageModeling(self.tokenizer, pad_to_multiple_of=multiple)
         return lambda examples: (labelled if "labels" in examples[0] else masking)(examples)
 
-    def predict(self, module: nn.Module, rows: Rows, *, briefly: bool) -> Any:
+    def columns(self, module: nn.Module, rows: Rows, *, briefly: bool) -> Any:
         tokens = self.padded_inputs(rows, self.inputs(rows))
         is_mask = tokens["input_ids"] == self.tokenizer.mask_token_id
         probabilities, best = module(**tokens).logits[is_mask].float().softmax(1).max(1)
@@ -109,7 +109,7 @@ class CausalLanguage(_Language):
         if isinstance(given[0], list):
             return self.with_token_labels(self.inputs(rows), given, self.token)
         self.require_mlm(None)
-        texts = [columns.texts(rows, name) for name in self.source.inputs]
+        texts = [reading.texts(rows, name) for name in self.source.inputs]
         return [self._completed(prompt, completion) for *prompt, completion in zip(*texts, given, strict=True)]
 
     def _own_collator(self) -> bool:
@@ -124,21 +124,21 @@ class CausalLanguage(_Language):
         """The prompt has the tokens that generation will start from. If both are long, each keeps half of the room."""
         if not isinstance(completion, str):
             expected = "the text that completes the prompt; with label=None, the texts themselves are learnt"
-            raise columns.invalid("label", self.source.labels[0], completion, expected)
+            raise reading.invalid("label", self.source.labels[0], completion, expected)
         end = [] if self.tokenizer.eos_token_id is None else [self.tokenizer.eos_token_id]
         answer = self.tokenizer(completion, add_special_tokens=False, verbose=False)["input_ids"] + end
         prompt, room = self._prompt(texts, None), self.options.get("max_length") or self.tokenizer.model_max_length
         if self.options["truncation"] and len(prompt) + len(answer) > room:
             answer = answer[: max(room - len(prompt), room // 2)]
             prompt = self._prompt(texts, room - len(answer))
-        labels = [columns.IGNORED] * len(prompt) + answer
+        labels = [reading.IGNORED] * len(prompt) + answer
         return {"input_ids": prompt + answer, "attention_mask": [1] * len(labels), "labels": labels}
 
     def predict(self, module: Any, rows: Rows, *, briefly: bool) -> Any:
         if self.source.labels and (self.source.run.shapes or {}).get(self.source.labels[0]):
-            return module(**self.padded_inputs(rows, self.inputs(rows))).logits
+            return super().predict(module, rows, briefly=briefly)  # The user's labels are tokens.
         limit = min(self.options.get("max_length") or self.tokenizer.model_max_length, (self.positions or 1 << 30) - 1)
-        texts = zip(*(columns.texts(rows, name) for name in self.source.inputs), strict=True)
+        texts = zip(*(reading.texts(rows, name) for name in self.source.inputs), strict=True)
         prompts = [self._prompt(list(row), limit) for row in texts]
         # A row's text must not depend on the room that its neighbours leave.
         by_room, stated, results = defaultdict(list), module.generation_config, [""] * rows.size
@@ -152,7 +152,7 @@ class CausalLanguage(_Language):
             generated = module.generate(**tokens, max_new_tokens=room, max_length=None, num_return_sequences=1)
             for index, new in zip(indices, generated[:, tokens["input_ids"].shape[1] :], strict=True):
                 results[index] = self.tokenizer.decode(new, skip_special_tokens=True, clean_up_tokenization_spaces=True)
-        return pa.array(results, pa.string())
+        return results
 
 
 class SequenceToSequence(_Language):
@@ -169,14 +169,14 @@ class SequenceToSequence(_Language):
         if not self.source.labels:
             return self.inputs(rows)
         name = self.source.labels[0]
-        pairs = zip(self.inputs(rows), columns.values(rows, name), strict=True)
+        pairs = zip(self.inputs(rows), reading.values(rows, name), strict=True)
         return [example | {"labels": self._target(target, name)} for example, target in pairs]
 
     def _target(self, value: Any, name: str) -> list[int]:
         if isinstance(value, list):
             return list(map(self.token, value))
         if not isinstance(value, str):
-            raise columns.invalid("label", name, value, "the target text")
+            raise reading.invalid("label", name, value, "the target text")
         return self.padding_ignored(self.encode(text_target=[value])[0])
 
     def predict(self, module: Any, rows: Rows, *, briefly: bool) -> Any:
@@ -184,4 +184,4 @@ class SequenceToSequence(_Language):
         tokens.pop("token_type_ids", None)
         brief = {"max_new_tokens": 2, "max_length": None, "min_length": 0} if briefly else {}
         generated = module.generate(**tokens, **brief, num_return_sequences=1)
-        return pa.array(self.tokenizer.batch_decode(generated, skip_special_tokens=True), pa.string())
+        return self.tokenizer.batch_decode(generated, skip_special_tokens=True)

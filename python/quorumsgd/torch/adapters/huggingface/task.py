@@ -7,7 +7,7 @@ from typing import Any
 from torch import Tensor, nn
 
 from quorumsgd.torch.adapters.base import Run
-from quorumsgd.torch.adapters.huggingface import columns
+from quorumsgd.torch.adapters.huggingface import reading
 from quorumsgd.torch.rejection import RejectedError
 from quorumsgd.torch.rows import Rows
 
@@ -50,7 +50,7 @@ class Task:
 
     def inputs(self, rows: Rows) -> list[Example]:
         """Returns the examples without their labels."""
-        return self.encode(*(columns.texts(rows, name) for name in self.source.inputs))
+        return self.encode(*(reading.texts(rows, name) for name in self.source.inputs))
 
     def examples(self, rows: Rows) -> list[Example]:
         return self.inputs(rows)
@@ -75,10 +75,14 @@ class Task:
         return None
 
     def predict(self, module: nn.Module, rows: Rows, *, briefly: bool) -> Any:
-        return module(**self.padded_inputs(rows, self.inputs(rows))).logits
+        """Returns logits, or generated texts, of which a few tokens are enough if `briefly`."""
+        return module(**{name: each for name, each in self.tokens(module, rows).items() if name != "labels"}).logits
+
+    def columns(self, module: nn.Module, rows: Rows, *, briefly: bool) -> Any:
+        return self.predict(module, rows, briefly=briefly)
 
     def padded_inputs(self, rows: Rows, examples: list[Example], **options: Any) -> dict[str, Tensor]:
-        return {name: each.to(rows.device) for name, each in self.pad(examples, **options).items()}
+        return {name: each.to(reading.device(rows)) for name, each in self.pad(examples, **options).items()}
 
     def with_token_labels(
         self, examples: list[Example], labels: list[Any], read: Callable[[Any], int]
@@ -89,5 +93,5 @@ class Task:
                 expected = (
                     f"one for each of the text's {len(example['input_ids'])} tokens, or an array of words as text"
                 )
-                raise columns.invalid("labels", self.source.labels[0], own, expected)
+                raise reading.invalid("labels", self.source.labels[0], own, expected)
         return [example | {"labels": list(map(read, own))} for example, own in zip(examples, labels, strict=True)]

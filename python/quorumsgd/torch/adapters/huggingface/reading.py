@@ -19,10 +19,15 @@ _SHOWN_CLASSES = 5
 def values(rows: Rows, name: str) -> list[Any]:
     """Returns a column as Python values, without waiting for the device."""
     if name not in rows:
-        raise RejectedError(f"column {name}", "none", f"one of {', '.join(rows.arrow.schema.names)}")
-    if name not in (rows._added or ()):
+        raise RejectedError(f"column {name}", "none", f"one of {', '.join(each for each in rows if each != 'tokens')}")
+    if isinstance(rows, Rows) and name not in (rows._added or ()):
         return list(rows.arrow.column(name).to_pylist())
     return [each.tolist() if isinstance(each, Tensor) else each for each in rows[name]]
+
+
+def device(rows: Rows) -> Any:
+    """A user who calls the functions may pass a plain dict as the rows."""
+    return getattr(rows, "device", "cpu")
 
 
 def inputs(rows: Rows, name: str) -> list[Any]:

@@ -1,0 +1,30 @@
+"""Pretrained checkpoints of the Hugging Face Hub, each in a Spark session of its own."""
+
+import re
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+from conftest import ROOT
+
+pytestmark = pytest.mark.long
+
+
+@pytest.fixture(autouse=True)
+def default_jvm(monkeypatch):
+    monkeypatch.delenv("SPARK_SUBMIT_OPTS")
+
+
+@pytest.mark.parametrize("task", ["tokens", "lora", "summaries", "images"])
+def test_a_real_checkpoint_improves_and_loads_in_its_own_library(task, tmp_path):
+    subprocess.run([sys.executable, Path(__file__).with_name("real_checkpoints.py"), task, tmp_path], check=True)
+
+
+def test_the_guide_fine_tunes_as_it_is_written(tmp_path):
+    (code,) = re.findall(r"(?s)```py\n(.*?)```", (ROOT / "docs" / "guide-pytorch.md").read_text())
+
+    printed = subprocess.check_output([sys.executable, "-c", code], cwd=tmp_path, text=True)
+
+    assert float(re.findall(r"'validation_error': ([\d.]+)", printed)[0]) < 0.2
+    assert "'label': 'debugger'" in printed.splitlines()[-1]

@@ -135,6 +135,18 @@ TASKS = {
         encoded(FLOATS),
         call={"label": NAMES},
     ),
+    "several numbers": bert(
+        CLASSIFIER, {"text": TEXTS, "label": [list(itertools.compress(range(3), row)) for row in HOT]}, encoded(FLOATS)
+    ),
+    "pairs, two outputs": bert(
+        CLASSIFIER,
+        {"text": TEXTS, "other": ANSWERS, "label": [[topic, -2.5] for topic in map(float, TOPICS)]},
+        lambda words: [
+            words(*pair) | {"labels": [1.0 * t, -2.5]} for *pair, t in zip(TEXTS, ANSWERS, TOPICS, strict=True)
+        ],
+        {"num_labels": 2, "problem_type": "regression"},
+        call={"text": ["text", "other"]},
+    ),
     "regression": bert(
         CLASSIFIER, {"text": TEXTS, "label": TOPICS}, encoded(list(map(float, TOPICS))), {"num_labels": 1}
     ),
@@ -193,7 +205,7 @@ TASKS = {
         {"target_modules": ["convolution"], "modules_to_save": ["classifier"]},
     ),
 }
-KINDS = [name for name in TASKS if name not in ("names", "several names", "several columns")]
+KINDS = [name for name in TASKS if not name.startswith(("names", "several ", "pairs"))]
 
 
 class InOrder(hf.Trainer):
@@ -397,6 +409,38 @@ def test_a_bad_label_is_named_in_training_and_ignored_in_new_rows(name, column, 
 def test_a_call_that_cannot_be_honoured_is_refused_by_name(name, keywords, message, tmp_path):
     with pytest.raises(RejectedError, match=re.escape(message)):
         TASKS[name].agent(TASKS[name].model(tmp_path), **keywords)
+
+
+def test_an_own_loss_may_have_other_labels_another_head_and_a_function_as_tokenizer(tmp_path):
+    words, load = tokenizer(), TASKS["numbers"].model(tmp_path)
+
+    def loss(module, rows):
+        return module(**rows["tokens"])[0].mean().sub(rows["label"]).square().mean()
+
+    stars = {"text": TEXTS, "label": [3 + topic for topic in TOPICS]}
+    bare = from_transformers(lambda: load().bert, words, label=None)
+    prefixed = from_transformers(load, lambda texts, **options: words([f"w1 {each}" for each in texts], **options))
+
+    assert Agent(from_transformers(load, words) | {"loss": loss}, stars).validate()["loss"] > 0
+    assert not Agent(bare | {"loss": lambda module, rows: module(rows["tokens"]["input_ids"])[1].mean()}, stars).layout[
+        "inputs"
+    ]
+    assert Agent(prefixed, TASKS["numbers"].columns).layout["label"] == "label"
+    with pytest.raises(RejectedError, match=re.escape("Invalid model: BertModel (expected one with a head")):
+        Agent(bare, stars)
+
+
+def test_words_get_the_tokens_that_they_have_in_running_text(tmp_path):
+    vocabulary = {
+        token: index for index, token in enumerate(["<pad>", "<s>", "</s>", "<unk>", "<mask>", "a", "Ġ", "Ġa"])
+    }
+    words = hf.RobertaTokenizer(vocabulary, [("Ġ", "a")])
+    parts = from_transformers(TASKS["tokens"].model(tmp_path), words)
+
+    tokens = parts["prepare"]({"text": [["a", "a"]], "label": [[0, 1]]})["tokens"]
+
+    assert tokens["input_ids"].tolist() == [words("a a").input_ids] == [[1, 5, 7, 2]]
+    assert tokens["labels"].tolist() == [[-100, 0, 1, -100]]
 
 
 def test_the_defaults_are_those_of_trainer(tmp_path):

@@ -77,6 +77,7 @@ class Cycled(Plain):
     def __init__(self):
         super().__init__()
         self.backbone = nn.Sequential(nn.Linear(6, 6), nn.BatchNorm1d(6)).eval()
+        self.backbone.extend([nn.Tanh(), nn.BatchNorm1d(6)])  # new parts, which train
 
     def forward(self, x):
         return self.layers(self.backbone(x))
@@ -118,7 +119,7 @@ class Measured(Plain):
 class Collecting(Plain):
     def __init__(self):
         super().__init__()
-        self.outputs, self.best = [], 0.0
+        self.outputs, self.best, self.counts = [], 0.0, torch.zeros(3)
         self.accuracy = torchmetrics.Accuracy("multiclass", num_classes=3)
 
     def on_validation_epoch_start(self):
@@ -127,6 +128,7 @@ class Collecting(Plain):
     def validation_step(self, batch, batch_idx):
         self.outputs.append(self(batch[0]))
         self.labels.append(batch[1])
+        self.counts.add_(batch[1].bincount(minlength=3))
         self.accuracy.update(self.outputs[-1], batch[1])
 
     def on_validation_epoch_end(self):
@@ -136,6 +138,8 @@ class Collecting(Plain):
         self.best = max(self.best, float(self.accuracy.compute()))
         self.accuracy.reset()
         self.outputs.clear()
+        self.log("val_commonest", self.counts.max())
+        self.counts.zero_()
 
 
 def by_trainer(kind):
@@ -233,6 +237,14 @@ def at_the_end(hook):
         (plateau(monitor="val_loss", interval="step"), "interval of ReduceLROnPlateau: step (expected epoch)"),
         (at_the_end(lambda self: setattr(self.trainer, "should_stop", True)), "it sets trainer.should_stop"),
         (at_the_end(lambda self: self.layers[0].requires_grad_(False)), "validation changes layers.0.weight"),
+        (
+            at_the_end(lambda self: setattr(self.layers[1], "forward", torch.relu)),
+            "validation changes layers.1.forward",
+        ),
+        (
+            {"setup": lambda self, stage: torch.load("missing.pt")},
+            "(expected one that needs no data of its own, or skip=['set",
+        ),
         (
             at_the_end(lambda self: setattr(self, "scale", 2))
             | {"scale": 1, "forward": lambda self, x: self.scale * self.layers(x)},

@@ -74,8 +74,7 @@ class Network:
 
     def _train(self, training: bool) -> None:
         self.module.train(training)
-        for part in self._evaluating:
-            part.eval()
+        self.definition.adapter.keep_evaluating(self._evaluating)
 
     def _place(self, name: str) -> tuple[torch.nn.Module, str]:
         """Returns where a buffer is looked up at every use, because an assignment replaces its tensor."""

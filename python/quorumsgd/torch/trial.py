@@ -122,7 +122,7 @@ def run(
         )
     del gradient
     network.load(position.reset(), buffers, training=False)
-    layout |= _predicted(network, batches[0], definition.adapter.label or label)
+    layout |= _predicted(network, batches[0], label)
     if behaviour > 5:
         layout["blueprint"] = _blueprint(network, layout, batches[1], position, buffers)
     if definition.adapter.has_columns(definition.predict):
@@ -425,6 +425,13 @@ def _predicted(network: Network, batch: pa.RecordBatch, label: str) -> dict[str,
     if network.definition.predict is None:
         return {"inputs": []}
     batch = batch.slice(0, network.definition.at_once(batch.num_rows))
+    of_loss, targets = network.rows(batch)._ready(), _Targets()
+    with torch.no_grad(), targets:
+        network.definition.loss(network.module, of_loss)
+    if (own := network.definition.adapter.label) and label not in of_loss._read:
+        if own not in of_loss and label in of_loss:
+            raise RejectedError("label_col", label, f"the adapter's own keyword too: label='{label}'")
+        label = own
     rows = network.rows(batch)
     scores, inputs = network.predict(rows), set(rows._required)
     classes = network.definition.adapter.classes(rows, label)
@@ -432,11 +439,8 @@ def _predicted(network: Network, batch: pa.RecordBatch, label: str) -> dict[str,
         with suppress(Exception):
             network.predict(network.rows(batch.select([name for name in rows if name != label])))
             inputs.remove(label)
-    of_loss, targets = network.rows(batch)._ready(), _Targets()
-    with torch.no_grad(), targets:
-        network.definition.loss(network.module, of_loss)
     classifies = (
-        (label in of_loss._read or label == network.definition.adapter.label)
+        label in of_loss._read
         and isinstance(scores, Tensor)
         and scores.dtype in (torch.float32, torch.float16, torch.bfloat16)
         and scores.ndim == 2

@@ -89,6 +89,10 @@ class Adapter:
             if not part.training and {each.requires_grad for each in part.parameters()} == {False}
         ]
 
+    def keep_evaluating(self, parts: list[nn.Module]) -> None:
+        for part in parts:
+            part.eval()
+
     def weight(self, rows: Rows) -> int:
         """Returns the number of terms in the mean loss of a micro-batch."""
         return rows.size

@@ -11,7 +11,8 @@ import torch
 from torch import Tensor, nn
 
 from quorumsgd.torch.adapters.base import Adapter, autocast, checked_precision, current_run
-from quorumsgd.torch.adapters.huggingface import arguments, checkpoints, classification, language
+from quorumsgd.torch.adapters.huggingface import arguments, checkpoints, classification, recognition
+from quorumsgd.torch.adapters.huggingface.as_given import AsGiven
 from quorumsgd.torch.adapters.huggingface.reading import IGNORED
 from quorumsgd.torch.adapters.huggingface.task import Collator, Source, Task
 from quorumsgd.torch.rejection import RejectedError
@@ -60,9 +61,8 @@ def from_transformers(
     **keywords
         Single training arguments such as weight_decay, the tokenizer's options such as max_length, and max_new_tokens.
     """
-    is_tokenizer = hasattr(tokenizer, "pad_token_id")
-    known = set(inspect.signature(tokenizer.__call__).parameters) | {"split_special_tokens"} if is_tokenizer else set()
-    options = {name: value for name, value in keywords.items() if name in known - _NOT_TOKENIZER_OPTIONS}
+    known = _options_of(tokenizer, keywords)
+    options = {name: value for name, value in keywords.items() if name in known}
     others = {name: value for name, value in keywords.items() if name not in options}
     options.pop("return_tensors", None)
     stated = {"learning_rate": learning_rate} if learning_rate is not None else {}
@@ -76,11 +76,18 @@ def from_transformers(
         collator,
         options,
         arguments.of(args),
-        _training_keywords(others, known - _NOT_TOKENIZER_OPTIONS) if others and current_run().behaviour > 5 else {},
+        _training_keywords(others, known) if others and current_run().behaviour > 5 else {},
         stated,
     )
     functions = ("model", "prepare", "loss", "predict", "optimizer", "scheduler")
     return {name: getattr(adapter, name) for name in functions} | {"adapter": adapter}
+
+
+def _options_of(tokenizer: Any, keywords: Mapping[str, Any]) -> set[str]:
+    if hasattr(tokenizer, "pad_token_id"):
+        named = set(inspect.signature(tokenizer.__call__).parameters) | {"split_special_tokens"}
+        return named - _NOT_TOKENIZER_OPTIONS
+    return set() if recognition.reads_images(tokenizer) else keywords.keys() - arguments.names() - _SYNONYMS.keys()
 
 
 def _names(columns: str | Sequence[str] | None) -> list[str]:
@@ -114,33 +121,51 @@ class HuggingFaceAdapter(Adapter):
         stated: dict[str, Any],
     ) -> None:
         super().__init__(model, processor, inputs, labels, collator, options, args, keywords, stated)
-        if getattr(processor, "pad_token", "") is None:  # GPT-2 and Llama have none.
+        self._is_released = self.run.behaviour < 6
+        if hasattr(processor, "pad") and (getattr(processor, "pad_token", "") is None or "padding_side" in options):
             processor = copy.deepcopy(processor)
-            processor.pad_token = processor.eos_token or processor.unk_token
-        # Until behaviour 5, the tokenizer got these keywords and ignored them.
-        self._args = arguments.Arguments(args | (keywords if self.run.behaviour > 5 else {}) | stated)
-        self._has_settings = self.run.behaviour > 5 or bool(args)
+            processor.pad_token = processor.pad_token or processor.eos_token or processor.unk_token  # GPT-2 has none.
+            processor.padding_side = options.get("padding_side") or processor.padding_side
+        # Until behaviour 5, the tokenizer got the training arguments and ignored them.
+        self._args = arguments.Arguments(stated if self._is_released else args | keywords | stated)
         self._source = Source(processor, inputs, labels, collator, options, self.run)
         self._precision = "bfloat16" if self._args.bf16 else "float16" if self._args.fp16 else "float32"
-        self.label = labels[0] if labels else None
+        self.label = labels[0] if labels and not self._is_released else None
+        self._refusal: RejectedError | None = None
         if self._args.gradient_accumulation_steps > 1:
             self.micro_batch_size = self._args.per_device_train_batch_size
 
     def adopt(self, module: nn.Module) -> None:
-        head, kind = _recognised(module, self._source)
-        self._task = task = kind(self._source, getattr(head, "config", None))
-        self.derived_columns = task.derived_columns
-        if self._args.label_smoothing_factor and not getattr(task, "problem", "single").startswith("single"):
-            raise RejectedError("label_smoothing_factor", self._args.label_smoothing_factor, "0 without single classes")
+        head = recognition.head_of(module)
+        config, self._refusal = getattr(head, "config", None), None
         checkpoints.train_in_float32(module)
+        if (
+            self._source.labels
+            and getattr(config, "num_labels", 0) == 1
+            and getattr(config, "problem_type", "") is None
+        ):
+            head.config.problem_type = (
+                "regression"  # The model would decide so, but the one that is saved sees no label.
+            )
+        if self._is_released:
+            self._task = AsGiven(self._source, config)
+            if recognition.is_masked(head) and not self._source.labels and not self._source.collator:
+                self.warnings = ["With behaviour 5, no token is masked, so the model learns to copy its input"]
+            return
+        try:
+            self._task = recognition.task_of(head, self._source)(self._source, config)
+        except RejectedError as error:  # The user's own loss may suit the model.
+            self._task, self._refusal = AsGiven(self._source, config), error
+        self.derived_columns = self._task.derived_columns
+        if self._args.label_smoothing_factor and not getattr(self._task, "problem", "single").startswith("single"):
+            raise RejectedError("label_smoothing_factor", self._args.label_smoothing_factor, "0 without single classes")
         if hasattr(head, "generate") and hasattr(head, "generation_config"):
-            checkpoints.set_generation(head, self._args.generation(), task.positions)
+            checkpoints.set_generation(head, self._args.generation(), self._task.positions)
         if self._args.gradient_checkpointing:
             head.gradient_checkpointing_enable(self._args.gradient_checkpointing_kwargs)
-        if self.run.behaviour > 5:
-            module.train()  # from_pretrained has chosen evaluation mode, and not the user.
-            if task.config is not None:
-                checkpoints.align_special_tokens(head, self._source.processor)
+        if config is not None:
+            checkpoints.align_special_tokens(head, self._source.processor)
+        module.train()  # from_pretrained has chosen evaluation mode, and not the user.
 
     @cached_property
     def _task(self) -> Task:
@@ -151,33 +176,23 @@ class HuggingFaceAdapter(Adapter):
         return task
 
     def settings(self) -> dict[str, dict[str, Any]]:
-        return self._args.settings() if self._has_settings else super().settings()
+        return super().settings() if self._is_released else self._args.settings()
 
     def prepare(self, rows: Rows) -> dict[str, Any]:
-        """New rows need no valid labels, so it is the loss that refuses them."""
-        task = self._task
-        try:
-            examples = task.examples(rows)
-        except RejectedError as error:
-            return {"tokens": task.pad(task.inputs(rows)), "invalid_label": error, "labelled_tokens": 1}
-        tokens = dict((self._source.collator or task.collator())(examples))
-        if not task.labels_tokens or "labels" not in tokens:
-            return {"tokens": tokens}
-        labels = tokens["labels"][..., 1:] if task.shifts_labels else tokens["labels"]
-        return {"tokens": tokens, "labelled_tokens": int((labels != IGNORED).sum())}
+        return self._task.batch(rows)
 
     def weight(self, rows: Rows) -> int:
-        by_tokens = self._task.labels_tokens and self.run.behaviour > 5
-        return int(rows._ready().get("labelled_tokens", rows.size)) if by_tokens else rows.size
+        return int(rows._ready().get("labelled_tokens", rows.size)) if self._task.labels_tokens else rows.size
 
     def loss(self, module: Any, rows: Rows) -> Any:
-        if isinstance(invalid := rows.get("invalid_label"), RejectedError):
+        task = self._task
+        if isinstance(invalid := self._refusal or rows.get("invalid_label"), RejectedError):
             raise invalid
         if self._args.use_cpu and rows.device.type != "cpu":
             raise RejectedError("training argument use_cpu", True, "False, or device='cpu' in QuorumTorch")
-        tokens = self._task.tokens(module, rows)
-        if "labels" not in tokens and (self._source.labels or not self._source.collator or self._task.labels_tokens):
-            tokens["labels"] = self._task.labels(rows)
+        tokens = task.tokens(module, rows)
+        if "labels" not in tokens and (labels := task.labels(rows)) is not None:
+            tokens["labels"] = labels
         with autocast(self._precision, rows):
             outputs = module(**tokens)
             if not self._args.label_smoothing_factor:
@@ -186,17 +201,18 @@ class HuggingFaceAdapter(Adapter):
 
         count = max(1, rows.get("labelled_tokens") or int((tokens["labels"] != IGNORED).sum()))
         smoother = LabelSmoother(self._args.label_smoothing_factor)
-        return smoother({"logits": outputs.logits.float()}, tokens["labels"], self._task.shifts_labels, count)
+        return smoother({"logits": outputs.logits.float()}, tokens["labels"], task.shifts_labels, count)
 
     def classes(self, rows: Rows, label: str) -> Tensor | None:
-        return self._task.classes(rows)
+        numbers = self._task.classes(rows, label)
+        return super().classes(rows, label) if numbers is None else numbers
 
     def predict(self, module: Any, rows: Rows) -> Any:
         with autocast(self._precision, rows):
             return self._task.predict(module, rows, briefly=self.is_on_trial)
 
     def has_columns(self, predict: Any) -> bool:
-        return bool(predict == self.predict) and self.run.behaviour > 5
+        return bool(predict == self.predict)
 
     def columns(self, module: nn.Module, rows: Rows) -> Any:
         with autocast(self._precision, rows):
@@ -224,32 +240,3 @@ class HuggingFaceAdapter(Adapter):
 
     def save_pretrained(self, module: nn.Module, path: str, *, merge: bool) -> None:
         checkpoints.save(module, self._source.processor, path, merge=merge)
-
-
-def _recognised(module: nn.Module, source: Source) -> tuple[Any, type[Task]]:
-    """Returns the model inside any wrappers, such as peft's, and its task."""
-    from transformers import PreTrainedModel
-
-    head: Any = next((part for part in module.modules() if isinstance(part, PreTrainedModel)), module)
-    names = " ".join(kind.__name__ for kind in type(head).__mro__)
-    is_bare = isinstance(head, PreTrainedModel) and "labels" not in inspect.signature(head.forward).parameters
-    if is_bare and head is not module and not checkpoints.is_peft(module):  # The user has written the head.
-        head, names, is_bare = module, "", False
-    if not hasattr(source.processor, "pad_token_id"):
-        if "Classification" not in names and names:
-            raise RejectedError("model", type(head).__name__, "an image classifier, or a tokenizer beside it")
-        return head, classification.ImageClassification
-    if "ForImageClassification" in names:
-        raise RejectedError("tokenizer", type(source.processor).__name__, "the model's image processor")
-    if "ForTokenClassification" in names:
-        return head, classification.TokenClassification
-    if "ForMaskedLM" in names or "WithLMHeadModel" in names:
-        return head, language.MaskedLanguage
-    if "GenerationMixin" in names and not is_bare:
-        return head, language.SequenceToSequence if head.config.is_encoder_decoder else language.CausalLanguage
-    if (is_bare or "ForPreTraining" in names) and not source.collator:
-        expected = "one with a head for classes, numbers, tokens or text, such as AutoModelForSequenceClassification"
-        raise RejectedError("model", type(head).__name__, expected)
-    if not source.labels and "Classification" not in names:
-        return head, Task if source.collator else language.CausalLanguage
-    return head, classification.TextClassification

@@ -72,6 +72,7 @@ def set_generation(model: Any, stated: dict[str, Any], positions: int | None) ->
     for name, value in stated.items():
         setattr(config, name, value)
     config.do_sample = bool(config.do_sample)
+    (getattr(model.config, "task_specific_params", None) or {}).pop("text-generation", None)  # GPT-2's would sample.
     if "max_length" in stated:
         config.max_new_tokens = stated.get("max_new_tokens")
     elif not config.max_new_tokens and not (model.config.is_encoder_decoder and (config.max_length or 0) > 20):

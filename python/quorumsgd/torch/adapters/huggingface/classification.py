@@ -1,6 +1,7 @@
 """Tasks that give classes or numbers to texts, images and tokens."""
 
 from collections.abc import Mapping
+from functools import cached_property
 from typing import Any
 
 import pyarrow as pa
@@ -26,8 +27,8 @@ class TextClassification(Task):
         if not source.labels and not source.collator:
             raise RejectedError("label", None, "the column that the classifier learns")
         # The model decides this at its first labels, but the one that is saved has seen none.
-        if getattr(config, "problem_type", "") is None and (config.num_labels == 1 or self._has_several()):
-            config.problem_type = _REGRESSION if config.num_labels == 1 else _SEVERAL
+        if getattr(config, "problem_type", "") is None and config.num_labels > 1 and self._has_several():
+            config.problem_type = _SEVERAL
 
     def _has_several(self) -> bool:
         return bool(self._shape) or len(self.source.labels) > 1
@@ -36,9 +37,10 @@ class TextClassification(Task):
     def problem(self) -> str:
         return getattr(self.config, "problem_type", None) or (_SINGLE if self._classes.count > 1 else _REGRESSION)
 
-    def labels(self, rows: Rows) -> Tensor:
+    def labels(self, rows: Rows) -> Tensor | None:
         if not self.source.labels:
             return super().labels(rows)
+        rows.get(self.source.labels[0])  # The trial looks for a label that the loss reads.
         name, given = ", ".join(self.source.labels), [reading.values(rows, each) for each in self.source.labels]
         values = given[0] if len(given) == 1 else [list(row) for row in zip(*given, strict=True)]
         if getattr(self.config, "problem_type", None) is None and isinstance(values[0], list):
@@ -67,8 +69,15 @@ class TextClassification(Task):
             raise reading.invalid("labels", name, value, expected)
         return targets
 
-    def classes(self, rows: Rows) -> Tensor | None:
-        return self.labels(rows) if self.problem == _SINGLE and self.source.labels else None
+    def classes(self, rows: Rows, label: str) -> Tensor | None:
+        values = reading.values(rows, label) if self.problem == _SINGLE and label in rows else []
+        if not any(isinstance(each, str | bool) for each in values):
+            return None
+        numbers = [
+            self._classes.numbers.get(each, reading.IGNORED) if isinstance(each, str | None) else int(each)
+            for each in values
+        ]
+        return torch.tensor(numbers, device=reading.device(rows))
 
     def columns(self, module: nn.Module, rows: Rows, *, briefly: bool) -> Any:
         logits, names = self.predict(module, rows, briefly=briefly), self._classes.names
@@ -111,6 +120,12 @@ class TokenClassification(Task):
         if len(source.labels) != 1 and not source.collator:
             raise RejectedError("label", list(source.labels) or None, "the column with an array of classes")
 
+    @cached_property
+    def _marks_spaces(self) -> bool:
+        """Whether a word needs a space before it to get the tokens that it has in running text, as with RoBERTa."""
+        one, other = (self.tokenizer.tokenize(each) for each in ("a", " a"))
+        return getattr(self.tokenizer, "add_prefix_space", None) is False and one != other
+
     def _words(self, rows: Rows) -> list[list[str]] | None:
         name = self.source.inputs[0]
         found = reading.inputs(rows, name)
@@ -123,6 +138,7 @@ class TokenClassification(Task):
 
     def _aligned(self, words: list[str]) -> tuple[Example, dict[int, int]]:
         """Returns the tokens of some words, and the position of each word's first one. Truncation leaves some out."""
+        words = [" " * (index > 0 and self._marks_spaces) + word for index, word in enumerate(words)]
         encoded = self.tokenizer([words], **self.options | {"is_split_into_words": True})
         first = {word: position for position, word in reversed(list(enumerate(encoded.word_ids(0))))}
         first.pop(None, None)

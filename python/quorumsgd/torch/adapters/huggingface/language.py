@@ -96,7 +96,7 @@ class CausalLanguage(_Language):
 
     def _begun(self, example: Example) -> Example:
         """Gives an empty text one token, without which the model cannot run."""
-        if example["input_ids"] or self.source.run.behaviour < 6:
+        if example["input_ids"]:
             return example
         start = self.tokenizer.pad_token_id if self.tokenizer.bos_token_id is None else self.tokenizer.bos_token_id
         return {name: [0] for name in example} | {"input_ids": [start], "attention_mask": [1]}

@@ -89,15 +89,17 @@ class Classes:
         return [str(named.get(index, index)) for index in range(self.count)]
 
     @cached_property
-    def _numbers(self) -> dict[str, int]:
+    def numbers(self) -> dict[str | None, int]:
         stated = getattr(self._config, "label2id", None) or {}
-        numbers = {str(name): int(index) for name, index in stated.items() if int(index) < self.count}
+        numbers: dict[str | None, int] = {
+            str(name): int(index) for name, index in stated.items() if int(index) < self.count
+        }
         return numbers | {name: index for index, name in enumerate(self.names)}
 
     def number(self, value: Any, column: str) -> int:
         if isinstance(value, str):
-            if value in self._numbers:
-                return self._numbers[value]
+            if value in self.numbers:
+                return self.numbers[value]
             known = ", ".join(self.names[:_SHOWN_CLASSES] + ["..."] * (self.count > _SHOWN_CLASSES))
             raise invalid("label", column, value, f"a class in the model's id2label: {known}")
         expected = f"a class from 0 to {self.count - 1}; num_labels sets their number, and 1 makes a regression"

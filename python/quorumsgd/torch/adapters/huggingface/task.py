@@ -28,7 +28,7 @@ class Source:
 
 
 class Task:
-    """A kind of model with its labels and predictions. This class leaves the labels to the user's collator."""
+    """A kind of model with its labels and predictions."""
 
     # Whether the loss is a mean over labelled tokens, which `examples` provides.
     labels_tokens = False
@@ -41,8 +41,21 @@ class Task:
         self.options = {"truncation": True} | dict(source.options)
         self.positions: int | None = getattr(config, "max_position_embeddings", None)
         longest = getattr(self.tokenizer, "model_max_length", 0)
-        if source.run.behaviour > 5 and self.options["truncation"] and 0 < (self.positions or 0) < longest:
-            self.options.setdefault("max_length", self.positions)
+        if self.options["truncation"] and self.positions and 0 < self.positions < longest:
+            # RoBERTa and its relatives have 514, of which they skip two.
+            self.options.setdefault("max_length", self.positions - 2 * (self.positions % 8 == 2))
+
+    def batch(self, rows: Rows) -> dict[str, Any]:
+        """Is the function `prepare`. New rows need no valid labels, so it is the loss that refuses them."""
+        try:
+            examples = self.examples(rows)
+        except RejectedError as error:
+            return {"tokens": self.pad(self.inputs(rows)), "invalid_label": error}
+        tokens = dict((self.source.collator or self.collator())(examples))
+        if not self.labels_tokens or "labels" not in tokens:
+            return {"tokens": tokens}
+        labels = tokens["labels"][..., 1:] if self.shifts_labels else tokens["labels"]
+        return {"tokens": tokens, "labelled_tokens": int((labels != reading.IGNORED).sum())}
 
     def encode(self, *texts: list[Any], **options: Any) -> list[Example]:
         encoded = self.tokenizer(*texts, **self.options | options)
@@ -50,7 +63,8 @@ class Task:
 
     def inputs(self, rows: Rows) -> list[Example]:
         """Returns the examples without their labels."""
-        return self.encode(*(reading.texts(rows, name) for name in self.source.inputs))
+        read = reading.inputs if self.options.get("is_split_into_words") else reading.texts
+        return self.encode(*(read(rows, name) for name in self.source.inputs))
 
     def examples(self, rows: Rows) -> list[Example]:
         return self.inputs(rows)
@@ -60,18 +74,19 @@ class Task:
 
     def pad(self, examples: list[Example], **options: Any) -> Mapping[str, Any]:
         """Does what DataCollatorWithPadding does."""
-        side = {name: value for name, value in self.options.items() if name in ("pad_to_multiple_of", "padding_side")}
-        return dict(self.tokenizer.pad(examples, return_tensors="pt", **side | options))
+        usual = {"pad_to_multiple_of": self.options.get("pad_to_multiple_of")}
+        return dict(self.tokenizer.pad(examples, return_tensors="pt", **usual | options))
 
     def tokens(self, module: nn.Module, rows: Rows) -> dict[str, Any]:
         """Returns the model's inputs."""
         return dict(rows["tokens"])
 
-    def labels(self, rows: Rows) -> Tensor:
+    def labels(self, rows: Rows) -> Tensor | None:
         """Returns the labels of a minibatch whose examples have none."""
         raise RejectedError("collator", type(self.source.collator).__name__, "one that returns labels")
 
-    def classes(self, rows: Rows) -> Tensor | None:
+    def classes(self, rows: Rows, label: str) -> Tensor | None:
+        """Returns the class numbers of a column that does not hold them itself."""
         return None
 
     def predict(self, module: nn.Module, rows: Rows, *, briefly: bool) -> Any:

@@ -2,11 +2,13 @@
 
 import contextlib
 import inspect
+import random
 import re
 import warnings
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from typing import Any
 
+import numpy as np
 import torch
 from torch import Tensor, nn
 from torch.optim.lr_scheduler import ReduceLROnPlateau
@@ -110,7 +112,14 @@ class LightningAdapter(Adapter):
             raise RejectedError("model", type(module).__name__, "a function that returns a LightningModule")
         self.has_metrics = self._has_validation_hooks(module)
         with attached(module, Trainer(module), Logs()):
-            self._hook(module, "setup", "fit")
+            try:
+                self._hook(module, "setup", "fit")
+            except RejectedError:
+                raise
+            except Exception as error:
+                cause = f"{type(error).__name__}: {error}".splitlines()[0]
+                expected = "one that needs no data of its own, or skip=['setup'] if it only loads them"
+                raise RejectedError("setup of the LightningModule", cause, expected) from error
             self._hook(module, "configure_model")
 
     def evaluating(self, module: nn.Module) -> list[nn.Module]:
@@ -126,6 +135,12 @@ class LightningAdapter(Adapter):
             if any(each.requires_grad for each in idle[name].parameters())
         ]
         return list(idle.values())
+
+    def keep_evaluating(self, parts: list[nn.Module]) -> None:
+        if self.run.behaviour < 6:
+            super().keep_evaluating(parts)
+        for part in parts:
+            part.training = False  # eval() would also reach a new head inside it.
 
     def optimizer(self, module: nn.Module) -> Any:
         made = configured(_plain(module), **_ANY_LENGTH)[0]
@@ -200,12 +215,17 @@ class LightningAdapter(Adapter):
         finally:
             remembered.restore()
 
+    def _index(self, rows: Rows) -> int:
+        """Returns batch_idx."""
+        if self.run.behaviour < 6:
+            return rows.step
+        epoch_steps = self.length[1]
+        return rows.step - first_step(epoch_of(rows.step, epoch_steps), epoch_steps) + rows._index
+
     def _training_step(self, module: Any, rows: Rows) -> dict[str, Any]:
-        logs, index = Logs(), rows.step
-        if self.run.behaviour > 5:
-            index = _index_in_epoch(rows.step, self.length[1]) if module.training else rows._index
+        logs = Logs()
         with self._running(module, logs, rows.step, rows.step), autocast(self._precision, rows):
-            result = self._hook(module, "training_step", self._transferred(module, rows), index)
+            result = self._hook(module, "training_step", self._transferred(module, rows), self._index(rows))
             parts = _parts(logs)
         parts.pop(_LOSS, None)
         if result is None:  # Lightning skips the minibatch. This mean over nothing gives no parameter a gradient.
@@ -242,10 +262,10 @@ class LightningAdapter(Adapter):
 
     def _validate(self, module: Any, rows: Rows) -> Any:
         batch = self._transferred(module, rows)
-        self._hook(module, "on_validation_batch_start", batch, rows._index, 0)
+        self._hook(module, "on_validation_batch_start", batch, self._index(rows), 0)
         with autocast(self._precision, rows):
-            result = self._hook(module, "validation_step", batch, rows._index)
-        self._hook(module, "on_validation_batch_end", result, batch, rows._index, 0)
+            result = self._hook(module, "validation_step", batch, self._index(rows))
+        self._hook(module, "on_validation_batch_end", result, batch, self._index(rows), 0)
         return result
 
     def metrics(self, wrapped: nn.Module, minibatches: Iterable[Rows]) -> dict[str, float]:
@@ -279,15 +299,16 @@ class LightningAdapter(Adapter):
     def _require_no_effect(self, module: Any, rows: Rows, remembered: memory.Memory) -> None:
         """Refuses attributes that validation sets for training to read, because the other agents would miss them."""
 
-        def training_loss() -> Any:
-            with torch.random.fork_rng([rows.device] if rows.device.type == "cuda" else []):
-                return self._training_step(module, rows._fresh()._ready())["loss"].nan_to_num()
+        def training_loss() -> float:
+            for seed in (torch.manual_seed, random.seed, np.random.seed):
+                seed(0)
+            return float(self._training_step(module, rows._fresh()._ready())["loss"].nan_to_num())
 
         if replaced := remembered.replaced():
             with_them = training_loss()
             remembered.restore()
             memory.Memory(module)  # for copies of the lists
-            if not torch.equal(with_them, training_loss()):
+            if with_them != training_loss() == training_loss():
                 raise _lasting(", ".join(replaced))
 
     def guesses(self, predict: Any) -> bool:
@@ -295,10 +316,11 @@ class LightningAdapter(Adapter):
 
     def predict(self, wrapped: nn.Module, rows: Rows) -> Any:
         module = _plain(wrapped)
-        with self._running(module, Logs(), 0, 0), autocast(self._precision, rows):
+        trainer = Trainer(module, global_step=0, current_epoch=0, training=False, validating=False)
+        with attached(module, trainer, Logs()), autocast(self._precision, rows):
             batch = self._transferred(module, rows)
             if "predict_step" in self.own_methods(module):
-                return self._hook(module, "predict_step", batch, rows._index)
+                return self._hook(module, "predict_step", batch, self._index(rows))
             try:
                 return wrapped(batch[0] if isinstance(batch, list | tuple) else batch)
             except (TypeError, AttributeError):
@@ -320,10 +342,6 @@ def _parts(logs: Logs) -> dict[str, Any]:
             warnings.simplefilter("ignore")
             parts[reported(f"{name}_per_batch")] = metric.compute()
     return parts
-
-
-def _index_in_epoch(step: int, epoch_steps: float) -> int:
-    return step - first_step(epoch_of(step, epoch_steps), epoch_steps)
 
 
 def _is_number(value: Any) -> bool:

@@ -16,7 +16,7 @@ from one_agent import Agent
 from PIL import Image
 
 from quorumsgd.torch import from_transformers, preparation
-from quorumsgd.torch.adapters.huggingface import arguments
+from quorumsgd.torch.adapters.huggingface import arguments, padding
 from quorumsgd.torch.definition import seed_all
 from quorumsgd.torch.rejection import RejectedError
 
@@ -276,6 +276,26 @@ def test_micro_batches_count_by_their_tokens(name, tmp_path):
 
     assert divided.train() == pytest.approx(whole.train(), rel=1e-4)
     require_same(divided.module, whole.module, model())
+
+
+@pytest.mark.parametrize("name", ["numbers", "several", "decoder classifier", "tokens", "masked", "completions"])
+def test_groups_of_similar_length_compute_fewer_tokens_and_the_same_result(name, tmp_path, monkeypatch):
+    task, results = TASKS[name], []
+    model = task.model(tmp_path)
+    monkeypatch.setattr(padding, "PASS_TOKENS", 2)
+    for narrowest in (padding.NARROWEST, 0):
+        monkeypatch.setattr(padding, "NARROWEST", narrowest)
+        agent, tokens = task.agent(model, **STEADY), []
+        embedding = agent.module.get_input_embeddings()
+        embedding.register_forward_pre_hook(lambda _, inputs, seen=tokens: seen.append(inputs[0].numel()))
+        agent.train()
+        results.append((agent, sum(tokens)))
+
+    (whole, padded), (divided, computed) = results
+    assert computed < 0.85 * padded
+    require_same(divided.module, whole.module, model())
+    if name == "numbers":
+        torch.testing.assert_close(*(torch.tensor(a.transform(task.columns)["prediction"]) for a in (divided, whole)))
 
 
 def predictions_of_library(name, directory, columns):

@@ -64,7 +64,8 @@ def _serve(requests: BinaryIO, answers: BinaryIO) -> None:
         ) from error
     forks = "QUORUM_FORKS" in os.environ
     if forks:
-        for name in ("torch._dynamo", "pandas"):  # every optimizer and pyarrow import these when they are first used
+        # Every optimizer and pyarrow import the first two when they are first used.
+        for name in ("torch._dynamo", "pandas", *os.environ.get("QUORUM_IMPORTS", "").split()):
             with suppress(Exception):
                 importlib.import_module(name)
     gc.freeze()

@@ -11,9 +11,8 @@ import torch
 from torch import Tensor, nn
 
 from quorumsgd.torch.adapters.base import Adapter, autocast, checked_precision, current_run
-from quorumsgd.torch.adapters.huggingface import arguments, checkpoints, classification, recognition
+from quorumsgd.torch.adapters.huggingface import arguments, checkpoints, classification, padding, recognition
 from quorumsgd.torch.adapters.huggingface.as_given import AsGiven
-from quorumsgd.torch.adapters.huggingface.reading import IGNORED
 from quorumsgd.torch.adapters.huggingface.task import Collator, Source, Task
 from quorumsgd.torch.rejection import RejectedError
 from quorumsgd.torch.rows import Rows
@@ -157,6 +156,8 @@ class HuggingFaceAdapter(Adapter):
         except RejectedError as error:  # The user's own loss may suit the model.
             self._task, self._refusal = AsGiven(self._source, config), error
         self.derived_columns = self._task.derived_columns
+        is_known = not isinstance(self._task, AsGiven) and self._source.options.get("padding") != "max_length"
+        self._task.divides = is_known and padding.is_divisible(module, head)
         if self._args.label_smoothing_factor and not getattr(self._task, "problem", "single").startswith("single"):
             raise RejectedError("label_smoothing_factor", self._args.label_smoothing_factor, "0 without single classes")
         if hasattr(head, "generate") and hasattr(head, "generation_config"):
@@ -193,15 +194,25 @@ class HuggingFaceAdapter(Adapter):
         tokens = task.tokens(module, rows)
         if "labels" not in tokens and (labels := task.labels(rows)) is not None:
             tokens["labels"] = labels
+        groups = [each for _, each in task.groups(tokens)]
+        counts = list(map(task.count, groups))
+        if not sum(counts):
+            return self._mean_loss(module, rows, tokens)
+        return sum(
+            self._mean_loss(module, rows, each) * (count / sum(counts))
+            for each, count in zip(groups, counts, strict=True)
+            if count
+        )
+
+    def _mean_loss(self, module: Any, rows: Rows, tokens: dict[str, Any]) -> Any:
         with autocast(self._precision, rows):
             outputs = module(**tokens)
-            if not self._args.label_smoothing_factor:
-                return outputs.loss
+        if not self._args.label_smoothing_factor:
+            return outputs.loss
         from transformers.trainer_pt_utils import LabelSmoother
 
-        count = max(1, rows.get("labelled_tokens") or int((tokens["labels"] != IGNORED).sum()))
-        smoother = LabelSmoother(self._args.label_smoothing_factor)
-        return smoother({"logits": outputs.logits.float()}, tokens["labels"], task.shifts_labels, count)
+        smoother, count = LabelSmoother(self._args.label_smoothing_factor), max(1, self._task.count(tokens))
+        return smoother({"logits": outputs.logits.float()}, tokens["labels"], self._task.shifts_labels, count)
 
     def classes(self, rows: Rows, label: str) -> Tensor | None:
         numbers = self._task.classes(rows, label)

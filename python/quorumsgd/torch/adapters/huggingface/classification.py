@@ -79,6 +79,12 @@ class TextClassification(Task):
         ]
         return torch.tensor(numbers, device=reading.device(rows))
 
+    def predict(self, module: nn.Module, rows: Rows, *, briefly: bool) -> Any:
+        if not (groups := self.groups(rows["tokens"])):
+            return super().predict(module, rows, briefly=briefly)
+        order = torch.cat([indices for indices, _ in groups]).argsort()
+        return torch.cat([module(**tokens).logits for _, tokens in groups])[order]
+
     def columns(self, module: nn.Module, rows: Rows, *, briefly: bool) -> Any:
         logits, names = self.predict(module, rows, briefly=briefly), self._classes.names
         if self.problem == _REGRESSION or logits.ndim != 2:

@@ -7,7 +7,7 @@ from typing import Any
 from torch import Tensor, nn
 
 from quorumsgd.torch.adapters.base import Run
-from quorumsgd.torch.adapters.huggingface import reading
+from quorumsgd.torch.adapters.huggingface import padding, reading
 from quorumsgd.torch.rejection import RejectedError
 from quorumsgd.torch.rows import Rows
 
@@ -34,6 +34,8 @@ class Task:
     labels_tokens = False
     # Whether the model predicts each label from the tokens before it.
     shifts_labels = False
+    # Whether the model may get a minibatch in groups of similar length.
+    divides = False
     derived_columns: Sequence[str] = ("prediction_label", "prediction_probability")
 
     def __init__(self, source: Source, config: Any) -> None:
@@ -54,8 +56,15 @@ class Task:
         tokens = dict((self.source.collator or self.collator())(examples))
         if not self.labels_tokens or "labels" not in tokens:
             return {"tokens": tokens}
+        return {"tokens": tokens, "labelled_tokens": self.count(tokens)}
+
+    def count(self, tokens: Mapping[str, Any]) -> int:
+        """Returns the number of labels over which the model's loss is a mean."""
         labels = tokens["labels"][..., 1:] if self.shifts_labels else tokens["labels"]
-        return {"tokens": tokens, "labelled_tokens": int((labels != reading.IGNORED).sum())}
+        return int(labels.numel() if labels.is_floating_point() else (labels != reading.IGNORED).sum())
+
+    def groups(self, tokens: Mapping[str, Any]) -> list[tuple[Tensor, dict[str, Tensor]]]:
+        return padding.groups(tokens, labels_tokens=self.labels_tokens) if self.divides else []
 
     def encode(self, *texts: list[Any], **options: Any) -> list[Example]:
         encoded = self.tokenizer(*texts, **self.options | options)

@@ -52,6 +52,7 @@ public record Interpreter(
     static final String FORKS = "QUORUM_FORKS";
 
     private static final String PREPARERS = "QUORUM_PREPARERS";
+    private static final String IMPORTS = "QUORUM_IMPORTS";
     private static final String WORKER = "quorumsgd/torch/worker.py";
     private static final Pattern ARCHIVE = Pattern.compile(".*\\.(zip|egg|whl)");
 
@@ -93,6 +94,13 @@ public record Interpreter(
                 context.isLocal() && context.resources().contains("gpu")
                         ? List.of(context.resources().apply("gpu").addresses())
                         : List.of());
+    }
+
+    /** Returns an interpreter that imports the code's library once, before it forks workers. */
+    public Interpreter importing(PythonCode code) {
+        Map<String, String> variables = new TreeMap<>(environment);
+        code.libraries().ifPresent(modules -> variables.put(IMPORTS, modules));
+        return new Interpreter(executable, variables, fallbackPath, threads, device, determinism, driverGpus);
     }
 
     /**
@@ -146,7 +154,7 @@ public record Interpreter(
                 Stream.ofNullable(variables.get("SPARK_HOME")).flatMap(home -> archives(new File(home, "python/lib")));
         variables.put("QUORUM_FALLBACK_PATH", joined(Stream.concat(fallbackPath.stream(), pyspark)));
         variables.put("QUORUM_DEVICE", deviceWith(gpu));
-        variables.put("QUORUM_DETERMINISM", determinism);
+        variables.put("QUORUM_DETERMINISM", deviceWith(gpu).equals("cpu") ? "off" : determinism);
         variables.put("QUORUM_LOCAL_DIR", TemporaryFile.directory().toString());
         variables.put("QUORUM_SPARK_FILES", sparkFiles.getAbsolutePath());
         Stream.of("OMP_NUM_THREADS", "MKL_NUM_THREADS", "OPENBLAS_NUM_THREADS")
@@ -166,7 +174,8 @@ public record Interpreter(
         if (gpu.isPresent() && (device.equals("auto") || device.endsWith("?"))) {
             return device.equals("auto") ? "cuda" : "cuda?";
         }
-        return device.equals("auto") ? "cpu" : device;
+        // Scoring is forked only if it needs a library, and can then take over the process of a fit.
+        return device.equals("auto") || (device.equals("cpu?") && environment.containsKey(IMPORTS)) ? "cpu" : device;
     }
 
     private static String joined(Stream<String> paths) {

@@ -4,6 +4,7 @@ import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.Serializable;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -26,6 +27,10 @@ import org.quorumsgd.config.Keys;
 @SuppressWarnings("ArrayRecordComponent") // nobody compares them
 public record PythonCode(String reference, byte[] content, List<String> arguments) implements Serializable {
     private static final Pattern FILE = Pattern.compile("(.+\\.py)(:\\w+)|(.+\\.pkl)");
+    /** The bytes of a pickle in which it names its adapter, before any weights that it may hold. */
+    private static final int BEGINNING = 1 << 16;
+
+    private static final String HUGGING_FACE = "quorumsgd.torch.adapters.huggingface";
 
     /** @throws InvalidInputException if the configuration names a file that cannot be read */
     public static PythonCode read(Configuration configuration, org.apache.hadoop.conf.Configuration hadoop) {
@@ -58,6 +63,13 @@ public record PythonCode(String reference, byte[] content, List<String> argument
             int behaviour,
             @Nullable Map<String, List<Integer>> shapes,
             @Nullable String blueprint) implements Serializable {}
+
+    /** Returns the modules that take seconds to import, and that loading a pickle would import before any of the user's code runs. */
+    Optional<String> libraries() {
+        return reference.endsWith(".pkl") && new String(content, 0, Math.min(content.length, BEGINNING), StandardCharsets.ISO_8859_1).contains(HUGGING_FACE)
+                ? Optional.of("transformers.modeling_utils transformers.models.auto.modeling_auto transformers.optimization")
+                : Optional.empty();
+    }
 
     /** Tells a worker which model to build. */
     void sendTo(Worker worker, long seed, Run run) {

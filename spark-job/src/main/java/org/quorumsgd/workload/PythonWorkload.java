@@ -89,7 +89,7 @@ record PythonWorkload(
             List<Object> look = List.of(TablePlan.of(given), reading, split);
 
             JavaSparkContext context = JavaSparkContext.fromSparkContext(session.sparkContext());
-            Interpreter interpreter = Interpreter.of(context.sc(), given);
+            Interpreter interpreter = Interpreter.of(context.sc(), given).importing(code);
             ArrowTable table = TABLES.get(hadoop, look, keys -> {
                 Trial.importAhead(context, given, interpreter);
                 return new ArrowTable(session, given, reading, split);

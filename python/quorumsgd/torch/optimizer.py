@@ -12,6 +12,7 @@ from torch import Tensor
 from torch.optim.lr_scheduler import LRScheduler, ReduceLROnPlateau
 from torch.optim.optimizer import _global_optimizer_post_hooks, _global_optimizer_pre_hooks
 
+from quorumsgd.torch import plateau
 from quorumsgd.torch.definition import Definition
 from quorumsgd.torch.epochs import epoch_of
 from quorumsgd.torch.files import VectorFile
@@ -92,16 +93,15 @@ class Stepper:
         self.first_rate = self._rates[self._first] or 1.0
         self._steps = 0
         self._scheduler = None
+        self.plateau: dict[str, Any] | None = None
         if definition.scheduler:
             required = [p for p in inspect.signature(definition.scheduler).parameters.values() if p.default is p.empty]
             length = [self._periods] if len(required) > 1 else []
             self._scheduler = definition.scheduler(self._optimizer, *length)
-            if isinstance(self._scheduler, ReduceLROnPlateau) or not hasattr(self._scheduler, "step"):
-                raise RejectedError(
-                    "scheduler",
-                    type(self._scheduler).__name__,
-                    "one whose step() takes no metric; learning-rate.schedule = plateau reacts to the validation loss",
-                )
+            if isinstance(self._scheduler, ReduceLROnPlateau):  # Its reductions arrive in the rates of the steps.
+                self.plateau, self._scheduler = plateau.describe(self._scheduler, self._rates), None
+            elif not hasattr(self._scheduler, "step"):
+                raise RejectedError("scheduler", type(self._scheduler).__name__, "an object with the method step()")
 
     @property
     def optimizer(self) -> torch.optim.Optimizer:

@@ -210,6 +210,9 @@ class Service(Vectors):
     def schedule(self) -> Tensor:
         return self._stepper.factors()
 
+    def plateau(self) -> dict[str, Any] | None:
+        return self._stepper.plateau
+
     def spare(self, gradient: Operand, vectors: list[int]) -> None:
         """Notes the parts of some vectors that belong to parameters without a gradient."""
         unused = self.flat(gradient).unused

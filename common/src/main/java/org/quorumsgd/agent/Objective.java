@@ -48,6 +48,11 @@ public interface Objective extends AutoCloseable {
         return NamedMeans.NONE;
     }
 
+    /** Does the same for a model that is the result of so many local steps. */
+    default NamedMeans ownMetrics(Model model, long step) {
+        return ownMetrics(model);
+    }
+
     /** Applies a function to a model's predictions on this agent's shard of a split. Returns nothing if there are no examples to predict. */
     default <R> Optional<R> predicting(Split split, Model model, Function<Predictor, R> work) {
         return Optional.empty();

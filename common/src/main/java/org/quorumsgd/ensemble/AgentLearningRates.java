@@ -4,16 +4,25 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.schedule.Plateau;
+import org.quorumsgd.schedule.ReduceOnPlateau;
 
 /**
  * What distinguishes the agents' learning rates: eta^i = m^i (plateau factor of agent i) eta.
  *
  * @param multipliers m^i, in agent order; empty: 1 for all
  * @param plateau divides the rate of an agent that stalls; null: none does
+ * @param scheduler takes its place, and reduces all rates alike when the reported model stalls; null: none does
  */
 public record AgentLearningRates(
-        List<Double> multipliers, @Nullable Plateau plateau) {
+        List<Double> multipliers,
+        @Nullable Plateau plateau,
+        @Nullable ReduceOnPlateau scheduler) {
     public static final AgentLearningRates SAME = new AgentLearningRates(List.of(), null);
+
+    /** Makes rates without a scheduler. */
+    public AgentLearningRates(List<Double> multipliers, @Nullable Plateau plateau) {
+        this(multipliers, plateau, null);
+    }
 
     public AgentLearningRates {
         multipliers = List.copyOf(multipliers);
@@ -21,13 +30,14 @@ public record AgentLearningRates(
 
     /** What each agent's learning rate is multiplied by; empty when all are the same. */
     List<Double> factors(List<Plateau.State> states, double ofAll) {
-        if (plateau == null && ofAll == 1) {
+        if (plateau == null && scheduler == null && ofAll == 1) {
             return multipliers;
         }
         List<Double> factors = new ArrayList<>();
         for (int i = 0; i < states.size(); i++) {
             factors.add(ofAll
                     * (plateau == null ? 1 : plateau.factor(states.get(i)))
+                    * (scheduler == null ? 1 : scheduler.multiple(states.get(i)))
                     * (multipliers.isEmpty() ? 1 : multipliers.get(i)));
         }
         return factors;

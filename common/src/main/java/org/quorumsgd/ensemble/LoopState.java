@@ -47,6 +47,10 @@ public record LoopState(
         return List.of(quorum.quorum(), quorum.rate(), quorum.squares(), average);
     }
 
+    LoopState withPlateaus(List<Plateau.State> others) {
+        return new LoopState(rounds, quorum, average, averaged, others, judgement, pace);
+    }
+
     /** The same with vectors of a store. */
     LoopState in(VectorStore store) {
         QuorumState held =

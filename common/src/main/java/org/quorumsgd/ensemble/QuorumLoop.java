@@ -29,6 +29,7 @@ import org.quorumsgd.quorum.QuorumState;
 import org.quorumsgd.schedule.Pace;
 import org.quorumsgd.schedule.Period;
 import org.quorumsgd.schedule.Plateau;
+import org.quorumsgd.schedule.ReduceOnPlateau;
 import org.quorumsgd.schedule.RoundRule;
 import org.quorumsgd.vector.ExactSum;
 import org.quorumsgd.vector.HeapVector;
@@ -375,6 +376,13 @@ public final class QuorumLoop implements TrainingLoop {
             next.add(plateau.next(state.plateaus().get(i), verdicts.get(i).meanLoss()));
         }
         return next;
+    }
+
+    @Override
+    public void stepScheduler(double value) {
+        ReduceOnPlateau scheduler = Objects.requireNonNull(rules.learningRates().scheduler(), "scheduler");
+        state = state.withPlateaus(
+                Collections.nCopies(agents, scheduler.next(state.plateaus().get(0), value)));
     }
 
     private List<Double> learningRates(List<Double> factors) {

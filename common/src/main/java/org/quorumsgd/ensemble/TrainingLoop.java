@@ -24,6 +24,11 @@ public interface TrainingLoop {
     /** Judges the reported model on a whole split; shards are added in agent order. */
     EvaluationSums evaluate(Split split);
 
+    /** Gives a value of the reported model to the {@link AgentLearningRates#scheduler}, which the loop must have. It acts from the next round on. */
+    default void stepScheduler(double value) {
+        throw new UnsupportedOperationException("a scheduler that reacts to evaluations");
+    }
+
     /** What has to be kept to go on after the last round; there is nothing after a divergence. */
     TrainingState state();
 

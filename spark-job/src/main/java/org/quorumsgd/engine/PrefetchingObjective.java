@@ -160,8 +160,8 @@ final class PrefetchingObjective implements Objective {
     }
 
     @Override
-    public NamedMeans ownMetrics(Model model) {
-        return compute(() -> objective.ownMetrics(model));
+    public NamedMeans ownMetrics(Model model, long step) {
+        return compute(() -> objective.ownMetrics(model, step));
     }
 
     @Override

@@ -28,6 +28,7 @@ import org.quorumsgd.schedule.GainSteering;
 import org.quorumsgd.schedule.Schedule;
 import org.quorumsgd.schedule.Steering;
 import org.quorumsgd.selection.SelectionRules;
+import org.quorumsgd.workload.PlateauScheduler;
 import org.quorumsgd.workload.RunLength;
 import org.quorumsgd.workload.WorkerNeeds;
 import org.quorumsgd.workload.Workload;
@@ -94,7 +95,10 @@ public record Experiment(
 
     public QuorumRules quorumRules() {
         QuorumRules rules = Rules.quorumRules(
-                        configuration, length(), agentRules().learningRate())
+                        configuration,
+                        length(),
+                        agentRules().learningRate(),
+                        workload.plateauScheduler().map(PlateauScheduler::rule).orElse(null))
                 .delayedBy(new Delay(configuration.value(Keys.EXCHANGE_DELAY), length().plannedSteps(configuration)))
                 .piecewise(configuration.behaviour().isAtLeast(Behaviour.V6)
                         && configuration.value(Keys.GROUPS) == 1

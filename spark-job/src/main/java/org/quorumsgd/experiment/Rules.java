@@ -53,6 +53,7 @@ import org.quorumsgd.schedule.InverseTimeSchedule;
 import org.quorumsgd.schedule.LinearSchedule;
 import org.quorumsgd.schedule.Pacing;
 import org.quorumsgd.schedule.Plateau;
+import org.quorumsgd.schedule.ReduceOnPlateau;
 import org.quorumsgd.schedule.Schedule;
 import org.quorumsgd.schedule.StepSchedule;
 import org.quorumsgd.schedule.WarmUp;
@@ -88,13 +89,14 @@ final class Rules {
         };
     }
 
-    static QuorumRules quorumRules(Configuration configuration, RunLength length, Schedule rate) {
+    static QuorumRules quorumRules(
+            Configuration configuration, RunLength length, Schedule rate, @Nullable ReduceOnPlateau scheduler) {
         return new QuorumRules(
                 gains(configuration, length),
                 configuration.value(Keys.ALGORITHM).hasGain() ? configuration.value(Keys.COUPLING_VELOCITY_GAIN) : 0,
                 configuration.value(Keys.COUPLING_BETA_LIMIT).orElse(Double.POSITIVE_INFINITY),
                 dynamics(configuration),
-                new AgentLearningRates(multipliers(configuration), plateau(configuration)),
+                new AgentLearningRates(multipliers(configuration), plateau(configuration), scheduler),
                 judging(configuration, length),
                 reporting(configuration, length),
                 new Groups(configuration.value(Keys.GROUPS)),

@@ -23,8 +23,10 @@ import org.quorumsgd.vector.HeapVector;
 /**
  * The last step of a run. Fresh workers load the saved model and must find the validation loss that the agents have reported. One of them
  * also computes the user's own metrics.
+ *
+ * @param step the local steps that have led to the model
  */
-public record Delivery(PythonProblem problem) implements Serializable {
+public record Delivery(PythonProblem problem, long step) implements Serializable {
     private static final String METRICS = "metrics.json";
     private static final int ROWS_PER_TASK = 10_000;
 
@@ -111,6 +113,8 @@ public record Delivery(PythonProblem problem) implements Serializable {
         HeldOutRows rows = new HeldOutRows(problem, worker);
         worker.send("require_versions", problem.trial().model().versions());
         problem.trial().model().buildTrained(worker);
+        worker.send("plan", problem.scheduler().steps(), problem.scheduler().epochSteps());
+        worker.send("at_step", step);
         float[] buffers = problem.settles() ? rows.settled(saved.parameters(), saved.statistics()) : new float[0];
         worker.send("restore", saved.parameters(), problem.settles() ? buffers : saved.statistics());
         EvaluationSums sums = EvaluationSums.ZERO;

@@ -132,7 +132,7 @@ final class PythonObjective implements Objective {
     }
 
     @Override
-    public NamedMeans ownMetrics(Model model) {
+    public NamedMeans ownMetrics(Model model, long step) {
         if (agent > 0) {
             return NamedMeans.NONE;
         }
@@ -141,6 +141,7 @@ final class PythonObjective implements Objective {
                 rows.mapAll(ALL_VALIDATION, Split.VALIDATION);
                 hasAllValidationRows = true;
             }
+            worker.send("at_step", step);
             return Messages.means(rows.ask(JsonNode.class, "early_metrics", ALL_VALIDATION, 0));
         });
     }

@@ -1,6 +1,9 @@
 package org.quorumsgd.python;
 
+import java.io.Serializable;
 import org.apache.spark.api.java.JavaSparkContext;
+import org.jspecify.annotations.Nullable;
+import org.quorumsgd.schedule.ReduceOnPlateau;
 import org.quorumsgd.schedule.Schedule;
 
 /**
@@ -9,14 +12,28 @@ import org.quorumsgd.schedule.Schedule;
  * @param epochSteps need not be a whole number; {@code epochs.py} divides the steps in the same way
  * @param factors one for each step of the scheduler; the last one stays
  * @param every the optimiser's steps in one of the scheduler
+ * @param onPlateau describes a {@code ReduceLROnPlateau}, whose rates are not known beforehand and so are not in the factors
  */
 @SuppressWarnings("ArrayRecordComponent") // nobody compares them
-public record Scheduler(long steps, double epochSteps, float[] factors, double every) implements Schedule {
+public record Scheduler(
+        long steps,
+        double epochSteps,
+        float[] factors,
+        double every,
+        @Nullable OnPlateau onPlateau) implements Schedule {
     private static final double ROUNDING = 1e-9;
+
+    /**
+     * The answer of {@code plateau.py}.
+     *
+     * @param monitor the name of the value that it follows, if it has one
+     * @param everyEpochs the time between two of its steps
+     */
+    public record OnPlateau(ReduceOnPlateau rule, @Nullable String monitor, int everyEpochs) implements Serializable {}
 
     /** Returns that of a model without a scheduler. */
     public static Scheduler none(long steps, double epochSteps) {
-        return new Scheduler(steps, epochSteps, new float[0], 1);
+        return new Scheduler(steps, epochSteps, new float[0], 1, null);
     }
 
     public boolean exists() {
@@ -31,18 +48,19 @@ public record Scheduler(long steps, double epochSteps, float[] factors, double e
             return none(steps, epochSteps);
         }
         PythonModel model = trial.model();
-        float[] factors = Tasks.beforeTraining(
+        double every = interval.equals("epoch") ? epochSteps : 1;
+        return Tasks.beforeTraining(
                 context,
                 interpreter,
                 trial.id(),
                 (worker, task) -> {
                     model.build(worker);
                     worker.send("plan", steps, epochSteps);
-                    return worker.ask(float[].class, "schedule");
+                    float[] factors = worker.ask(float[].class, "schedule");
+                    return new Scheduler(steps, epochSteps, factors, every, worker.ask(OnPlateau.class, "plateau"));
                 },
                 0,
                 (worker, task) -> true);
-        return new Scheduler(steps, epochSteps, factors, interval.equals("epoch") ? epochSteps : 1);
     }
 
     @Override

@@ -28,8 +28,8 @@ final class OwnMetrics {
     }
 
     /** Returns what the model's function {@code metrics} adds to its evaluation on the validation split. */
-    static EvaluationSums of(Agents agents, Model model) {
-        ModelQuestion<NamedMeans> question = objective -> objective.ownMetrics(model);
+    static EvaluationSums of(Agents agents, Model model, long step) {
+        ModelQuestion<NamedMeans> question = objective -> objective.ownMetrics(model, step);
         NamedMeans found = agents.ask("evaluation of the model's own metrics", question).stream()
                 .reduce(NamedMeans.NONE, NamedMeans::plus);
         return new EvaluationSums(0, 0, 0, Scores.of(found));

@@ -31,6 +31,7 @@ import org.quorumsgd.selection.SelectionFigure;
 import org.quorumsgd.selection.SelectionRules;
 import org.quorumsgd.task.Task;
 import org.quorumsgd.workload.LoadedWorkload;
+import org.quorumsgd.workload.PlateauScheduler;
 import org.quorumsgd.workload.RunLength;
 
 /** Goes round and round until the planned end, an early stop, a pause, an interruption or a divergence, and tells what happened. */
@@ -76,6 +77,7 @@ final class TrainingRun {
     private final List<ParameterBlock> blocks;
     private final int dimension;
     private final SelectionRules rules;
+    private final Optional<PlateauScheduler> scheduler;
     private final RunLength length;
     private final long plannedAtStart;
     private final int logEveryRounds;
@@ -126,6 +128,7 @@ final class TrainingRun {
         this.blocks = loaded.problem().blocks();
         this.dimension = loaded.problem().dimension();
         this.rules = experiment.selectionRules();
+        this.scheduler = experiment.workload().plateauScheduler();
         this.selection = resumed.in(exchange.store());
         exchange.retain(selection.parameters());
         this.length = experiment.length();
@@ -204,13 +207,19 @@ final class TrainingRun {
         isAtLimit = reachesLimit();
         boolean last = record.round() + 1 == plannedRounds() || isAtLimit;
         boolean judged = last || completesPeriod(scheduled, evaluateEverySteps);
+        Optional<PlateauScheduler> due =
+                scheduler.filter(own -> completesPeriod(scheduled, own.everyEpochs() * length.steps(1)));
+        boolean validated = judged || due.isPresent();
         if (judged) {
             judge();
+        } else if (validated) {
+            validate();
         }
+        due.ifPresent(this::step);
         GradientMeasures gradients =
                 completesPeriod(scheduled, probeEverySteps) ? asEvaluation(exchange::gradientMeasures) : null;
         boolean logged =
-                judged || gradients != null || !record.agentValidation().isEmpty() || isLogDue;
+                validated || gradients != null || !record.agentValidation().isEmpty() || isLogDue;
         long detailBegin = System.nanoTime();
         RoundDetail detail = logged ? exchange.detail(record, blocks) : null;
         seconds += secondsSince(detailBegin); // the agents wait for that too
@@ -224,7 +233,7 @@ final class TrainingRun {
                 Math.toIntExact(record.step() - step),
                 pull,
                 rateFactor,
-                judged ? validation : EvaluationSums.ZERO,
+                validated ? validation : EvaluationSums.ZERO,
                 judged ? test : EvaluationSums.ZERO,
                 detail,
                 gradients);
@@ -243,13 +252,26 @@ final class TrainingRun {
                                 >= configuration.value(Keys.TIME_LIMIT_SECONDS).orElse(Double.POSITIVE_INFINITY));
     }
 
+    private void validate() {
+        validation = asEvaluation(() -> loop.evaluate(Split.VALIDATION));
+        if (computesMetrics) {
+            validation =
+                    validation.plus(asEvaluation(() -> OwnMetrics.of(exchange.agents(), loop.reported(), loop.step())));
+        }
+    }
+
+    private void step(PlateauScheduler own) {
+        own.valueIn(validation)
+                .ifPresentOrElse(
+                        loop::stepScheduler,
+                        () -> warnings.add(
+                                "The model's ReduceLROnPlateau skips evaluations that have no " + own.monitor()));
+    }
+
     /** A run that keeps its best model evaluates the test split only once, at its end. */
     private void judge() {
-        validation = asEvaluation(() -> loop.evaluate(Split.VALIDATION));
+        validate();
         test = rules.keepsBest() || !hasTestData ? EvaluationSums.ZERO : asEvaluation(() -> loop.evaluate(Split.TEST));
-        if (computesMetrics) {
-            validation = validation.plus(asEvaluation(() -> OwnMetrics.of(exchange.agents(), loop.reported())));
-        }
         double figure = SelectionFigure.of(configuration, task, validation);
         if (rules.isActive() && Double.isNaN(figure) && Double.isInfinite(selection.lowestLoss())) {
             throw new DivergedException(

@@ -188,7 +188,8 @@ final class TrainingSession {
             loop = exchange.loop();
         }
         if (outcome.status() == RunStatus.DONE) {
-            for (Notice notice : experiment.workload().deliver(loaded, directory, outcome.validation())) {
+            long step = experiment.length().steps(outcome.delivery().epoch());
+            for (Notice notice : experiment.workload().deliver(loaded, directory, outcome.validation(), step)) {
                 if (notice.isWarning()) {
                     warnings.add(notice.text());
                 } else {

@@ -65,6 +65,7 @@ record PythonWorkload(
         Interpreter interpreter,
         Trial trial,
         Scheduler scheduler,
+        Optional<PlateauScheduler> plateauScheduler,
         Map<String, String> earlierSha256,
         EarlierRun.Leaks leaks,
         org.apache.hadoop.conf.Configuration hadoop)
@@ -117,14 +118,18 @@ record PythonWorkload(
             long steps = length.plannedSteps(configuration);
             double epochSteps =
                     configuration.behaviour().isAtLeast(Behaviour.V6) ? 1 / length.epochs(1) : length.steps(1);
+            Scheduler scheduler = configuration.value(Keys.OPTIMISER_NAME) == OptimiserName.PYTHON
+                    ? Scheduler.of(context, interpreter, trial, steps, epochSteps)
+                    : Scheduler.none(steps, epochSteps);
             return new PythonWorkload(
                     configuration,
                     table,
                     interpreter,
                     earlier.map(trial::startedFrom).orElse(trial),
-                    configuration.value(Keys.OPTIMISER_NAME) == OptimiserName.PYTHON
-                            ? Scheduler.of(context, interpreter, trial, steps, epochSteps)
-                            : Scheduler.none(steps, epochSteps),
+                    scheduler,
+                    Optional.ofNullable(scheduler.onPlateau())
+                            .map(own -> PlateauScheduler.of(
+                                    own, configuration, trial.findings().metricNames(), table.validationRows())),
                     earlier.map(run -> Map.of(
                                     given.value(Keys.START_FROM).orElseThrow() + "/"
                                             + run.card().file(),
@@ -433,10 +438,10 @@ record PythonWorkload(
     }
 
     @Override
-    public List<Notice> deliver(LoadedWorkload loaded, RunDirectory directory, EvaluationSums validation)
+    public List<Notice> deliver(LoadedWorkload loaded, RunDirectory directory, EvaluationSums validation, long step)
             throws IOException {
         JavaSparkContext context = JavaSparkContext.fromSparkContext(SparkContext.getOrCreate());
-        return new Delivery((PythonProblem) loaded.problem()).complete(context, directory, validation);
+        return new Delivery((PythonProblem) loaded.problem(), step).complete(context, directory, validation);
     }
 
     /** Runs that have their scratch directory in common share the rows in it. */
@@ -455,6 +460,7 @@ record PythonWorkload(
                 "the model's shapes and frozen values",
                 trial.findings().layout().sha256());
         sha256.putAll(earlierSha256);
+        plateauScheduler.ifPresent(own -> own.addTo(sha256));
         Map<String, ModelWriter> files = new LinkedHashMap<>();
         byte[] reading = table.reading().toJson().getBytes(StandardCharsets.UTF_8);
         byte[] split = table.split().toJson();

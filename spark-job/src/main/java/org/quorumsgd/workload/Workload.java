@@ -170,8 +170,17 @@ public interface Workload {
         return Optional.empty();
     }
 
-    /** Checks and completes the saved model of a finished run, once its agents have ended. Returns lines for the user. */
-    default List<Notice> deliver(LoadedWorkload loaded, RunDirectory directory, EvaluationSums validation)
+    /** Returns the model's own scheduler if it reacts to evaluations. */
+    default Optional<PlateauScheduler> plateauScheduler() {
+        return Optional.empty();
+    }
+
+    /**
+     * Checks and completes the saved model of a finished run, once its agents have ended. Returns lines for the user.
+     *
+     * @param step the local steps that have led to that model
+     */
+    default List<Notice> deliver(LoadedWorkload loaded, RunDirectory directory, EvaluationSums validation, long step)
             throws IOException {
         return List.of();
     }

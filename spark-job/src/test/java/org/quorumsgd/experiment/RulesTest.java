@@ -160,7 +160,7 @@ final class RulesTest {
     }
 
     private static QuorumRules quorumRules(String text) {
-        return Rules.quorumRules(configuration(text), LENGTH, step -> 1);
+        return Rules.quorumRules(configuration(text), LENGTH, step -> 1, null);
     }
 
     private static AgentRules rules(Configuration configuration) {

@@ -136,13 +136,16 @@ def test_score_repeats_the_test_error_and_writes_predictions(home, undisturbed):
     error = json.loads((home / "runs/undisturbed/summary.json").read_text())["test_error"]
     assert f"error              {error:.4f}" in quorum(home, "score", "runs/undisturbed")
 
-    output = quorum(
-        home, "score", "runs/undisturbed", "--data", "digits.parquet", "--keep", "label", "--to", "out.parquet"
-    )
+    options = ["--data", "digits.parquet", "--keep", "label", "--to", "out.parquet", "--report", "report.json"]
+    output = quorum(home, "score", "runs/undisturbed", *options)
     scored = pd.read_parquet(home / "out.parquet")
     assert "1,797 rows scored" in output
     assert list(scored) == ["label", "prediction"]
     assert (scored.prediction.map(lambda scores: scores.argmax()) == scored.label).mean() > 0.9
+    report = json.loads((home / "report.json").read_text())
+    wrong = scored.prediction.map(lambda scores: scores.argmax()) != scored.label
+    assert (report["rows"], report["label"]["evaluated_rows"], report["warnings"]) == (1797, 1797, [])
+    assert report["metrics"] == {"error": pytest.approx(wrong.mean())}
 
 
 def test_score_reads_a_csv_file_in_the_types_of_training_and_keeps_its_texts(tmp_path):

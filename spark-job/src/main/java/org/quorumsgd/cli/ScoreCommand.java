@@ -11,7 +11,6 @@ import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.sql.SaveMode;
 import org.apache.spark.sql.SparkSession;
 import org.jspecify.annotations.Nullable;
-import org.quorumsgd.arrow.ConvertedRows;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.PlainLine;
@@ -161,6 +160,8 @@ final class ScoreCommand implements Callable<Integer> {
         }
         // Each reads its model first, so that a damaged run is reported before Spark starts.
         Scoring scoring = TrainedModule.isIn(saved) ? inPython(saved) : inJava(saved);
+        TrainingValues training = TrainingValues.of(saved);
+        RunRows source = new RunRows(saved);
         Path directory = new Path(named.directory().path());
         String beside = directory.getParent() == null
                 ? directory.toString()
@@ -169,21 +170,51 @@ final class ScoreCommand implements Callable<Integer> {
                 JavaSparkContext context = RunLauncher.openContext("score " + directory.getName(), logs)) {
             SparkSession session =
                     SparkSession.builder().sparkContext(context.sc()).getOrCreate();
-            Optional<Table> table = Optional.ofNullable(data).map(new RunRows(saved)::located);
-            Footprint input = new RunRows(saved).footprint(session, table);
+            Optional<Table> table = Optional.ofNullable(data).map(source::located);
+            Footprint input = source.footprint(session, table);
             if (destination.isPresent()) {
                 destination.get().check(session, input);
             }
             context.setJobDescription("Scoring by " + directory.getName());
-            scoring.run(session, table, input, destination);
+            Optional<ReportFile> file = report == null
+                    ? Optional.empty()
+                    : Optional.of(ReportFile.checked(report, session, input, destination));
+            RunRows.Rows rows = table.isEmpty()
+                    ? source.testRows(session)
+                    : source.read(
+                            session,
+                            table.get(),
+                            dataFormat == null ? table.get().format() : dataFormat,
+                            destination.map(ScoreDestination::isText).orElse(false),
+                            note -> console.println(PlainLine.of("Note: " + note)));
+            List<String> kept = keep != null ? keep : destination.isPresent() ? rows.keptByDefault() : List.of();
+            write(scoring.of(rows, kept), training, file, destination);
         }
         return ExitCode.DONE.code;
     }
 
     /** Computes the predictions, writes them and prints the report. */
+    private void write(
+            ScoredTable scored,
+            TrainingValues training,
+            Optional<ReportFile> file,
+            Optional<ScoreDestination> destination)
+            throws IOException {
+        ScoreReview review =
+                new ScoreReview(() -> scored.report(training), Optional.ofNullable(maxUnseen), failsOnWarnings, file);
+        if (destination.isPresent()) {
+            destination.get().write(scored.rows(), review);
+            console.println("Written to " + destination.get());
+        } else {
+            scored.rows().write().format("noop").mode(SaveMode.Append).save();
+            review.approve();
+        }
+        scored.report(training).lines().forEach(console::println);
+    }
+
+    /** Applies a model that has been read. */
     private interface Scoring {
-        void run(SparkSession session, Optional<Table> table, Footprint input, Optional<ScoreDestination> destination)
-                throws IOException;
+        ScoredTable of(RunRows.Rows rows, List<String> kept);
     }
 
     private Scoring inJava(SavedRun saved) throws IOException {
@@ -197,36 +228,7 @@ final class ScoreCommand implements Callable<Integer> {
                     "Note: batch normalisation uses its running statistics, so that no prediction depends on other rows. --set "
                             + key + "=batch uses those of each batch, as the run's evaluations did.");
         }
-        RunRows source = new RunRows(saved);
-        TrainingValues training = TrainingValues.of(saved);
-        return (session, table, input, destination) -> {
-            Optional<ReportFile> file = report == null
-                    ? Optional.empty()
-                    : Optional.of(ReportFile.checked(report, session, input, destination));
-            RunRows.Rows rows = table.isEmpty()
-                    ? source.testRows(session)
-                    : source.read(
-                            session,
-                            table.get(),
-                            dataFormat == null ? table.get().format() : dataFormat,
-                            destination.map(ScoreDestination::isText).orElse(false),
-                            note -> console.println(PlainLine.of("Note: " + note)));
-            ScoredTable scored = new ScoredTable(
-                    rows,
-                    model,
-                    keep != null ? keep : destination.isPresent() ? rows.keptByDefault() : List.of(),
-                    contributionColumn());
-            ScoreReview review = new ScoreReview(
-                    () -> scored.report(training), Optional.ofNullable(maxUnseen), failsOnWarnings, file);
-            if (destination.isPresent()) {
-                destination.get().write(scored.rows(), review);
-                console.println("Written to " + destination.get());
-            } else {
-                scored.rows().write().format("noop").mode(SaveMode.Append).save();
-                review.approve();
-            }
-            scored.report(training).lines().forEach(console::println);
-        };
+        return (rows, kept) -> new ScoredTable(rows, model, kept, contributionColumn());
     }
 
     private Optional<ContributionColumn> contributionColumn() {
@@ -240,25 +242,12 @@ final class ScoreCommand implements Callable<Integer> {
             throw InvalidInputException.of(
                     "Invalid model for contributions: a Python model (expected model.preset = table)");
         }
-        if (report != null || maxUnseen != null || failsOnWarnings) {
+        if (maxUnseen != null || failsOnWarnings) {
             throw InvalidInputException.of("Invalid option: "
-                    + (report != null ? "--report" : maxUnseen != null ? "--max-unseen" : "--fail-on-warnings")
+                    + (maxUnseen != null ? "--max-unseen" : "--fail-on-warnings")
                     + " (expected none for a run with model.python, which keeps no statistics of its columns)");
         }
-        PythonScoring scoring = new PythonScoring(saved, overrides);
-        return (session, table, input, destination) -> {
-            ConvertedRows rows = table.isEmpty()
-                    ? scoring.testRows(session)
-                    : scoring.read(
-                            session,
-                            table.get(),
-                            dataFormat == null ? table.get().format() : dataFormat,
-                            destination.map(ScoreDestination::isText).orElse(false),
-                            note -> console.println(PlainLine.of("Note: " + note)));
-            List<String> lines = scoring.score(rows, keep, destination);
-            destination.ifPresent(written -> console.println("Written to " + written));
-            lines.forEach(console::println);
-        };
+        return new PythonScoring(saved, overrides)::scored;
     }
 
     private Optional<ScoreDestination> destination() {

@@ -2,12 +2,7 @@ package org.quorumsgd.ml;
 
 import java.io.IOException;
 import java.util.List;
-import java.util.Locale;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.UUID;
-import java.util.concurrent.CancellationException;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.ml.PredictorParams;
@@ -20,33 +15,24 @@ import org.quorumsgd.config.Key;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.ModelPreset;
 import org.quorumsgd.config.TrainingLoss;
-import org.quorumsgd.driver.ExitCode;
 import org.quorumsgd.plan.Draft;
 import org.quorumsgd.plan.FitRequest;
-import org.quorumsgd.plan.PlannedRun;
 import org.quorumsgd.plan.Planner;
-import org.quorumsgd.session.GuestTraining;
 
-/** One fit of an estimator. It trains as {@code quorum train} does, on a view of the rows that only this fit sees. */
+/** The {@link Fit} of a classifier or a regressor. */
 final class EstimatorFit {
     private final PredictorParams estimator;
     private final boolean classes;
     private final FitColumns columns;
-    private final String id;
+    private final Fit fit;
     private final String view;
-    private final org.apache.hadoop.conf.Configuration hadoop;
-    private final Path temporary;
 
     private EstimatorFit(PredictorParams estimator, Dataset<?> rows, boolean classes) {
         this.estimator = estimator;
         this.classes = classes;
         this.columns = FitColumns.of(estimator, rows.schema());
-        this.id = estimator.uid() + "-" + UUID.randomUUID().toString().substring(0, 8);
-        this.view = id.replaceAll("\\W", "_");
-        // What a command caches for its runs is keyed by its Hadoop configuration, so each fit has its own.
-        this.hadoop = new org.apache.hadoop.conf.Configuration(
-                rows.sparkSession().sparkContext().hadoopConfiguration());
-        this.temporary = new Path(hadoop.get("hadoop.tmp.dir"), "quorum-" + id);
+        this.fit = new Fit(rows.sparkSession(), Fit.newId(estimator.uid()), text(Keys.OUTPUT_DIR));
+        this.view = fit.id.replaceAll("\\W", "_");
     }
 
     /**
@@ -59,32 +45,27 @@ final class EstimatorFit {
             throw InvalidInputException.of(
                     "Invalid DataFrame to fit: a stream (expected a batch; a fitted model transforms streams)");
         }
-        EstimatorFit fit = new EstimatorFit(estimator, rows, classes);
-        fit.checkLoss();
-        Optional<ImageFit> images = ImageFit.of(estimator, fit.columns, rows.schema(), classes);
-        if (ContributionParams.column(estimator).isPresent() && (images.isPresent() || !fit.savesBackground())) {
+        return new EstimatorFit(estimator, rows, classes).train(rows);
+    }
+
+    private TrainedRun train(Dataset<?> rows) {
+        checkLoss();
+        Optional<ImageFit> images = ImageFit.of(estimator, columns, rows.schema(), classes);
+        if (ContributionParams.column(estimator).isPresent() && (images.isPresent() || !savesBackground())) {
             throw InvalidInputException.of("Invalid " + ContributionParams.COL + ": "
                     + KeyParams.text(estimator, ContributionParams.COL).orElseThrow()
                     + " (expected none without model.preset = table and its background rows)");
         }
-        if (images.isEmpty()) {
-            fit.table().ofTable(); // reports invalid parameters before any job runs
-        }
-        Dataset<Row> selected =
-                images.map(each -> each.select(rows)).orElseGet(() -> fit.columns.select(rows, classes));
-        BackgroundFit.announce(fit.id);
-        return GuestTraining.run(rows.sparkSession(), BackgroundFit.notes(), training -> {
-            training.requireShared(
-                    fit.text(Keys.OUTPUT_DIR).map(Path::new).orElse(fit.temporary.getParent()), fit.hadoop);
-            Planner planner = training.planner(fit.hadoop);
-            planner.processor(
-                    images.isPresent() ? fit.request().ofImages() : fit.table().ofTable());
-            Dataset<Row> table = training.register(selected, fit.view);
-            return images.isPresent()
-                    ? fit.train(training, planner, images.get(), table)
-                            .withLabelType(fit.columns.labelType(rows.schema()))
-                    : fit.train(training, planner, () -> planner.draftTable(fit.table(), table));
-        });
+        // This reports invalid parameters before any job runs.
+        Configuration given = images.isPresent() ? request().ofImages() : table().ofTable();
+        TrainedRun run = fit.run(
+                images.map(each -> each.select(rows)).orElseGet(() -> columns.select(rows, classes)),
+                view,
+                given,
+                (planner, table) ->
+                        draft(planner, table, images).request(fit.output().toString(), fit.id),
+                TrainedRun::read);
+        return images.isPresent() ? run.withLabelType(columns.labelType(rows.schema())) : run;
     }
 
     private boolean savesBackground() {
@@ -135,59 +116,22 @@ final class EstimatorFit {
     }
 
     private Path initialPath() {
-        return new Path(temporary, "initial");
+        return fit.local("-initial");
     }
 
-    private TrainedRun train(GuestTraining training, Planner planner, ImageFit images, Dataset<Row> rows)
-            throws IOException {
-        Path shared = text(Keys.OUTPUT_DIR).map(Path::new).orElse(temporary.getParent());
-        Path directory = new Path(shared, id + "-images");
-        try {
-            List<String> source = images.write(rows, directory.toString());
-            return train(
-                    training,
-                    planner,
-                    () -> planner.draftImages(
-                            request(),
-                            source,
-                            rows.sparkSession().sparkContext().getConf()));
-        } finally {
-            directory.getFileSystem(hadoop).delete(directory, true);
+    private Draft draft(Planner planner, Dataset<Row> rows, Optional<ImageFit> images) throws IOException {
+        Optional<TrainedRun> initial = initialRun();
+        if (initial.isPresent()) {
+            initial.get().write(fit.temporary(initialPath()), fit.hadoop);
         }
-    }
-
-    /** @param drafting is called once the initial model, which it may read, has been written */
-    private TrainedRun train(GuestTraining training, Planner planner, Supplier<Draft> drafting) throws IOException {
-        try {
-            Optional<TrainedRun> initial = initialRun();
-            if (initial.isPresent()) {
-                initial.get().write(initialPath().toString(), hadoop);
-            }
-            Draft draft = drafting.get();
-            Path output = text(Keys.OUTPUT_DIR).isPresent()
-                    ? new Path(draft.configuration().value(Keys.OUTPUT_DIR))
-                    : temporary;
-            complete(training, planner.plan(draft.request(output.toString(), id)));
-            return TrainedRun.read(new Path(output, id).toString(), hadoop);
-        } finally {
-            if (text(Keys.OUTPUT_DIR).isEmpty()
-                    || KeyParams.value(estimator, KeyParams.INITIAL_MODEL).isPresent()) {
-                temporary.getFileSystem(hadoop).delete(temporary, true);
-            }
+        if (images.isEmpty()) {
+            return planner.draftTable(table(), rows);
         }
-    }
-
-    /** Trains to the end of the run, or throws. */
-    static void complete(GuestTraining training, PlannedRun run) throws IOException {
-        ExitCode end = training.launch(run);
-        if (end == ExitCode.INTERRUPTED) {
-            throw new CancellationException();
-        }
-        if (end != ExitCode.DONE) {
-            throw new IllegalStateException("Training has " + end.name().toLowerCase(Locale.ROOT) + ": "
-                    + Objects.requireNonNullElse(
-                            run.existingDirectory().manifest().failure(), "in the final training"));
-        }
+        String directory = fit.temporary(new Path(fit.shared(), fit.id + "-images"));
+        return planner.draftImages(
+                request(),
+                images.get().write(rows, directory + "/rows"),
+                rows.sparkSession().sparkContext().getConf());
     }
 
     private Optional<String> text(Key<?> key) {

@@ -7,7 +7,7 @@ import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.UUID;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
@@ -23,25 +23,19 @@ import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.Problems;
-import org.quorumsgd.plan.PlannedRun;
-import org.quorumsgd.plan.Planner;
 import org.quorumsgd.plan.Request;
 import org.quorumsgd.python.PythonException;
 import org.quorumsgd.reading.TableOpener;
-import org.quorumsgd.session.GuestTraining;
 
-/** One fit of the Python estimator {@code QuorumTorch}, for which alone it is public. It trains as {@code quorum train} does. */
+/** The {@link Fit} of the Python estimator {@code QuorumTorch}, for which alone it is public. */
 public final class PythonFit {
     private static final String SPLIT = "_quorum_split";
 
     private final Dataset<Row> rows;
     private final byte[] code;
-    private final String id;
+    private final Fit fit;
     private final boolean resumes;
-    private final boolean kept;
-    private final Path output;
     private final Configuration configuration;
-    private final org.apache.hadoop.conf.Configuration hadoop;
 
     /**
      * Checks the parameters.
@@ -59,19 +53,12 @@ public final class PythonFit {
             @Nullable String resume,
             @Nullable String validationColumn) {
         Config given = ConfigFactory.parseString(settings);
+        Optional<String> outputDir =
+                Optional.of(Keys.OUTPUT_DIR.name()).filter(given::hasPath).map(given::getString);
         this.code = code;
-        this.id = resume != null
-                ? resume
-                : uid + "-" + UUID.randomUUID().toString().substring(0, 8);
+        this.fit = new Fit(rows.sparkSession(), resume != null ? resume : Fit.newId(uid), outputDir);
         this.resumes = resume != null;
-        this.kept = given.hasPath(Keys.OUTPUT_DIR.name());
-        // What a command caches for its runs is keyed by its Hadoop configuration, so each fit has its own.
-        this.hadoop = new org.apache.hadoop.conf.Configuration(
-                rows.sparkSession().sparkContext().hadoopConfiguration());
-        this.output = kept
-                ? new Path(given.getString(Keys.OUTPUT_DIR.name()))
-                : new Path(hadoop.get("hadoop.tmp.dir"), "quorum-" + id);
-        check(rows, validationColumn);
+        check(rows, outputDir.isPresent(), validationColumn);
         List<String> keys = new ArrayList<>(List.of(
                 Keys.MODEL_PYTHON.name() + "=" + codePath(), Keys.DATA_TABLE.name() + "=" + TableOpener.DATA_FRAME));
         String defaults = Keys.DATA_TEST_FRACTION.name() + " = 0\n";
@@ -90,15 +77,15 @@ public final class PythonFit {
                         .drop(validationColumn);
     }
 
-    private void check(Dataset<Row> given, @Nullable String validationColumn) {
+    private void check(Dataset<Row> given, boolean kept, @Nullable String validationColumn) {
         Problems problems = new Problems();
         if (given.isStreaming()) {
             problems.invalid("DataFrame to fit", "a stream", "a batch");
         }
         if (resumes && !kept) {
-            problems.invalid("resume", id, "none without output_dir, in which the run is kept");
-        } else if (!id.matches("\\w[\\w.-]*")) {
-            problems.invalid("resume", id, "a name of letters, digits and . _ -");
+            problems.invalid("resume", fit.id, "none without output_dir, in which the run is kept");
+        } else if (!fit.id.matches("\\w[\\w.-]*")) {
+            problems.invalid("resume", fit.id, "a name of letters, digits and . _ -");
         }
         if (validationColumn != null
                 && Stream.of(given.schema().fields())
@@ -110,39 +97,25 @@ public final class PythonFit {
     }
 
     private Path codePath() {
-        return new Path(output, id + ".pkl");
+        return new Path(fit.output(), fit.id + ".pkl");
     }
 
     /** Starts the fit, whose result is a {@link PythonRun}. */
     public BackgroundFit start() {
-        return new BackgroundFit(rows.sparkSession().sparkContext(), () -> {
-            BackgroundFit.announce(id);
-            return GuestTraining.run(rows.sparkSession(), BackgroundFit.notes(), this::train);
-        });
+        return new BackgroundFit(
+                rows.sparkSession().sparkContext(),
+                () -> fit.run(
+                        rows, TableOpener.DATA_FRAME, configuration, (planner, view) -> request(), PythonRun::read));
     }
 
-    private PythonRun train(GuestTraining training) throws IOException {
-        FileSystem files = output.getFileSystem(hadoop);
-        training.requireShared(kept ? output : output.getParent(), hadoop);
-        Planner planner = training.planner(hadoop);
-        planner.processor(configuration);
-        training.register(rows, TableOpener.DATA_FRAME);
-        try (TemporaryRun temporary = kept ? null : new TemporaryRun(files, output)) {
-            try (OutputStream out = files.create(codePath(), true)) {
-                out.write(code);
-            }
-            Request request = Request.of(configuration, output.toString(), id);
-            PlannedRun run = planner.plan(resumes ? request.resuming() : request);
-            if (run.isComplete()) {
-                throw InvalidInputException.of(
-                        "Invalid resume: " + id + " (expected a run that has not finished; QuorumTorchModel.load opens "
-                                + new Path(output, id) + ")");
-            }
-            EstimatorFit.complete(training, run);
-            return PythonRun.read(new Path(output, id).toString(), hadoop);
-        } finally {
-            files.delete(codePath(), false);
+    private Request request() throws IOException {
+        FileSystem files = codePath().getFileSystem(fit.hadoop);
+        fit.atEnd(() -> files.delete(codePath(), false));
+        try (OutputStream out = files.create(codePath(), true)) {
+            out.write(code);
         }
+        Request request = Request.of(configuration, fit.output().toString(), fit.id);
+        return resumes ? request.resuming() : request;
     }
 
     /** Returns the text of a failure that the user's code or its worker has caused, with Python's traceback; otherwise null. */

@@ -1,5 +1,6 @@
 package org.quorumsgd.ml;
 
+import java.io.Closeable;
 import java.io.File;
 import java.io.IOException;
 import java.util.List;
@@ -9,7 +10,7 @@ import org.apache.hadoop.fs.Path;
 import org.jspecify.annotations.Nullable;
 
 /** What a fit writes only for itself, with its checkpoints. It is deleted on closing, when the JVM exits, and on a local disk even if the JVM is killed. */
-final class TemporaryRun implements AutoCloseable {
+final class TemporaryRun implements Closeable {
     /** Its input ends when the JVM dies. Executors may write for a moment longer. */
     private static final String WATCH = "trap '' HUP INT TERM; read -r line || { sleep 3; rm -rf -- \"$1\"; }";
 

@@ -88,11 +88,6 @@ public record Layout(
         return directions != null && !directions.isEmpty();
     }
 
-    /** Returns whether a label names one of so many classes. The loss ignores other labels. */
-    public boolean isClass(long value, int classes) {
-        return value >= 0 && value < classes && !Long.valueOf(value).equals(ignoredLabel);
-    }
-
     public int dimension() {
         return length(parameters);
     }

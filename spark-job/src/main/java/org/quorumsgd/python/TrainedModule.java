@@ -2,6 +2,7 @@ package org.quorumsgd.python;
 
 import java.io.IOException;
 import java.io.Serializable;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -19,6 +20,7 @@ import org.quorumsgd.agent.Model;
 import org.quorumsgd.arrow.ArrowColumns;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.model.SavedRun;
 import org.quorumsgd.reading.TableReading;
@@ -36,6 +38,16 @@ public record TrainedModule(Configuration configuration, PythonModel model, Mode
     /** Returns whether a run was trained with {@code model.python}. */
     public static boolean isIn(SavedRun run) {
         return PythonModel.FAMILY.equals(run.card().family());
+    }
+
+    /** Returns the name of a run's label column, which an adapter may have chosen. */
+    public static String labelOf(SavedRun run) {
+        try {
+            return Objects.requireNonNullElse(
+                    PythonModel.read(run).layout().label(), run.configuration().value(Keys.DATA_LABEL_COLUMN));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** @throws InvalidInputException if the run's files are damaged */

@@ -35,7 +35,7 @@ public final class DataReport {
     private final List<Shares> columns = new ArrayList<>();
     private final List<String> valueWarnings = new ArrayList<>();
     private final Optional<RunRows.Label> label;
-    private final Task task;
+    private final Optional<Task> task;
 
     /**
      * The shares of all rows, from 0 to 1; NaN where one does not apply to the column or the run has not saved its range.
@@ -53,11 +53,12 @@ public final class DataReport {
         }
     }
 
-    DataReport(Tally tally, TrainedModel model, Optional<RunRows.Label> label, TrainingValues training) {
-        this.task = model.task();
+    /** @param model empty for a PyTorch model, of which only the rows and errors are known */
+    DataReport(Tally tally, Optional<TrainedModel> model, Optional<RunRows.Label> label, TrainingValues training) {
+        this.task = model.map(TrainedModel::task);
         this.tally = tally;
         this.label = label;
-        if (model.input() instanceof ModelInput.Columns table) {
+        if (model.isPresent() && model.get().input() instanceof ModelInput.Columns table) {
             RecordLayout layout = table.preparation().layout();
             for (Column column : table.preparation().columns()) {
                 columns.add(shares(columns.size(), column, layout.categories(columns.size())));
@@ -84,8 +85,11 @@ public final class DataReport {
     private List<Metric> metrics() {
         EvaluationSums sums = tally.sums;
         return Stream.concat(
-                        Stream.of(Metric.error("error", sums.errorRate()), Metric.error("loss", sums.meanLoss())),
-                        task.metrics(sums).stream())
+                        Stream.of(Metric.error("error", sums.errorRate())),
+                        task.stream()
+                                .flatMap(known -> Stream.concat(
+                                        Stream.of(Metric.error("loss", sums.meanLoss())),
+                                        known.metrics(sums).stream())))
                 .filter(metric -> sums.count() > 0
                         && (Double.isFinite(metric.value()) || metric.name().equals("loss")))
                 .toList();
@@ -175,17 +179,17 @@ public final class DataReport {
                     tally.rowsWithUnseenLabel,
                     tally.rows,
                     label.orElseThrow().name(),
-                    task.unreadable(),
+                    task.map(Task::unreadable).orElse("is no class of the model"),
                     String.join(", ", names),
                     names.size() < tally.unseenLabels.size() ? ", ..." : ""));
         }
         if (tally.rowsWithoutWeight > 0) {
             warnings.add(format(
                     "%,d rows have no weight of at least 0 in column %s; the metrics leave them out",
-                    tally.rowsWithoutWeight, task.weightColumn()));
+                    tally.rowsWithoutWeight, weightColumn()));
         }
-        if (tally.sums.count() > 0 && !task.weightColumn().isEmpty() && weight().isEmpty()) {
-            warnings.add("the rows have no column " + task.weightColumn()
+        if (tally.sums.count() > 0 && !weightColumn().isEmpty() && weight().isEmpty()) {
+            warnings.add("the rows have no column " + weightColumn()
                     + ", so the metrics are not weighted as those of training were");
         }
         return warnings;
@@ -193,7 +197,11 @@ public final class DataReport {
 
     /** Returns the name of the weight column, if the rows have it. */
     private Optional<String> weight() {
-        return label.flatMap(RunRows.Label::weight).map(column -> task.weightColumn());
+        return label.flatMap(RunRows.Label::weight).map(column -> weightColumn());
+    }
+
+    private String weightColumn() {
+        return task.map(Task::weightColumn).orElse("");
     }
 
     /** Returns the whole report as JSON. */

@@ -1,5 +1,6 @@
 package org.quorumsgd.score;
 
+import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -7,18 +8,35 @@ import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.expressions.JoinedRow;
 import org.apache.spark.sql.catalyst.expressions.UnsafeProjection;
 import org.apache.spark.sql.catalyst.expressions.UnsafeRow;
+import org.jspecify.annotations.Nullable;
 import org.quorumsgd.python.Predictions;
 import org.quorumsgd.score.ScoredRows.Source;
 
-/** Scores rows in a Python worker. Its only input is a struct of the model's columns. */
-record PythonPass(Predictions predictions) implements RowPass {
+/**
+ * Scores rows in a Python worker. Its first input is a struct of the model's columns.
+ *
+ * @param counter takes the statistics of the report; null under {@code transform}
+ */
+record PythonPass(Predictions predictions, @Nullable Counter counter) implements RowPass {
     private static final int CALL_BYTES = 4 << 20;
     private static final int CALL_ROWS = 256;
+
+    record Counter(PartitionTallies tallies, PredictedClasses classes) implements Serializable {}
 
     @Override
     public Iterator<InternalRow> scored(
             Iterator<InternalRow> rows, int partition, UnsafeProjection inputs, int width, UnsafeProjection result) {
-        return rows.hasNext() ? new Partition(predictions, rows, inputs, result) : rows;
+        if (rows.hasNext()) {
+            return new Partition(this, rows, partition, inputs, result);
+        }
+        finish(partition, new Tally());
+        return rows;
+    }
+
+    private void finish(int partition, Tally tally) {
+        if (counter != null) {
+            counter.tallies.add(new PartitionTallies.Shard(partition, tally));
+        }
     }
 
     /** How {@code explain} shows it. */
@@ -30,6 +48,9 @@ record PythonPass(Predictions predictions) implements RowPass {
     private static final class Partition implements Iterator<InternalRow> {
         private final Iterator<InternalRow> rows;
         private final Predictions.OfTask worker;
+        private final PythonPass pass;
+        private final int partition;
+        private final Tally tally = new Tally();
         private final int columns;
         private final UnsafeProjection inputs;
         private final UnsafeProjection result;
@@ -40,10 +61,16 @@ record PythonPass(Predictions predictions) implements RowPass {
         private int next;
 
         Partition(
-                Predictions predictions, Iterator<InternalRow> rows, UnsafeProjection inputs, UnsafeProjection result) {
+                PythonPass pass,
+                Iterator<InternalRow> rows,
+                int partition,
+                UnsafeProjection inputs,
+                UnsafeProjection result) {
             this.rows = rows;
-            this.worker = predictions.open();
-            this.columns = predictions.values().size();
+            this.worker = pass.predictions.open();
+            this.pass = pass;
+            this.partition = partition;
+            this.columns = pass.predictions.values().size();
             this.inputs = inputs;
             this.result = result;
         }
@@ -62,6 +89,9 @@ record PythonPass(Predictions predictions) implements RowPass {
                 throw new java.util.NoSuchElementException();
             }
             sources.get(next).show();
+            if (pass.counter != null) {
+                pass.counter.classes.count(inputs.apply(read.get(next)), predicted.get(next), tally);
+            }
             return result.apply(new JoinedRow(read.get(next), predicted.get(next++)));
         }
 
@@ -84,6 +114,9 @@ record PythonPass(Predictions predictions) implements RowPass {
             }
             reading = Source.current();
             predicted = sent.isEmpty() ? List.of() : worker.of(sent);
+            if (sent.isEmpty()) {
+                pass.finish(partition, tally);
+            }
         }
     }
 }

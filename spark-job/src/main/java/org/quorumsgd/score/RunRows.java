@@ -22,8 +22,10 @@ import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
+import org.apache.spark.sql.types.BinaryType;
 import org.apache.spark.sql.types.StringType;
 import org.apache.spark.sql.types.StructField;
+import org.quorumsgd.arrow.ArrowTable;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.data.ComposedText;
@@ -31,6 +33,7 @@ import org.quorumsgd.data.image.FoundImages;
 import org.quorumsgd.data.io.HadoopFiles;
 import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.model.SavedRun;
+import org.quorumsgd.python.TrainedModule;
 import org.quorumsgd.reading.OpenedTable;
 import org.quorumsgd.reading.StructFields;
 import org.quorumsgd.reading.TableOpener;
@@ -65,12 +68,27 @@ public record RunRows(SavedRun run) {
                             : Optional.of(Names.column(TablePartitioner.WEIGHT)));
             return new Rows(
                     rows,
-                    ModelColumns.ofRecords(rows.schema(), TablePartitioner.NUMBERS),
+                    Optional.of(ModelColumns.ofRecords(rows.schema(), TablePartitioner.NUMBERS)),
                     Optional.of(label),
                     Rows.byName(rows.drop(TablePartitioner.WEIGHT)),
                     names);
         }
-        return new ImageRows(run, session).test();
+        if (hasImages()) {
+            return new ImageRows(run, session).test();
+        }
+        Dataset<Row> rows = new ArrowTable(session, configuration, run.reading(), run.split()).test();
+        return Rows.of(rows, Optional.empty(), binary(rows), label(rows, TrainedModule.labelOf(run)));
+    }
+
+    private boolean hasImages() {
+        return run.preparation() == null && !TrainedModule.isIn(run);
+    }
+
+    private static Set<String> binary(Dataset<Row> rows) {
+        return Stream.of(rows.schema().fields())
+                .filter(field -> field.dataType() instanceof BinaryType)
+                .map(StructField::name)
+                .collect(Collectors.toSet());
     }
 
     /** Returns the data that a user names. For a model of images, cat.png is a file if it exists, and not the table png of a database. */
@@ -121,21 +139,13 @@ public record RunRows(SavedRun run) {
      */
     public Rows read(SparkSession session, Table table, String format, boolean asText, Consumer<String> notes)
             throws IOException {
-        Optional<Rows> images =
-                run.preparation() == null ? new ImageRows(run, session).at(table, format, notes) : Optional.empty();
+        Optional<Rows> images = hasImages() ? new ImageRows(run, session).at(table, format, notes) : Optional.empty();
         if (images.isPresent()) {
             return images.get();
         }
         OpenedTable opened =
                 table.read(session, format, TableOpener.options(run.configuration(), format), run.reading());
-        Preprocessing preprocessing = run.preparation();
-        List<String> features = preprocessing == null
-                ? List.of()
-                : preprocessing.columns().stream()
-                        .map(column -> column.name())
-                        .distinct()
-                        .toList();
-        OpenedTable complete = opened.withOmitted(features);
+        OpenedTable complete = run.preparation() == null ? opened : opened.withOmitted(features(opened));
         complete.notes().forEach(notes);
         return rows(
                 complete,
@@ -155,16 +165,15 @@ public record RunRows(SavedRun run) {
     private Rows rows(OpenedTable opened, List<String> given, boolean typesKept) {
         Preprocessing preprocessing = run.preparation();
         Dataset<Row> raw = opened.raw();
-        if (preprocessing == null) {
+        if (hasImages()) {
             return new ImageRows(run, raw.sparkSession()).of(raw);
         }
         // The labels and the weight as training named them, by their names in these rows.
-        List<String> labels = preprocessing.labelNames();
-        String weight = preprocessing.task().weightColumn();
+        List<String> labels = preprocessing == null ? List.of(TrainedModule.labelOf(run)) : preprocessing.labelNames();
+        String weight = preprocessing == null ? "" : preprocessing.task().weightColumn();
+        List<String> features = features(opened);
         Map<String, String> roles = new LinkedHashMap<>();
-        if (!weight.isEmpty()
-                && preprocessing.columns().stream()
-                        .noneMatch(column -> column.name().equals(weight))) {
+        if (!weight.isEmpty() && !features.contains(weight)) {
             label(raw, weight).ifPresent(name -> roles.put(name, weight));
         }
         labels.forEach(trained -> label(raw, trained).ifPresent(name -> roles.put(name, trained)));
@@ -188,11 +197,10 @@ public record RunRows(SavedRun run) {
                 .keySet()
                 .removeIf(name -> !given.contains(name)
                         && !StructFields.wasAppended(raw.schema().apply(name)));
-        Dataset<Row> typed = withCategories(
-                new OpenedTable(raw.select(columns.toArray(Column[]::new)), opened.reading(), List.of()),
-                preprocessing);
+        OpenedTable copied = new OpenedTable(raw.select(columns.toArray(Column[]::new)), opened.reading(), List.of());
+        Dataset<Row> typed = preprocessing == null ? copied.typed() : withCategories(copied, preprocessing);
         Set<String> used = new HashSet<>(labels);
-        preprocessing.columns().forEach(column -> used.add(column.name()));
+        used.addAll(features);
         for (StructField field : typed.schema().fields()) {
             if (typesKept && used.contains(field.name()) && !(field.dataType() instanceof StringType)) {
                 asWritten.replace(field.name(), Names.column(field.name()));
@@ -210,7 +218,26 @@ public record RunRows(SavedRun run) {
                                                 .stream())
                                 .toList(),
                         label(typed, weight).filter(name -> !weight.isEmpty()).map(Names::column)));
-        return new Rows(typed, ModelColumns.ofTable(typed.schema(), preprocessing), read, asWritten, given);
+        if (preprocessing == null) {
+            List<String> kept = new ArrayList<>(asWritten.keySet());
+            kept.removeAll(binary(raw));
+            return new Rows(typed, Optional.empty(), read, asWritten, kept);
+        }
+        return new Rows(
+                typed, Optional.of(ModelColumns.ofTable(typed.schema(), preprocessing)), read, asWritten, given);
+    }
+
+    /** A PyTorch model gets all columns that training has read. */
+    private List<String> features(OpenedTable opened) {
+        Preprocessing preprocessing = run.preparation();
+        return preprocessing == null
+                ? opened.reading().columns().stream()
+                        .map(column -> column.name())
+                        .toList()
+                : preprocessing.columns().stream()
+                        .map(column -> column.name())
+                        .distinct()
+                        .toList();
     }
 
     private static Dataset<Row> withCategories(OpenedTable table, Preprocessing preprocessing) {
@@ -243,12 +270,13 @@ public record RunRows(SavedRun run) {
     /**
      * Rows that a model can be applied to.
      *
+     * @param features empty for a PyTorch model, which selects its columns itself
      * @param asWritten the columns that can be written beside the predictions, by their names
      * @param keptByDefault the names of those that are written unless the user chooses
      */
     public record Rows(
             Dataset<Row> table,
-            ModelColumns features,
+            Optional<ModelColumns> features,
             Optional<Label> label,
             Map<String, Column> asWritten,
             List<String> keptByDefault) {
@@ -259,6 +287,11 @@ public record RunRows(SavedRun run) {
 
         /** @param input the columns that hold the model's input, which are not written by default */
         static Rows of(Dataset<Row> table, ModelColumns features, Set<String> input, Optional<String> label) {
+            return of(table, Optional.of(features), input, label);
+        }
+
+        private static Rows of(
+                Dataset<Row> table, Optional<ModelColumns> features, Set<String> input, Optional<String> label) {
             List<String> others = Stream.of(table.columns())
                     .filter(name -> !input.contains(name))
                     .toList();

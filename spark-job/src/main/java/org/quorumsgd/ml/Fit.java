@@ -1,0 +1,119 @@
+package org.quorumsgd.ml;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CancellationException;
+import org.apache.commons.io.IOUtils;
+import org.apache.hadoop.fs.Path;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Row;
+import org.apache.spark.sql.SparkSession;
+import org.quorumsgd.config.Configuration;
+import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.driver.ExitCode;
+import org.quorumsgd.plan.PlannedRun;
+import org.quorumsgd.plan.Planner;
+import org.quorumsgd.plan.Request;
+import org.quorumsgd.session.GuestTraining;
+
+/** One fit of any estimator. It trains as {@code quorum train} does, on a view of the rows that only this fit sees, and then cleans up. */
+final class Fit {
+    /** Writes the files that a run needs, and says what to train. */
+    interface Preparation {
+        Request of(Planner planner, Dataset<Row> view) throws IOException;
+    }
+
+    /** Takes a finished run into memory. */
+    interface Reader<T> {
+        T read(String run, org.apache.hadoop.conf.Configuration hadoop) throws IOException;
+    }
+
+    final String id;
+    final org.apache.hadoop.conf.Configuration hadoop;
+    private final Optional<String> outputDir;
+    private final List<Closeable> cleanUps = new ArrayList<>();
+
+    /** @param outputDir where the run is kept */
+    Fit(SparkSession session, String id, Optional<String> outputDir) {
+        this.id = id;
+        this.outputDir = outputDir;
+        // What a command caches for its runs is keyed by its Hadoop configuration, so each fit has its own.
+        this.hadoop =
+                new org.apache.hadoop.conf.Configuration(session.sparkContext().hadoopConfiguration());
+    }
+
+    static String newId(String uid) {
+        return uid + "-" + UUID.randomUUID().toString().substring(0, 8);
+    }
+
+    /** Returns the parent of the run's directory. */
+    Path output() {
+        return outputDir.map(Path::new).orElseGet(() -> local(""));
+    }
+
+    /** Returns the directory that the executors must see too. */
+    Path shared() {
+        return outputDir.isPresent() ? output() : output().getParent();
+    }
+
+    /** Returns a path of this fit that the executors may not see. */
+    Path local(String suffix) {
+        return new Path(hadoop.get("hadoop.tmp.dir"), "quorum-" + id + suffix);
+    }
+
+    /** Makes a {@link TemporaryRun} of a directory with a unique name, until the fit ends. */
+    String temporary(Path directory) throws IOException {
+        atEnd(new TemporaryRun(directory.getFileSystem(hadoop), directory));
+        return directory.toString();
+    }
+
+    void atEnd(Closeable cleanUp) {
+        cleanUps.add(cleanUp);
+    }
+
+    /**
+     * Trains and returns the finished run.
+     *
+     * @param view the name of the rows in the configuration
+     * @param given the user's settings
+     */
+    <T> T run(Dataset<Row> rows, String view, Configuration given, Preparation preparation, Reader<T> reader) {
+        BackgroundFit.announce(id);
+        return GuestTraining.run(rows.sparkSession(), BackgroundFit.notes(), training -> {
+            training.requireShared(shared(), hadoop);
+            Planner planner = training.planner(hadoop);
+            planner.processor(given);
+            Dataset<Row> table = training.register(rows, view);
+            try (Closeable all = () -> IOUtils.close(cleanUps.toArray(Closeable[]::new))) {
+                if (outputDir.isEmpty()) {
+                    temporary(output());
+                }
+                complete(training, planner.plan(preparation.of(planner, table)));
+                return reader.read(new Path(output(), id).toString(), hadoop);
+            }
+        });
+    }
+
+    private void complete(GuestTraining training, PlannedRun run) throws IOException {
+        if (run.isComplete()) {
+            throw InvalidInputException.of(
+                    "Invalid resume: " + id + " (expected a run that has not finished; QuorumTorchModel.load opens "
+                            + new Path(output(), id) + ")");
+        }
+        ExitCode end = training.launch(run);
+        if (end == ExitCode.INTERRUPTED) {
+            throw new CancellationException();
+        }
+        if (end != ExitCode.DONE) {
+            throw new IllegalStateException("Training has " + end.name().toLowerCase(Locale.ROOT) + ": "
+                    + Objects.requireNonNullElse(
+                            run.existingDirectory().manifest().failure(), "in the final training"));
+        }
+    }
+}

@@ -66,8 +66,11 @@ public record PythonCode(String reference, byte[] content, List<String> argument
 
     /** Returns the modules that take seconds to import, and that loading a pickle would import before any of the user's code runs. */
     Optional<String> libraries() {
-        return reference.endsWith(".pkl") && new String(content, 0, Math.min(content.length, BEGINNING), StandardCharsets.ISO_8859_1).contains(HUGGING_FACE)
-                ? Optional.of("transformers.modeling_utils transformers.models.auto.modeling_auto transformers.optimization")
+        return reference.endsWith(".pkl")
+                        && new String(content, 0, Math.min(content.length, BEGINNING), StandardCharsets.ISO_8859_1)
+                                .contains(HUGGING_FACE)
+                ? Optional.of(
+                        "transformers.modeling_utils transformers.models.auto.modeling_auto transformers.optimization")
                 : Optional.empty();
     }
 

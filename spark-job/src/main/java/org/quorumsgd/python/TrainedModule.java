@@ -112,7 +112,9 @@ public record TrainedModule(Configuration configuration, PythonModel model, Mode
         }
         return new Predictions(
                 Predictions.send(context, this),
-                Interpreter.of(context.sc(), configuration).importing(model.code()).forScoring(device, threads),
+                Interpreter.of(context.sc(), configuration)
+                        .importing(model.code())
+                        .forScoring(device, threads),
                 values);
     }
 }

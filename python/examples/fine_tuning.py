@@ -18,4 +18,4 @@ trained = QuorumTorch(
     **from_transformers(model, AutoTokenizer.from_pretrained(name), label="category", learning_rate=rate),
     agents=2, batch_size=16, epochs=epochs, validation_fraction=0.01,
 ).fit(train)
-trained.transform(test).selectExpr("avg(int(prediction_label = category)) AS accuracy").show()
+trained.transform(test.repartition(2)).selectExpr("avg(int(prediction_label = category)) AS accuracy").show()

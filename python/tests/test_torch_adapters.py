@@ -23,6 +23,7 @@ from test_torch_huggingface import STEADY, TASKS, by_trainer, require_same, trai
 from torch import nn
 from torch.nn import functional
 
+from quorumsgd import QuorumWarning
 from quorumsgd.torch import QuorumTorch, from_lightning, from_transformers
 from quorumsgd.torch.adapters import base
 
@@ -65,6 +66,7 @@ def test_the_example_fine_tunes_a_model_that_goes_back_with_save_pretrained(
     assert len(EXAMPLE.read_text().splitlines()) <= 25
     assert float(re.findall(r"\|\s*(\d\.\d+)\|", capsys.readouterr().out)[0]) > 0.8
     assert "validation_error" in trained.metrics
+    assert trained.summary["algorithm"] == "qsgd"
     loaded = transformers.AutoModelForSequenceClassification.from_pretrained(tmp_path / "tuned")
     torch.testing.assert_close(loaded.state_dict(), trained.module().state_dict(), rtol=0, atol=0)
 
@@ -105,6 +107,20 @@ def test_a_fit_has_the_parameters_of_trainer_and_is_served_without_its_base(spar
     assert f"transformers=={transformers.__version__}" in (tmp_path / "run" / "requirements.txt").read_text()
     with zipfile.ZipFile(tmp_path / "run" / "quorumsgd.zip") as code:
         assert "quorumsgd/torch/adapters/huggingface/adapter.py" in code.namelist()
+
+
+@pytest.mark.long
+def test_a_fit_has_the_defaults_of_trainer_and_says_if_its_steps_are_too_few(spark, tmp_path):
+    task = TASKS["numbers"]
+    rows = spark.createDataFrame(pd.concat([pd.DataFrame(task.columns)] * 20).reset_index(names="id"))
+    parts = from_transformers(task.model(tmp_path), task.processor())
+
+    with pytest.warns(QuorumWarning, match="still falling after the run's .* steps.* More epochs, a smaller batch"):
+        trained = QuorumTorch(**parts, agents=2, label_col="label", metrics=lambda *_: {"one": 1}).fit(rows)
+
+    chosen = json.loads(trained.run_file("manifest.json"))["configuration"]
+    assert (chosen["batch-size"], chosen["epochs"], chosen["gradient"]["clip-norm"]) == (8, 3, 1)
+    assert trained.metrics["validation_one"] == 1
 
 
 def test_a_run_of_behaviour_5_keeps_the_functions_of_its_release(tmp_path):
@@ -150,6 +166,9 @@ class Classifier(lightning.LightningModule):
     def validation_step(self, batch, index):
         self.log_dict({"val_accuracy": (self(batch[0]).argmax(1) == batch[1]).float().mean()})
 
+    def on_validation_epoch_end(self):
+        self.log("val_epoch", float(self.current_epoch))
+
     def configure_optimizers(self):
         optimizer = torch.optim.Adam(self.parameters())
         cycle = torch.optim.lr_scheduler.OneCycleLR(optimizer, 0.1, total_steps=self.trainer.estimated_stepping_batches)
@@ -181,5 +200,7 @@ def test_a_lightning_module_trains_with_its_scheduler_and_logs(spark, by_value):
     assert history.learning_rate.iloc[0] == pytest.approx(0.1 / 25)
     assert (history.learning_rate / history.rate_factor).max() == pytest.approx(0.1, rel=0.05)
     assert history.train_step.iloc[0] == 0.5
+    evaluated = history.dropna(subset="validation_epoch")
+    assert evaluated.validation_epoch.tolist() == [int(epoch - 1 / 30) for epoch in evaluated.epoch]  # of the last step
     assert list(trained.module().state_dict()) == ["layers.weight", "layers.bias"]
     assert len(trained.transform(rows.drop("label")).first().prediction) == 10

@@ -208,6 +208,11 @@ TASKS = {
 KINDS = [name for name in TASKS if not name.startswith(("names", "several ", "pairs"))]
 
 
+def with_lora(*short):
+    """Returns a case for each kind of model, of which all but these are long."""
+    return [pytest.param(name, True, marks=[] if name in short else pytest.mark.long) for name in KINDS]
+
+
 class InOrder(hf.Trainer):
     def _get_train_sampler(self, dataset=None):
         return torch.utils.data.SequentialSampler(self.train_dataset)
@@ -237,7 +242,7 @@ def require_same(ours, theirs, start):
 STEADY = {"adam_epsilon": 1e-5, "learning_rate": 3e-3}
 
 
-@pytest.mark.parametrize(("name", "lora"), [*((name, False) for name in TASKS), *((name, True) for name in KINDS)])
+@pytest.mark.parametrize(("name", "lora"), [*((name, False) for name in TASKS), *with_lora("numbers", "completions")])
 def test_one_agent_ends_with_the_parameters_of_trainer(name, lora, tmp_path):
     task = TASKS[name]
     model = task.model(tmp_path, lora=lora)
@@ -329,8 +334,7 @@ def new_rows(name):
     return {column: [f"{each} [MASK]" if name == "masked" else each for each in TASKS[name].columns[column][:5]]}
 
 
-@pytest.mark.parametrize("lora", [False, True])
-@pytest.mark.parametrize("name", KINDS)
+@pytest.mark.parametrize(("name", "lora"), [*((name, False) for name in KINDS), *with_lora("numbers", "summaries")])
 def test_a_pipeline_on_the_saved_folder_agrees_with_transform(name, lora, tmp_path):
     task = TASKS[name]
     agent = task.agent(

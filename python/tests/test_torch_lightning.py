@@ -222,6 +222,19 @@ def plateau(**entries):
     return {"configure_optimizers": configure_optimizers}
 
 
+@pytest.mark.parametrize(
+    ("kind", "name", "monitor"),
+    [(Measured, "val_loss", "loss"), (Collecting, "val_loss", "logged_loss"), (Cycled, "val_acc", "acc")],
+)
+def test_a_plateau_monitors_what_validation_logs(kind, name, monitor):
+    agent = Agent(from_lightning(type("Other", (kind,), plateau(monitor=name, frequency=2)), pairs), COLUMNS)
+
+    described = agent.service.plateau()
+
+    assert (described["monitor"], described["everyEpochs"]) == (monitor, 2)
+    assert monitor in agent.validate()
+
+
 def at_the_end(hook):
     return {"validation_step": lambda self, batch: None, "on_validation_epoch_end": hook}
 

@@ -88,7 +88,7 @@ class Service(Vectors):
         return self._unused_definition()
 
     def settings(self) -> dict[str, dict[str, Any]]:
-        return self._definition.adapter.settings()
+        return self._definition.adapter.settings(self._definition.module)
 
     def size(self) -> dict[str, Any]:
         return trial.size(self._definition, self.device)

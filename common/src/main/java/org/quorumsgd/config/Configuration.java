@@ -129,7 +129,7 @@ public final class Configuration implements Serializable {
         Map<Key<?>, String> reasons = new LinkedHashMap<>();
         Keys.all().stream()
                 .filter(key -> given.containsKey(key) && !states(key))
-                .forEach(key -> reasons.put(key, ModelSettings.REASON));
+                .forEach(key -> reasons.put(key, ModelSettings.reason(key)));
         reasons.putAll(coupled.chosen);
         return checked(new Configuration(coupled.values, stated, true, reasons, false));
     }

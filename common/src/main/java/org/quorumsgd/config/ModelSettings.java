@@ -12,7 +12,11 @@ import java.util.Map;
  * @param steps further keys, which count in epochs, with their values in steps
  */
 public record ModelSettings(Map<String, Object> values, Map<String, Double> steps) implements Serializable {
-    static final String REASON = "As in the model's own trainer.";
+    static String reason(Key<?> key) {
+        return key.equals(Keys.ALGORITHM)
+                ? "It fine-tunes more accurately than diloco, which suits slow links and needs less memory."
+                : "As in the model's own trainer.";
+    }
 
     /**
      * Returns the value of a key, or the fallback if the model has none.
@@ -24,10 +28,15 @@ public record ModelSettings(Map<String, Object> values, Map<String, Double> step
         return value == null ? fallback : read(key, value);
     }
 
-    /** Returns these settings for the keys that are not stated. An epoch has so many examples. */
+    /** Returns these settings for the keys that are not stated, and the algorithm only if the whole coupling is open. An epoch has so many examples. */
     Map<Key<?>, Object> beside(Map<Key<?>, Object> stated, long examples) {
         Map<Key<?>, Object> all = new HashMap<>(stated);
         values.forEach((name, value) -> all.computeIfAbsent(Keys.find(name).orElseThrow(), key -> read(key, value)));
+        boolean statesCoupling = stated.keySet().stream()
+                .anyMatch(key -> LongRounds.yieldsTo(key) || key.name().matches("(exchange|deadline)\\..*"));
+        if (!stated.containsKey(Keys.ALGORITHM) && (statesCoupling || PythonSettings.value(all, Keys.AGENTS) == 1)) {
+            all.remove(Keys.ALGORITHM);
+        }
         double examplesPerStep = PythonSettings.value(all, Keys.BATCH_SIZES).isEmpty()
                 ? (double) PythonSettings.value(all, Keys.AGENTS) * PythonSettings.value(all, Keys.BATCH_SIZE)
                 : PythonSettings.value(all, Keys.BATCH_SIZES).stream()

@@ -29,6 +29,7 @@ import org.quorumsgd.selection.LateProgress;
 import org.quorumsgd.selection.Selection;
 import org.quorumsgd.selection.SelectionFigure;
 import org.quorumsgd.selection.SelectionRules;
+import org.quorumsgd.selection.TooFewSteps;
 import org.quorumsgd.task.Task;
 import org.quorumsgd.workload.LoadedWorkload;
 import org.quorumsgd.workload.PlateauScheduler;
@@ -149,6 +150,7 @@ final class TrainingRun {
         clock.enter(RunClock.Part.ROUNDS);
         MeasuredRound last = null;
         LateProgress progress = new LateProgress(plannedRounds(), selection);
+        TooFewSteps tooFew = new TooFewSteps(configuration.value(Keys.EPOCHS));
         isAtLimit = loop.rounds() > 0 && reachesLimit();
         try {
             while (!hasEnded()) {
@@ -158,6 +160,10 @@ final class TrainingRun {
                 MeasuredRound round = round();
                 observer.completed(round);
                 progress.add(selection);
+                tooFew.add(
+                        round.epoch(),
+                        round.record().trainLoss(),
+                        round.validation().meanLoss());
                 last = round.withoutVectors();
             }
             if (last == null) { // resumed where it ends
@@ -166,9 +172,12 @@ final class TrainingRun {
         } catch (DivergedException e) {
             return outcome(RunStatus.DIVERGED, last, e.getMessage() + instability);
         }
-        if (configuration.value(Keys.MODEL_PRESET) == ModelPreset.TABLE
-                && configuration.chosenKeys().contains(Keys.EPOCHS)) {
-            progress.advice(configuration.value(Keys.EPOCHS)).ifPresent(warnings::advise);
+        if (configuration.chosenKeys().contains(Keys.EPOCHS)) {
+            if (configuration.value(Keys.MODEL_PRESET) == ModelPreset.TABLE) {
+                progress.advice(configuration.value(Keys.EPOCHS)).ifPresent(warnings::advise);
+            } else { // The trainer of a Python model has chosen them.
+                tooFew.warning(loop.step()).ifPresent(warnings::addUnlessNested);
+            }
         }
         return outcome(RunStatus.DONE, last, null);
     }

@@ -303,6 +303,22 @@ def test_groups_of_similar_length_compute_fewer_tokens_and_the_same_result(name,
         torch.testing.assert_close(*(torch.tensor(a.transform(task.columns)["prediction"]) for a in (divided, whole)))
 
 
+def test_a_minibatch_with_labels_in_its_padding_stays_whole():
+    mask = (torch.arange(200) < torch.tensor([[1], [200]])).long()
+    tokens = {"input_ids": mask, "attention_mask": mask}
+
+    assert len(padding.groups(tokens | {"labels": 101 * mask - 100}, labels_tokens=True)) == 2
+    assert padding.groups(tokens | {"labels": mask}, labels_tokens=True) == []
+
+
+def test_a_language_model_of_behaviour_5_has_no_predictions_as_in_its_release(tmp_path):
+    task = TASKS["causal"]
+
+    found = Agent(from_transformers(task.model(tmp_path), task.processor(), label=None), task.columns, 5).findings
+
+    assert (found["predicts"], found["warnings"]) == (False, [])
+
+
 def predictions_of_library(name, directory, columns):
     """Returns what a pipeline gives, in the columns of transform."""
     if name == "summaries":  # transformers 5 has no pipeline for it

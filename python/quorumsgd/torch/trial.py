@@ -20,6 +20,7 @@ from torch.overrides import TorchFunctionMode
 from torch.utils._pytree import tree_leaves
 
 from quorumsgd.torch import evaluation, loss_scale, optimizer, predictions, preparation, requirements, state, traits
+from quorumsgd.torch.adapters.base import NoPredictionError
 from quorumsgd.torch.definition import Definition, frozen_sha256, require_layout, seed_all, tensors
 from quorumsgd.torch.files import TensorFile, VectorFile
 from quorumsgd.torch.guard import changed_parameter
@@ -87,7 +88,7 @@ def run(
     definition = build()
     require_layout(definition.module, layout)
     definition.adapter.is_on_trial = True
-    if failed_guess:
+    if failed_guess is not None:
         definition = replace(definition, predict=None)
     network = Network(definition, layout, device)
     module = network.module
@@ -242,12 +243,14 @@ def _first_module(
 
 
 def _failed_guess(network: Network, batch: pa.RecordBatch) -> str | None:
-    """Returns a warning if the adapter's own `predict` does not suit the module."""
+    """Returns a warning if the adapter's own `predict` does not suit the module; an empty one if it has none."""
     adapter = network.definition.adapter
     adapter.is_on_trial = True
     try:
         if adapter.guesses(network.definition.predict):
             predictions.of(network, [batch], None)
+    except NoPredictionError:
+        return ""
     except Exception as error:
         cause = f"{type(error).__name__}: {error}".splitlines()[0]
         return f"The model has no transform, because the adapter's predict fails with {cause}. Pass your own predict"

@@ -31,6 +31,10 @@ def current_run() -> Run:
     return BUILDING.get() or Run()
 
 
+class NoPredictionError(ValueError):
+    """An adapter's `predict` has nothing to offer for a module, which then has no `transform`."""
+
+
 class Adapter:
     """This class is the adapter of plain functions, and decides nothing.
 

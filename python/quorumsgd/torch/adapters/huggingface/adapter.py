@@ -137,7 +137,7 @@ class HuggingFaceAdapter(Adapter):
             self.micro_batch_size = self._args.per_device_train_batch_size
 
     def adopt(self, module: nn.Module) -> None:
-        head = recognition.head_of(module)
+        head = recognition.head_of(module, self._source)
         config, self._refusal = getattr(head, "config", None), None
         checkpoints.train_in_float32(module)
         if (

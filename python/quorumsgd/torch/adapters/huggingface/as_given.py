@@ -2,8 +2,9 @@
 
 from typing import Any
 
-from torch import Tensor
+from torch import Tensor, nn
 
+from quorumsgd.torch.adapters.base import NoPredictionError
 from quorumsgd.torch.adapters.huggingface import reading
 from quorumsgd.torch.adapters.huggingface.task import Source, Task
 from quorumsgd.torch.rows import Rows
@@ -25,6 +26,11 @@ class AsGiven(Task):
         if not self.source.labels:
             tokens["labels"] = tokens["input_ids"].masked_fill(tokens["attention_mask"] == 0, reading.IGNORED)
         return {"tokens": tokens}
+
+    def predict(self, module: nn.Module, rows: Rows, *, briefly: bool) -> Any:
+        if not self.source.labels:
+            raise NoPredictionError("Without a label, it is not known what the model predicts")
+        return super().predict(module, rows, briefly=briefly)
 
     def labels(self, rows: Rows) -> Tensor | None:
         if not self.source.labels:

@@ -6,6 +6,8 @@ from typing import Any
 import torch
 from torch import Tensor
 
+from quorumsgd.torch.adapters.huggingface.reading import IGNORED
+
 # A further pass through a model costs about as much as so many tokens.
 PASS_TOKENS = 100
 # In a narrower model, the time goes into the calls and not into the tokens.
@@ -32,6 +34,8 @@ def groups(tokens: Mapping[str, Any], *, labels_tokens: bool) -> list[tuple[Tens
     if mask is None or not mask.is_cpu or mask.ndim != 2 or tokens.keys() - {*_PADDED, "labels"}:
         return []
     if (mask[:, 1:] > mask[:, :-1]).any() or not mask[:, 0].all():  # Padding on the left counts in the positions.
+        return []
+    if labels_tokens and "labels" in tokens and (tokens["labels"][mask == 0] != IGNORED).any():
         return []
     lengths, order = mask.sum(1).sort(stable=True)
     ends = _ends(lengths.tolist(), 0, len(order))

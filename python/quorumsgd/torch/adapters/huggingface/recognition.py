@@ -11,17 +11,20 @@ from quorumsgd.torch.adapters.huggingface.task import Source, Task
 from quorumsgd.torch.rejection import RejectedError
 
 
-def head_of(module: nn.Module) -> Any:
+def head_of(module: nn.Module, source: Source) -> Any:
     """Returns the model inside wrappers such as peft's, or the module itself if the user has written the head."""
     from transformers import PreTrainedModel
 
+    module = getattr(module, "_orig_mod", module)  # what torch.compile has wrapped
     inner = next((part for part in module.modules() if isinstance(part, PreTrainedModel)), module)
     is_wrapped = checkpoints.is_peft(module) and "peft" in type(module).__module__
-    return inner if is_wrapped or _takes_labels(inner) else module
+    is_backbone = not _takes_labels(inner) or (source.labels and not _is(inner, "Classification"))
+    return module if is_backbone and not is_wrapped else inner
 
 
 def _takes_labels(model: nn.Module) -> bool:
-    return "labels" in inspect.signature(model.forward).parameters
+    forwards = (vars(kind)["forward"] for kind in type(model).__mro__ if "forward" in vars(kind))
+    return any("labels" in inspect.signature(each).parameters for each in forwards)
 
 
 def _is(value: Any, *names: str) -> bool:
@@ -61,10 +64,10 @@ def _known_task(head: Any, source: Source) -> type[Task]:
         return AsGiven if is_aligned else classification.TokenClassification
     if is_masked(head):
         return language.MaskedLanguage
-    if _is(head, "GenerationMixin") and _takes_labels(head):
-        return language.SequenceToSequence if head.config.is_encoder_decoder else language.CausalLanguage
     if _is(head, "Classification"):
         return classification.TextClassification if has_classes else AsGiven
+    if _is(head, "PreTrainedModel") and head.can_generate() and _takes_labels(head):
+        return language.SequenceToSequence if head.config.is_encoder_decoder else language.CausalLanguage
     is_bare = _is(head, "ForPreTraining") or (_is(head, "PreTrainedModel") and not _takes_labels(head))
     if is_bare and not source.collator:
         expected = "one with a head for classes, numbers, tokens or text, such as AutoModelForSequenceClassification"

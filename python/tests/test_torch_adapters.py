@@ -201,6 +201,7 @@ def test_a_lightning_module_trains_with_its_scheduler_and_logs(spark, by_value):
     assert (history.learning_rate / history.rate_factor).max() == pytest.approx(0.1, rel=0.05)
     assert history.train_step.iloc[0] == 0.5
     evaluated = history.dropna(subset="validation_epoch")
-    assert evaluated.validation_epoch.tolist() == [int(epoch - 1 / 30) for epoch in evaluated.epoch]  # of the last step
+    last_step_begins = evaluated.epoch * (1 - 1 / evaluated.step)
+    assert evaluated.validation_epoch.tolist() == last_step_begins.astype(int).tolist()
     assert list(trained.module().state_dict()) == ["layers.weight", "layers.bias"]
     assert len(trained.transform(rows.drop("label")).first().prediction) == 10

@@ -386,6 +386,18 @@ def test_lora_learns_on_a_base_that_keeps_its_16_bits(name, dtype, tmp_path):
     assert len(agent.transform(new_rows(name))["prediction"]) == 5
 
 
+@pytest.mark.parametrize("name", ["masked", "causal"])
+def test_a_language_model_learns_with_its_own_collator_in_bfloat16_and_beside_a_null_text(name, tmp_path):
+    task = dataclasses.replace(TASKS[name], columns={"text": [None, *TEXTS[1:]]})
+    collator = hf.DataCollatorForLanguageModeling(task.processor(), mlm=name == "masked", mlm_probability=0.5)
+    agent = task.agent(task.model(tmp_path), label=None, collator=collator, precision="bfloat16", learning_rate=0.02)
+    before = agent.validate()["loss"]
+
+    agent.train()
+
+    assert agent.validate()["loss"] < before
+
+
 def test_the_frozen_base_of_lora_has_its_dropout(tmp_path):
     task = TASKS["numbers"]
     agent = task.agent(task.model(tmp_path, lora=True))

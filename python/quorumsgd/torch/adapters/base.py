@@ -135,6 +135,11 @@ class Adapter:
         raise RejectedError("model for save_pretrained", type(module).__name__, "one that from_transformers has tuned")
 
 
+def uncompiled(module: Any) -> Any:
+    """Returns what torch.compile has wrapped, or else the module itself."""
+    return getattr(module, "_orig_mod", module)
+
+
 def checked_precision(precision: str) -> str:
     if precision not in _PRECISIONS:
         raise RejectedError("precision", precision, "float32, bfloat16 or float16")

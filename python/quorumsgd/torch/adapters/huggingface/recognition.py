@@ -5,6 +5,7 @@ from typing import Any
 
 from torch import nn
 
+from quorumsgd.torch.adapters.base import uncompiled
 from quorumsgd.torch.adapters.huggingface import checkpoints, classification, language
 from quorumsgd.torch.adapters.huggingface.as_given import AsGiven
 from quorumsgd.torch.adapters.huggingface.task import Source, Task
@@ -15,7 +16,7 @@ def head_of(module: nn.Module, source: Source) -> Any:
     """Returns the model inside wrappers such as peft's, or the module itself if the user has written the head."""
     from transformers import PreTrainedModel
 
-    module = getattr(module, "_orig_mod", module)  # what torch.compile has wrapped
+    module = uncompiled(module)
     inner = next((part for part in module.modules() if isinstance(part, PreTrainedModel)), module)
     is_wrapped = checkpoints.is_peft(module) and "peft" in type(module).__module__
     is_backbone = not _takes_labels(inner) or (source.labels and not _is(inner, "Classification"))

@@ -13,7 +13,7 @@ import torch
 from torch import Tensor, nn
 from torch.optim.lr_scheduler import ReduceLROnPlateau
 
-from quorumsgd.torch.adapters.base import Adapter, autocast, checked_precision
+from quorumsgd.torch.adapters.base import Adapter, autocast, checked_precision, uncompiled
 from quorumsgd.torch.adapters.lightning import memory
 from quorumsgd.torch.adapters.lightning.optimizers import Follower, configured
 from quorumsgd.torch.adapters.lightning.trainer import Logs, Trainer, attached, reported
@@ -55,7 +55,7 @@ def from_lightning(
         The module's hooks that are left out. A hook of training that Quorum cannot call is rejected otherwise.
     """
     adapter = LightningAdapter(model, batch, checked_precision(precision), sorted(skip))
-    sample = _plain(adapter.model())
+    sample = uncompiled(adapter.model())
     own = adapter.own_methods(sample)
     if not getattr(sample, "automatic_optimization", True):
         raise RejectedError("LightningModule", "manual optimization", "automatic_optimization = True")
@@ -107,7 +107,7 @@ class LightningAdapter(Adapter):
         return "validation_step" in own and any(map(_VALIDATION_HOOKS.fullmatch, own))
 
     def adopt(self, module: nn.Module) -> None:
-        module = _plain(module)
+        module = uncompiled(module)
         if not hasattr(module, "training_step"):
             raise RejectedError("model", type(module).__name__, "a function that returns a LightningModule")
         self.has_metrics = self._has_validation_hooks(module)
@@ -143,10 +143,10 @@ class LightningAdapter(Adapter):
             part.training = False  # eval() would also reach a new head inside it.
 
     def optimizer(self, module: nn.Module) -> Any:
-        made = configured(_plain(module), **_ANY_LENGTH)[0]
+        made = configured(uncompiled(module), **_ANY_LENGTH)[0]
         for group in made.param_groups:
             group["lr"] = group.pop("initial_lr", group["lr"])
-        made.quorum_module = _plain(module)
+        made.quorum_module = uncompiled(module)
         return made
 
     vars(optimizer)["builds_scheduler"] = True
@@ -199,7 +199,7 @@ class LightningAdapter(Adapter):
             memory.reset_metrics(module)
 
     def loss(self, wrapped: nn.Module, rows: Rows) -> dict[str, Any]:
-        module = _plain(wrapped)
+        module = uncompiled(wrapped)
         if module.training:
             return self._training_step(module, rows)
         remembered = memory.Memory(module)
@@ -270,7 +270,7 @@ class LightningAdapter(Adapter):
 
     def metrics(self, wrapped: nn.Module, minibatches: Iterable[Rows]) -> dict[str, float]:
         """Runs a validation epoch."""
-        module, logs, step = _plain(wrapped), Logs(), self.evaluated_step
+        module, logs, step = uncompiled(wrapped), Logs(), self.evaluated_step
         if "validation_step" not in self.own_methods(module):
             return {}
         remembered = memory.Memory(module)
@@ -315,7 +315,7 @@ class LightningAdapter(Adapter):
         return bool(predict == self.predict)
 
     def predict(self, wrapped: nn.Module, rows: Rows) -> Any:
-        module = _plain(wrapped)
+        module = uncompiled(wrapped)
         trainer = Trainer(module, global_step=0, current_epoch=0, training=False, validating=False)
         with attached(module, trainer, Logs()), autocast(self._precision, rows):
             batch = self._transferred(module, rows)
@@ -328,10 +328,6 @@ class LightningAdapter(Adapter):
                 if not isinstance(batch, Mapping) or not batch.keys() & taken:
                     raise
             return wrapped(**{name: value for name, value in batch.items() if name in taken})
-
-
-def _plain(module: Any) -> Any:
-    return getattr(module, "_orig_mod", module)  # what torch.compile has wrapped
 
 
 def _parts(logs: Logs) -> dict[str, Any]:

@@ -91,6 +91,22 @@ public final class Npy {
         return length(file, new String(header, StandardCharsets.ISO_8859_1));
     }
 
+    /**
+     * Copies the values that follow {@link #readLength} as bytes, in constant memory.
+     *
+     * @throws InvalidInputException for missing or surplus bytes
+     */
+    public static void transferValues(String file, InputStream in, int length, OutputStream out) throws IOException {
+        long bytes = in.transferTo(out);
+        long expected = (long) length * Float.BYTES;
+        if (bytes > expected) {
+            throw invalid(file, "bytes after the data", "none after shape (" + length + ",)");
+        }
+        if (bytes < expected) {
+            throw invalid(file, bytes + " bytes of data", expected + " for shape (" + length + ",)");
+        }
+    }
+
     private static int length(String file, String header) {
         expect(file, "type", field(TYPE, header), "<f4");
         expect(file, "fortran_order", field(ORDER, header), "False");

@@ -3,6 +3,7 @@ package org.quorumsgd.export;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.NoSuchFileException;
 import java.util.Comparator;
 import java.util.List;
@@ -14,16 +15,25 @@ import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.report.Directory;
 import org.quorumsgd.report.RunFacts;
 import org.quorumsgd.report.RunFiles;
+import org.quorumsgd.run.DeliveredModel;
 import org.quorumsgd.run.Npy;
 
 /**
- * The vectors that a run has left: the one that it reported, and the agents' positions in the newest of its checkpoints, which a run
- * has that is not done. They are read again when they are written, one agent at a time.
+ * The vectors that a run has left: its delivered model, and the agents' parameters in its newest checkpoint, which only an unfinished
+ * run has. They are streamed, because one of them may be larger than the heap.
+ *
+ * @param parameters n, the length of one network's vector; an ensemble's is a multiple of it
  */
 record RunVectors(Directory run, int agents, long parameters) {
     private static final String QUORUM = "quorum.npy";
     private static final String STATE_DICT = "quorum.safetensors";
+    private static final String FINAL = "final.npy";
     private static final String AGENTS = "agents.npy";
+
+    /** Exists once the model of the final training has replaced the first one. */
+    private static final String FINAL_IS_DELIVERED = DeliveredModel.FINAL + "/delivered";
+
+    private static final String FINAL_QUORUM = DeliveredModel.FINAL + "/" + QUORUM;
     private static final String CHECKPOINTS = "checkpoints";
     private static final String CHECKPOINT = "round-";
     private static final Pattern CHECKPOINT_NAME = Pattern.compile(CHECKPOINT + "\\d{9}");
@@ -34,36 +44,46 @@ record RunVectors(Directory run, int agents, long parameters) {
     static RunVectors read(RunFiles files, RunFacts facts) {
         RunVectors vectors = new RunVectors(
                 facts.directory(), facts.manifest().agents(), facts.manifest().parameters());
-        files.orProblem(() -> vectors.run.has(QUORUM) ? vectors.vector(vectors.run, QUORUM) : null);
-        files.orProblem(() -> vectors.ofNewestCheckpoint(checkpoint -> {
-            for (int agent = 0; agent < vectors.agents; agent++) {
-                vectors.vector(checkpoint, file(agent));
-            }
-        }));
+        files.orProblem(() -> vectors.run.has(QUORUM) ? vectors.checkModel(QUORUM) : null);
+        files.orProblem(() -> vectors.hasFinalModel() ? vectors.checkModel(FINAL_QUORUM) : null);
+        files.orProblem(() -> vectors.ofNewestCheckpoint(
+                checkpoint -> vectors.copyAgents(checkpoint, OutputStream.nullOutputStream())));
         return vectors;
     }
 
-    /** Writes what was reported as it is: the vector, float32 of shape (n,), and the model for PyTorch. */
+    /**
+     * Copies the delivered model: its vector, float32 of shape (members x n,), its weights for PyTorch, and after a final training on
+     * all rows the vector of that model too.
+     */
     void writeQuorum(Destination to, String folder) throws IOException {
         for (String file : List.of(QUORUM, STATE_DICT)) {
             if (run.has(file)) {
-                to.write(folder + "/" + file, out -> {
-                    try (InputStream in = run.open(file)) {
-                        in.transferTo(out);
-                    }
-                });
+                copy(file, to, folder + "/" + file);
             }
+        }
+        if (hasFinalModel()) {
+            copy(FINAL_QUORUM, to, folder + "/" + FINAL);
         }
     }
 
-    /** Writes the agents' positions, float32 of shape (p, n), a row an agent; answers after which round they stood there. */
+    /** Writes the agents' parameters, float32 of shape (p, n), and returns the round of their checkpoint. */
     OptionalLong writeAgents(Destination to, String folder) throws IOException {
         return ofNewestCheckpoint(checkpoint -> to.write(folder + "/" + AGENTS, out -> {
             Npy.beginMatrix(out, agents, Math.toIntExact(parameters));
-            for (int agent = 0; agent < agents; agent++) {
-                Npy.append(out, vector(checkpoint, file(agent)));
-            }
+            copyAgents(checkpoint, out);
         }));
+    }
+
+    private boolean hasFinalModel() throws IOException {
+        return run.has(FINAL_IS_DELIVERED) && run.has(FINAL_QUORUM);
+    }
+
+    private void copy(String file, Destination to, String target) throws IOException {
+        to.write(target, out -> {
+            try (InputStream in = run.open(file)) {
+                in.transferTo(out);
+            }
+        });
     }
 
     @FunctionalInterface
@@ -114,20 +134,38 @@ record RunVectors(Directory run, int agents, long parameters) {
         return newestFirst.stream().findFirst();
     }
 
-    private float[] vector(Directory directory, String file) throws IOException {
-        String path = directory + "/" + file;
-        try (InputStream in = directory.open(file)) {
-            float[] vector = Npy.read(path, in);
-            if (vector.length != parameters) {
-                throw InvalidInputException.of("Invalid " + path + ": shape (" + vector.length + ",) (expected ("
-                        + parameters + ",), as the manifest says)");
+    /** Returns the vector's length. A final training may see more categories than the manifest's network has, so any length is valid there. */
+    private int checkModel(String file) throws IOException {
+        String path = run + "/" + file;
+        try (InputStream in = run.open(file)) {
+            int length = Npy.readLength(path, in);
+            boolean isWhole = length == parameters || (length > 0 && parameters > 0 && length % parameters == 0);
+            if (file.equals(QUORUM) && !isWhole) {
+                throw InvalidInputException.of("Invalid " + path + ": shape (" + length + ",) (expected (" + parameters
+                        + ",), as the manifest says, or a multiple of it for an ensemble)");
             }
-            return vector;
+            Npy.transferValues(path, in, length, OutputStream.nullOutputStream());
+            return length;
         }
     }
 
-    /** As checkpoints name an agent's position. */
-    private static String file(int agent) {
-        return String.format(Locale.ROOT, "agent-%05d-position.npy", agent);
+    private void copyAgents(Directory checkpoint, OutputStream out) throws IOException {
+        // An asynchronous run measures its agents at their last commit; their position is where their next task began.
+        String kind = checkpoint.has(file(0, "committed")) ? "committed" : "position";
+        for (int agent = 0; agent < agents; agent++) {
+            String path = checkpoint + "/" + file(agent, kind);
+            try (InputStream in = checkpoint.open(file(agent, kind))) {
+                int length = Npy.readLength(path, in);
+                if (length != parameters) {
+                    throw InvalidInputException.of("Invalid " + path + ": shape (" + length + ",) (expected ("
+                            + parameters + ",), as the manifest says)");
+                }
+                Npy.transferValues(path, in, length, out);
+            }
+        }
+    }
+
+    private static String file(int agent, String kind) {
+        return String.format(Locale.ROOT, "agent-%05d-%s.npy", agent, kind);
     }
 }

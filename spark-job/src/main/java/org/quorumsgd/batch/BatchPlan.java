@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.quorumsgd.config.Batch;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
@@ -16,6 +17,7 @@ import org.quorumsgd.experiment.Experiment;
 import org.quorumsgd.plan.PlannedRun;
 import org.quorumsgd.plan.Planner;
 import org.quorumsgd.plan.Request;
+import org.quorumsgd.run.RunStatus;
 
 /**
  * The plans of a batch's runs. Making it finds everything that can be wrong with any of them, and writes nothing.
@@ -30,20 +32,6 @@ public record BatchPlan(Batch batch, Map<Batch.Run, PlannedRun> runs, List<Batch
         Optional<PlannedRun> of(Batch.Run run) throws IOException;
     }
 
-    /** Plans the runs for {@code check}, as on a first night. */
-    public static BatchPlan preview(Batch batch, Planner planner) throws IOException {
-        Planning planning = run -> {
-            Configuration given = run.configuration();
-            PlannedRun planned =
-                    planner.preview(given.startsFromLastNight() ? given.startingFrom(Optional.empty()) : given);
-            Problems problems = new Problems();
-            planned.checkGranted(problems);
-            problems.throwIfAny();
-            return Optional.of(planner.amongOthers(planned));
-        };
-        return new BatchPlan(batch, each(batch, planning, new Problems()), List.of());
-    }
-
     /** @param problems those of the options and the output directory; if there are any, only the runs' data and models are checked */
     static BatchPlan of(
             BatchRequest request,
@@ -54,22 +42,26 @@ public record BatchPlan(Batch batch, Map<Batch.Run, PlannedRun> runs, List<Batch
             throws IOException {
         Batch batch = request.batch();
         boolean isPossible = problems.isEmpty();
+        Optional<LastNight> nights = retraining.map(Retraining::nights).or(() -> request.nights(planner.hadoop()));
+        Set<String> setAside = nights.map(LastNight::setAside).orElse(Set.of());
+        List<Batch.Run> staying = batch.runs().stream()
+                .filter(run -> !setAside.contains(run.label()))
+                .toList();
         FormerBehaviour former = isPossible && request.resumes()
-                ? FormerBehaviour.of(batch, planner.hadoop(), request.directory())
+                ? FormerBehaviour.of(staying, planner.hadoop(), request.directory())
                 : FormerBehaviour.NONE;
 
         for (Batch.Run run : batch.runs()) { // before any of them reads its data
             if (isPossible) {
-                planner.onDevice(request(request, run, former.appliedTo(run.configuration())));
+                planner.onDevice(request(request, setAside, run, former.appliedTo(run.configuration())));
             }
         }
         List<BatchResult> untrainable = new ArrayList<>();
         Planning planning = run -> {
             try {
-                Configuration given = started(
-                        request.nights(planner.hadoop()), run.label(), former.appliedTo(run.configuration()), console);
+                Configuration given = started(nights, run.label(), former.appliedTo(run.configuration()), console);
                 if (isPossible) {
-                    return Optional.of(planner.amongOthers(planner.plan(request(request, run, given))));
+                    return Optional.of(planner.amongOthers(planner.plan(request(request, setAside, run, given))));
                 }
                 Experiment.prepare(given, planner.hadoop());
             } catch (InvalidInputException e) {
@@ -106,8 +98,11 @@ public record BatchPlan(Batch batch, Map<Batch.Run, PlannedRun> runs, List<Batch
         return plans;
     }
 
-    private static Request request(BatchRequest batch, Batch.Run run, Configuration configuration) {
-        Request request = Request.of(configuration, batch.directory(), run.label());
+    /** A run that is yet to be set aside is planned in a directory that does not exist, as its own will not. */
+    private static Request request(
+            BatchRequest batch, Set<String> setAside, Batch.Run run, Configuration configuration) {
+        String directory = setAside.contains(run.label()) ? batch.directory() + "/.vacant" : batch.directory();
+        Request request = Request.of(configuration, directory, run.label());
         return batch.resumes() ? request.resuming() : request;
     }
 
@@ -122,6 +117,17 @@ public record BatchPlan(Batch batch, Map<Batch.Run, PlannedRun> runs, List<Batch
             console.println(label + " starts cold, because no earlier night has finished it");
         }
         return given.startingFrom(from);
+    }
+
+    /** Returns the result of an earlier attempt at the batch, or nothing if the run has to be trained. */
+    static Optional<BatchResult> kept(Batch batch, Batch.Run run, PlannedRun plan) throws IOException {
+        if (!plan.resumed() || (plan.isDone() && !plan.isComplete())) {
+            return Optional.empty();
+        }
+        return Optional.of(BatchResult.read(run, plan.existingDirectory()))
+                .filter(result -> result.is(RunStatus.DONE)
+                        || result.is(RunStatus.DIVERGED)
+                        || (competes(batch, run) && result.is(RunStatus.STOPPED)));
     }
 
     static boolean competes(Batch batch, Batch.Run run) {

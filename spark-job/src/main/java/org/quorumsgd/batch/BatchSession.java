@@ -82,22 +82,9 @@ public final class BatchSession {
 
     /** Checks the directory, and sets aside what an earlier attempt at this night could not deliver. */
     private void prepare(Problems problems) throws IOException {
-        if (request.resumes()) {
-            BatchDirectory.checkResumed(hadoop, request.output(), request.id(), problems);
-        } else {
-            BatchDirectory.check(hadoop, request.output(), request.id(), problems);
-        }
-        if (!problems.isEmpty()) {
-            return;
-        }
-        Optional<LastNight> nights = request.nights(hadoop);
-        if (nights.isPresent()) {
-            retraining = Retraining.of(batch, nights.get(), request.onChange());
-        }
+        retraining = request.check(hadoop, problems);
         if (retraining.isPresent()) {
             retraining.get().setAsideUndelivered(console);
-        } else if (request.onChange() == Retraining.OnChange.ACCEPT) {
-            problems.invalid("option", Retraining.ACCEPT, "it only with --date and start.from = last-night");
         }
     }
 
@@ -130,17 +117,11 @@ public final class BatchSession {
 
     /** Returns what an earlier attempt at the batch has brought, or nothing if the run must be done. */
     private Optional<BatchResult> result(Batch.Run run, PlannedRun plan) throws IOException {
-        if (!plan.resumed() || (plan.isDone() && !plan.isComplete())) {
-            return Optional.empty();
-        }
-        BatchResult before = BatchResult.read(run, plan.existingDirectory());
-        if (before.is(RunStatus.DONE)) {
+        Optional<BatchResult> before = BatchPlan.kept(batch, run, plan);
+        if (before.isPresent() && before.get().is(RunStatus.DONE)) {
             RunLauncher.finish(plan);
         }
-        return Optional.of(before)
-                .filter(result -> result.is(RunStatus.DONE)
-                        || result.is(RunStatus.DIVERGED)
-                        || (BatchPlan.competes(batch, run) && result.is(RunStatus.STOPPED)));
+        return before;
     }
 
     private ExitCode train(RunLauncher launcher, BatchPlan plan, Map<Batch.Run, PlannedRun> toDo)

@@ -29,11 +29,11 @@ public record FormerBehaviour(Optional<Behaviour> version, Set<LaterKey> keys) {
      *
      * @param output the directory of the batch's runs
      */
-    public static FormerBehaviour of(Batch batch, org.apache.hadoop.conf.Configuration hadoop, String output)
+    static FormerBehaviour of(List<Batch.Run> runs, org.apache.hadoop.conf.Configuration hadoop, String output)
             throws IOException {
         Set<LaterKey> keys = EnumSet.noneOf(LaterKey.class);
         Optional<Behaviour> version = Optional.empty();
-        for (Batch.Run run : batch.runs()) {
+        for (Batch.Run run : runs) {
             if (RunDirectory.exists(hadoop, output, run.label())) {
                 Map<String, ?> begun = RunDirectory.open(hadoop, output, run.label())
                         .manifest()

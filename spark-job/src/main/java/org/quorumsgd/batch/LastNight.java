@@ -8,6 +8,7 @@ import java.time.ZoneOffset;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.hadoop.fs.Path;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.files.HadoopDirectory;
@@ -23,8 +24,31 @@ import org.quorumsgd.run.RunIds;
  *
  * @param output the directory of the batch's nights
  * @param batch the name that they have in common
+ * @param setAside the labels of tonight's runs that count as not begun, although their directories are still there
  */
-public record LastNight(org.apache.hadoop.conf.Configuration hadoop, String output, String batch, LocalDate tonight) {
+public record LastNight(
+        org.apache.hadoop.conf.Configuration hadoop,
+        String output,
+        String batch,
+        LocalDate tonight,
+        Set<String> setAside) {
+    public LastNight(org.apache.hadoop.conf.Configuration hadoop, String output, String batch, LocalDate tonight) {
+        this(hadoop, output, batch, tonight, Set.of());
+    }
+
+    /** Returns the day after the newest night in the output directory, or tonight if that is later. */
+    public LocalDate next() throws IOException {
+        return nightsBefore(LocalDate.MAX).stream()
+                .findFirst()
+                .map(newest -> newest.plusDays(1))
+                .filter(tonight::isBefore)
+                .orElse(tonight);
+    }
+
+    LastNight withSetAside(Set<String> labels) {
+        return new LastNight(hadoop, output, batch, tonight, labels);
+    }
+
     /** Returns the newest earlier run with this label that has delivered its model. A run that has begun keeps its start. */
     public Optional<String> of(String label) throws IOException {
         if (hasBegun(label)) {
@@ -121,7 +145,7 @@ public record LastNight(org.apache.hadoop.conf.Configuration hadoop, String outp
     }
 
     boolean hasBegun(String label) throws IOException {
-        return RunDirectory.exists(hadoop, directory(tonight), label);
+        return !setAside.contains(label) && RunDirectory.exists(hadoop, directory(tonight), label);
     }
 
     LastGoodLink link(String label) throws IOException {

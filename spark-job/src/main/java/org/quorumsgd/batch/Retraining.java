@@ -5,10 +5,12 @@ import java.io.PrintStream;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.spark.sql.SparkSession;
 import org.quorumsgd.config.Batch;
@@ -77,6 +79,21 @@ public final class Retraining {
                 }
             }
         }
+    }
+
+    /** Returns the retraining as it would be after {@link #setAsideUndelivered}, and changes no file. */
+    Retraining asIfSetAside() throws IOException {
+        Set<String> again = new HashSet<>();
+        for (String label : labels) {
+            if (startsAgain(label)) {
+                again.add(label);
+            }
+        }
+        return new Retraining(nights.withSetAside(again), labels, onChange);
+    }
+
+    LastNight nights() {
+        return nights;
     }
 
     private boolean startsAgain(String label) throws IOException {

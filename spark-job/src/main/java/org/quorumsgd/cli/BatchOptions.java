@@ -1,5 +1,6 @@
 package org.quorumsgd.cli;
 
+import java.io.IOException;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
@@ -9,11 +10,13 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.batch.BatchNotification;
+import org.quorumsgd.batch.LastNight;
 import org.quorumsgd.config.Batch;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
@@ -34,7 +37,7 @@ final class BatchOptions {
             arity = "1..*",
             paramLabel = "CONF",
             description =
-                    "HOCON files with a batch section, local or on any Hadoop file system. If there are several, some may be single runs.")
+                    "HOCON files, local or on any Hadoop file system. Several files make one batch, and each may have a batch section or be a single run.")
     private List<String> files = List.of();
 
     @Option(
@@ -102,6 +105,26 @@ final class BatchOptions {
             problems.invalid("--date", date, "a date such as 2026-01-31, or today");
         }
         notifyTarget(problems).ifPresent(target -> BatchNotification.check(target, problems));
+    }
+
+    /** Returns the file if it is the only one, has no batch section, and no option asks for a batch. */
+    Optional<ConfigurationFile> singleRun() {
+        boolean hasOptions =
+                resume || Stream.of(out, name, runId, date, notify, notifyFile).anyMatch(Objects::nonNull);
+        return files.size() > 1 || hasOptions
+                ? Optional.empty()
+                : Optional.of(new ConfigurationFile(files.get(0), overrides)).filter(file -> !file.isBatch());
+    }
+
+    /** Takes the next night as the date, if the batch starts from last night and no option names its directory. */
+    void assumeNextNight(Batch batch, org.apache.hadoop.conf.Configuration hadoop) throws IOException {
+        if (date == null
+                && runId == null
+                && batch.runs().stream().anyMatch(run -> run.configuration().startsFromLastNight())) {
+            date = new LastNight(hadoop, output(batch), name(batch), today)
+                    .next()
+                    .toString();
+        }
     }
 
     private Optional<String> notifyTarget(Problems problems) {

@@ -2,17 +2,20 @@ package org.quorumsgd.cli;
 
 import java.io.IOException;
 import java.io.PrintStream;
+import java.time.Instant;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.Callable;
-import org.quorumsgd.batch.BatchPlan;
-import org.quorumsgd.batch.ContestExecution;
-import org.quorumsgd.batch.TextTable;
+import org.quorumsgd.batch.BatchCheck;
+import org.quorumsgd.batch.BatchNotification;
+import org.quorumsgd.config.Batch;
 import org.quorumsgd.config.ChosenSetting;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.config.Secrets;
 import org.quorumsgd.driver.ExitCode;
+import org.quorumsgd.driver.OutputPlace;
 import org.quorumsgd.experiment.Experiment;
 import org.quorumsgd.plan.PlannedRun;
 import org.quorumsgd.plan.Planner;
@@ -28,15 +31,18 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code quorum check CONF}: validates and tells what a run would need; runs nothing, writes nothing. */
+/** {@code quorum check CONF...}: validates a run or a batch and prints its plan. It trains and writes nothing. */
 @Command(
         name = "check",
         description =
-                "Validates a configuration and prints its effective values and the resources that it needs, without training. For a batch, validates and lists every run.",
+                "Validates a configuration and prints its effective values and the resources that it needs, without training. For a batch, takes the options of batch and lists what it would train, but writes nothing and notifies nobody. Without --date, a batch that starts from last-night is planned as its next night.",
         mixinStandardHelpOptions = true)
 final class CheckCommand implements Callable<Integer> {
     @Mixin
-    private ConfigurationOptions configurationOptions = new ConfigurationOptions();
+    private BatchOptions options = new BatchOptions();
+
+    @Mixin
+    private ExecutionOptions execution = new ExecutionOptions();
 
     @Option(names = "--brief", description = "Prints only the summary, without the value of every key.")
     private boolean brief;
@@ -45,13 +51,15 @@ final class CheckCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
+        options.notification().ifPresent(BatchNotification::hideFromRecords);
         RunLauncher.checkHost();
         try (SparkApplication application = SparkApplication.ofReading("check")) {
             Planner planner = application.planner(RunConsole.talking(console));
-            if (configurationOptions.file().isBatch()) {
-                describe(BatchPlan.preview(configurationOptions.file().loadBatch(), planner));
+            Optional<ConfigurationFile> single = options.singleRun().filter(file -> execution.areDefault());
+            if (single.isPresent()) {
+                describe(planner.preview(single.get().load()));
             } else {
-                describe(planner.preview(configurationOptions.file().load()));
+                checkBatch(planner);
             }
         }
         console.println("The configuration is valid.");
@@ -74,21 +82,15 @@ final class CheckCommand implements Callable<Integer> {
         problems.throwIfAny();
     }
 
-    private void describe(BatchPlan plan) {
-        TextTable table = new TextTable("run", "parameters", "rounds");
-        plan.runs()
-                .forEach((run, planned) -> table.add(
-                        run.label(),
-                        String.format(
-                                Locale.ROOT,
-                                "%,d",
-                                planned.experiment().workload().parameters()),
-                        String.format(Locale.ROOT, "%,d", planned.experiment().plannedRounds())));
-        RunLauncher.announce(plan.runs().values(), console);
-        plan.batch().notes().forEach(console::println);
-        console.println(plan.runs().size() + " runs");
-        table.lines().forEach(console::println);
-        plan.batch().contests().forEach(contest -> console.println(ContestExecution.sentence(contest)));
+    private void checkBatch(Planner planner) throws IOException {
+        Batch batch = options.load();
+        OutputPlace output = OutputPlace.of("output directory", options.output(batch), planner.hadoop());
+        output.requireUndeleted();
+        output.requireWritable();
+        Problems problems = execution.problems(options);
+        options.assumeNextNight(batch, planner.hadoop());
+        new BatchCheck(execution.request(options, batch, options.id(batch, Instant.now())), planner, console)
+                .run(problems);
     }
 
     private void preflight(PlannedRun run) {

@@ -10,6 +10,8 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.driver.ExitCode;
@@ -83,6 +85,41 @@ final class CheckCommandTest {
 
         assertThat(check.exitCode()).as("%s", check).isEqualTo(ExitCode.INVALID_INPUT.code);
         assertThat(check.err()).isEqualTo(batch.err()).anyMatch(line -> line.startsWith("Invalid spark.driver.memory"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "--resume",
+                "--parallel=0",
+                "--date=yesterday",
+                "--accept-change",
+                "--notify=https://",
+                "--run-id=taken"
+            })
+    void optionsThatBatchRejectsAreRejectedInTheSameWords(String option) throws IOException {
+        Files.createDirectory(directory.resolve("taken"));
+        String file = Files.writeString(directory.resolve("batch.conf"), "model.hidden = [4], batch.grid.seed = [1, 2]")
+                .toString();
+        InProcess check = InProcess.run("check", file, "--out=" + directory, option);
+
+        assertThat(check.exitCode()).as("%s", check).isEqualTo(ExitCode.INVALID_INPUT.code);
+        assertThat(check.err())
+                .hasSize(1)
+                .isEqualTo(InProcess.run("batch", file, "--out=" + directory, option)
+                        .err());
+    }
+
+    @Test
+    void severalFilesAreOneBatch() throws IOException {
+        Path one = Files.writeString(directory.resolve("one.conf"), "model.hidden = [4], rounds = 3");
+        Path two = Files.writeString(directory.resolve("two.conf"), "model.hidden = [16], rounds = 5");
+        InProcess check = InProcess.run("check", one.toString(), two.toString(), "--out=" + directory.resolve("out"));
+
+        assertThat(check.out())
+                .map(line -> line.strip().replaceAll(" +", " "))
+                .endsWith("2 runs", "run parameters rounds", "one 310 3", "two 1,210 5", "The configuration is valid.");
+        assertThat(directory.resolve("out")).doesNotExist();
     }
 
     @Test

@@ -74,6 +74,16 @@ final class NightlyBatchTest {
                         .asText())
                 .isEqualTo(
                         "bin/quorum batch " + configuration + " --out " + directory + " --name grid --date 2026-11-21");
+        List<String> check = new ArrayList<>(more);
+        check.set(0, "check");
+        assertThat(InProcess.run(check.toArray(String[]::new)).out())
+                .contains("6 runs, 2 to train")
+                .filteredOn(line -> line.startsWith("  coupling.gain=2,"))
+                .map(line -> line.strip().replaceAll(" +", " "))
+                .containsExactly(
+                        "coupling.gain=2,seed=1 310 2 done, kept",
+                        "coupling.gain=2,seed=2 310 2 done, kept",
+                        "coupling.gain=2,seed=3 310 2 -");
         assertThat(InProcess.run(more.toArray(String[]::new)).out()).contains("2 runs to do, 4 done before");
     }
 

@@ -67,6 +67,28 @@ final class NightlyGateTest {
         return night.toString();
     }
 
+    /** Checks the file of the last night, and asserts that no file changes. */
+    private InProcess check(String... more) throws IOException {
+        Stream<String> command = Stream.of(
+                "check",
+                directory.resolve("n.conf").toString(),
+                "--out=" + directory,
+                "--set=data.path=" + directory.resolve("rows.csv"),
+                "--notify=cat >" + directory.resolve("sent.json"));
+        List<String> before = filesWithTimes();
+        InProcess check = InProcess.run(Stream.concat(command, Stream.of(more)).toArray(String[]::new));
+        assertThat(filesWithTimes()).isEqualTo(before);
+        return check;
+    }
+
+    private List<String> filesWithTimes() throws IOException {
+        try (Stream<Path> files = Files.walk(directory)) {
+            return files.map(file -> file + " " + file.toFile().lastModified())
+                    .sorted()
+                    .toList();
+        }
+    }
+
     private Path run(int date) {
         return directory.resolve("n-2026-03-0" + date + "/model");
     }
@@ -102,7 +124,12 @@ final class NightlyGateTest {
         assertLastGood(1);
 
         export(1020, SOLD);
+        InProcess planned = check("--date=2026-03-02", "--accept-change");
         night(2, 0, SALES);
+        assertThat(planned.out())
+                .as("%s", planned)
+                .contains("model starts from file:" + run(1))
+                .anyMatch(line -> line.matches(" +model +[\\d,]+ +\\d+ +starts again"));
         assertLastGood(2);
         InProcess.run("clean", "--older-than=2026-04-01", "--delete", "--out=" + directory);
         assertThat(run(1)).doesNotExist();
@@ -134,6 +161,8 @@ final class NightlyGateTest {
         assertThat(score(run(3)).err()).singleElement().asString().contains("was refused");
         assertThat(withdraw(run(1), 0).toString()).contains("There is no last good model");
         assertThat(score(name()).exitCode()).isEqualTo(2);
+        assertThat(check().toString()).contains("Planning the night of 2962-03-03", "model starts cold");
+        assertThat(check("--date=2026-03-03").toString()).contains("starts again", "model starts cold");
         assertThat(night(3, 0, BRIEF)).contains("starts again", "starts cold");
         assertLastGood(3);
     }
@@ -321,6 +350,7 @@ final class NightlyGateTest {
         for (int rows : new int[] {1020, 0}) {
             export(rows, i -> false);
             assertThat(night(2, 1, "")).contains("Not trained: Invalid");
+            assertThat(check().err()).anyMatch(line -> line.startsWith("Not trained: Invalid"));
             for (String outlet : List.of("sent.json", "n.html", "n-2026-03-02/report.html")) {
                 assertThat(directory.resolve(outlet)).content().contains("Not trained: Invalid");
             }

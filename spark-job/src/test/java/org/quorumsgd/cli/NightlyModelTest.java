@@ -32,14 +32,20 @@ final class NightlyModelTest {
     }
 
     private InProcess night(int date, String... more) throws IOException {
+        return sales(
+                "batch",
+                Stream.concat(Stream.of("--date=2026-03-0" + date), Stream.of(more))
+                        .toArray(String[]::new));
+    }
+
+    private InProcess sales(String verb, String... more) throws IOException {
         String manual = Files.readString(Path.of("../docs/batches.md"));
         int begin = manual.indexOf("# sales.conf");
         Path file = Files.writeString(
                 directory.resolve("sales.conf"), manual.substring(begin, manual.indexOf("```", begin)));
         Stream<String> command = Stream.of(
-                "batch",
+                verb,
                 file.toString(),
-                "--date=2026-03-0" + date,
                 "--out=" + directory,
                 "--set=data.path=" + directory.resolve("sales.csv"),
                 "--set=model.hidden=[16]");
@@ -59,7 +65,15 @@ final class NightlyModelTest {
         night(2, "--set=learning-rate.initial=1e30");
         assertThat(new RunFiles(run(2)).manifest().status()).isEqualTo(RunStatus.DIVERGED);
         writeSales(60);
+        InProcess planned = sales("check");
         InProcess warm = night(3);
+        long rounds = new RunFiles(run(3)).summary().rounds();
+
+        assertThat(planned.out())
+                .as("%s", planned)
+                .anyMatch(line -> line.startsWith("Planning the night of "))
+                .contains("model starts from file:" + run(1))
+                .anyMatch(line -> line.matches(" +model +[\\d,]+ +" + rounds));
 
         assertThat(warm.exitCode()).as("%s", warm).isZero();
         assertThat(warm.toString()).contains("Agents start from file:" + run(1)).doesNotContain("too good");

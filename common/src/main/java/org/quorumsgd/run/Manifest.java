@@ -39,6 +39,7 @@ import org.quorumsgd.config.Secrets;
  * @param start when the first round was begun
  * @param resumptions each time that the run went on after an interruption or a crash, in order
  * @param choices the settings that Quorum has chosen, with the placement; empty before behaviour 5
+ * @param dataChecksums checksums of a table that, unlike its SHA-256, do not depend on the agents; they tell whether two runs had the same data
  * @param failure null, or what ended the run before its time; round, agent and quantity when it diverged
  */
 @JsonPropertyOrder({
@@ -82,7 +83,16 @@ public record Manifest(
         @JsonProperty Map<String, Object> configuration,
 
         @JsonInclude(JsonInclude.Include.NON_EMPTY) @JsonProperty
-        List<ChosenSetting> choices) {
+        List<ChosenSetting> choices,
+
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) @JsonProperty
+        Map<String, String> dataChecksums) {
+
+    /** The entry of {@code dataChecksums} that depends on all selected columns and on the split. */
+    public static final String ROWS = "rows";
+
+    /** The entry of {@code dataChecksums} that depends on the labels alone. */
+    public static final String LABELS = "labels";
 
     /** The entry of {@code computing} that lists {@link #kernels}. */
     public static final String KERNELS = "kernels";
@@ -117,8 +127,55 @@ public record Manifest(
         computing = ordered(computing);
         cluster = ordered(cluster);
         dataSha256 = ordered(dataSha256);
+        dataChecksums = ordered(dataChecksums);
         configuration = ordered(configuration);
         choices = choices == null ? List.of() : List.copyOf(choices);
+    }
+
+    /** A run without checksums of its table. */
+    public Manifest(
+            String runId,
+            String name,
+            RunStatus status,
+            @Nullable String failure,
+            Instant start,
+            List<Resumption> resumptions,
+            @Nullable Instant end,
+            int agents,
+            long parameters,
+            Long lateReports,
+            @Nullable String replays,
+            long seed,
+            @Nullable String commit,
+            Map<String, String> versions,
+            Map<String, String> computing,
+            Map<String, Object> cluster,
+            Map<String, String> dataSha256,
+            String configurationSha256,
+            Map<String, Object> configuration,
+            List<ChosenSetting> choices) {
+        this(
+                runId,
+                name,
+                status,
+                failure,
+                start,
+                resumptions,
+                end,
+                agents,
+                parameters,
+                lateReports,
+                replays,
+                seed,
+                commit,
+                versions,
+                computing,
+                cluster,
+                dataSha256,
+                configurationSha256,
+                configuration,
+                choices,
+                Map.of());
     }
 
     /** A run without recorded choices. */
@@ -281,7 +338,8 @@ public record Manifest(
                 dataSha256,
                 configurationSha256,
                 configuration,
-                choices);
+                choices,
+                dataChecksums);
     }
 
     public byte[] toJson() {

@@ -17,6 +17,11 @@ public final class NightlyFiles {
 
     private NightlyFiles() {}
 
+    /** Returns whether the content of {@link #REFUSED} says that the run was withdrawn after its delivery. */
+    public static boolean isWithdrawal(String reason) {
+        return reason.startsWith("Withdrawn");
+    }
+
     /**
      * Returns the path of the run that a link names, relative to the link's directory.
      *

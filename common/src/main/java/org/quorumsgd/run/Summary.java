@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param testMeasures the task's metrics of the reported model on the test split, by their keys, such as {@code roc_auc} or {@code rmse}
  * @param delivered which model the hash, the saved files and the validation and test metrics belong to
  * @param beatsConstant whether that model is better than a constant prediction; see {@code evaluation.json}
+ * @param validationMeasures the same metrics as {@code testMeasures} on the validation split, by which a batch can rank its runs
  */
 public record Summary(
         RunStatus status,
@@ -52,12 +53,78 @@ public record Summary(
         Boolean beatsConstant,
 
         @JsonProperty @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
-        TimeParts time) {
+        TimeParts time,
+
+        @JsonProperty @JsonInclude(JsonInclude.Include.NON_EMPTY)
+        Map<String, Double> validationMeasures) {
 
     public Summary {
         Objects.requireNonNull(status, "status");
         Objects.requireNonNull(algorithm, "algorithm");
-        testMeasures = testMeasures == null ? Map.of() : Collections.unmodifiableMap(new LinkedHashMap<>(testMeasures));
+        testMeasures = ordered(testMeasures);
+        validationMeasures = ordered(validationMeasures);
+    }
+
+    private static Map<String, Double> ordered(@Nullable Map<String, Double> measures) {
+        return measures == null ? Map.of() : Collections.unmodifiableMap(new LinkedHashMap<>(measures));
+    }
+
+    /** Makes a summary without the metrics of the validation split. */
+    public Summary(
+            RunStatus status,
+            String algorithm,
+            int agents,
+            long rounds,
+            long steps,
+            @Nullable Double epochs,
+            @Nullable Double trainLoss,
+            @Nullable Double validationLoss,
+            @Nullable Double validationError,
+            @Nullable Double testLoss,
+            @Nullable Double testError,
+            @Nullable Double spread,
+            @Nullable Double imagesPerSecond,
+            @Nullable Double overheadFraction,
+            @Nullable Double evaluationFraction,
+            double seconds,
+            @Nullable String quorumSha256,
+            @Nullable Double meanStaleness,
+            @Nullable Double rmsStaleness,
+            @Nullable Integer largestStaleness,
+            @Nullable Double implicitMomentum,
+            @Nullable Double implicitMomentumError,
+            Map<String, Double> testMeasures,
+            @Nullable DeliveredModel delivered,
+            @Nullable Boolean beatsConstant,
+            @Nullable TimeParts time) {
+        this(
+                status,
+                algorithm,
+                agents,
+                rounds,
+                steps,
+                epochs,
+                trainLoss,
+                validationLoss,
+                validationError,
+                testLoss,
+                testError,
+                spread,
+                imagesPerSecond,
+                overheadFraction,
+                evaluationFraction,
+                seconds,
+                quorumSha256,
+                meanStaleness,
+                rmsStaleness,
+                largestStaleness,
+                implicitMomentum,
+                implicitMomentumError,
+                testMeasures,
+                delivered,
+                beatsConstant,
+                time,
+                Map.of());
     }
 
     /** Makes a summary without the parts of the time. */
@@ -197,7 +264,8 @@ public record Summary(
                 testMeasures,
                 delivered,
                 beatsConstant,
-                time);
+                time,
+                validationMeasures);
     }
 
     /**

@@ -2,6 +2,8 @@ package org.quorumsgd.export;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.quorumsgd.config.PlainLine;
 import org.quorumsgd.report.Html;
@@ -17,6 +19,7 @@ record Cell(Kind kind, String text) {
     private static final String CODE_BEGINS = "```python";
     private static final String CODE_ENDS = "```";
     private static final int MOST_NAMES = 20;
+    private static final Pattern PLACE = Pattern.compile("\\{\\{(runs|verdict|folder)}}");
 
     enum Kind {
         MARKDOWN,
@@ -49,10 +52,17 @@ record Cell(Kind kind, String text) {
         }
     }
 
-    /** With the runs' names as a block of Markdown in which no character has a meaning, and the folder as a literal of Python. */
-    Cell filled(List<String> runs, String folder) {
+    /** With the runs' names and the verdict as blocks of Markdown in which no character has a meaning, and the folder as a literal of Python. */
+    Cell filled(List<String> runs, List<String> verdict, String folder) {
         return new Cell(
-                kind, text.replace("{{runs}}", block(runs)).replace("{{folder}}", NotebookJson.literal(folder)));
+                kind,
+                PLACE.matcher(text)
+                        .replaceAll(place -> Matcher.quoteReplacement(
+                                switch (place.group(1)) {
+                                    case "runs" -> block(runs);
+                                    case "verdict" -> block(verdict);
+                                    default -> NotebookJson.literal(folder);
+                                })));
     }
 
     private static String block(List<String> names) {

@@ -3,13 +3,19 @@ package org.quorumsgd.export;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.drawing.Drawing;
+import org.quorumsgd.report.ComparedRun;
+import org.quorumsgd.report.Comparison;
 import org.quorumsgd.report.Directory;
 import org.quorumsgd.report.GroupNames;
 import org.quorumsgd.report.OwnFiles;
@@ -35,8 +41,11 @@ public final class Export {
 
     private final List<ExportedRun> runs;
 
-    private Export(List<ExportedRun> runs) {
+    private final Comparison comparison;
+
+    private Export(List<ExportedRun> runs, Comparison comparison) {
         this.runs = runs;
+        this.comparison = comparison;
     }
 
     /**
@@ -45,21 +54,32 @@ public final class Export {
      * @param directories of runs, or with those of runs inside, as a batch leaves them
      * @throws InvalidInputException with the first problem of each file that is missing or broken, for all runs at once
      */
-    public static Export of(List<Directory> directories) {
+    public static Export of(List<Directory> directories) throws IOException {
         List<ExportedRun> read = RunFiles.readAll(directories, ExportedRun::read);
-        Map<Map<String, String>, String> groups =
-                GroupNames.of(read.stream().map(ExportedRun::facts).toList());
+        Comparison comparison = Comparison.of(
+                directories,
+                read.stream().map(ExportedRun::facts).toList(),
+                read.stream().map(ExportedRun::result).toList());
+        Map<String, String> groups = new HashMap<>();
+        comparison.rankings().stream()
+                .flatMap(ranking -> ranking.groups().stream())
+                .forEach(group -> group.runs().forEach(run -> groups.put(run.id(), group.name())));
         Set<String> taken = ownFiles();
-        return new Export(read.stream()
-                .map(run -> run.named(
-                        GroupNames.unlike(taken, run.name().isEmpty() ? "run" : run.name()),
-                        groups.getOrDefault(run.facts().settings(), "")))
-                .toList());
+        return new Export(
+                read.stream()
+                        .map(run -> run.named(
+                                GroupNames.unlike(taken, run.name().isEmpty() ? "run" : run.name()),
+                                groups.getOrDefault(run.facts().id(), "")))
+                        .toList(),
+                comparison);
     }
 
     /** Names that no folder of a run can have. */
     private static Set<String> ownFiles() {
-        Set<String> names = new HashSet<>(Set.of(NOTEBOOK, ZEPPELIN_NOTE, SUMMARY + ".csv", SUMMARY + ".parquet"));
+        Set<String> names = new HashSet<>(Set.of(NOTEBOOK, ZEPPELIN_NOTE));
+        for (String table : List.of(SUMMARY, RankingTable.SCHEMA.name())) {
+            names.addAll(List.of(table + ".csv", table + ".parquet"));
+        }
         for (TableSchema table : RunFiles.TABLES) {
             names.add(table.name() + ".csv");
             names.add(table.name() + ".parquet");
@@ -104,6 +124,7 @@ public final class Export {
         }
         EarlierExport earlier = new EarlierExport(to);
         earlier.check(new SummaryTable(runs).schema(), problems);
+        earlier.check(RankingTable.SCHEMA, problems);
         for (TableSchema table : tables()) {
             earlier.check(ofAllRuns(table), problems);
         }
@@ -123,16 +144,18 @@ public final class Export {
     public void writeTo(Destination to, String path, List<String> kept) throws IOException {
         SummaryTable summary = new SummaryTable(runs);
         List<Row> summaries = new ArrayList<>();
+        Map<String, ComparedRun> compared =
+                comparison.runs().stream().collect(Collectors.toMap(ComparedRun::id, Function.identity()));
         for (ExportedRun run : runs) {
             run.vectors().writeQuorum(to, run.name());
-            summaries.add(summary.row(run, run.vectors().writeAgents(to, run.name())));
+            summaries.add(summary.row(
+                    run,
+                    Objects.requireNonNull(compared.get(run.facts().id())),
+                    run.vectors().writeAgents(to, run.name())));
             writeFigure(run, to);
         }
-        write(to, SUMMARY, summary.schema(), sink -> {
-            for (Row row : summaries) {
-                sink.append(row);
-            }
-        });
+        write(to, summary.schema(), summaries);
+        write(to, RankingTable.SCHEMA, RankingTable.rows(comparison, runs));
         for (TableSchema table : tables()) {
             TableSchema ofAllRuns = ofAllRuns(table);
             write(to, table.name(), ofAllRuns, sink -> writeRows(table, ofAllRuns, sink));
@@ -155,7 +178,7 @@ public final class Export {
 
     private List<Cell> cells(String folder) throws IOException {
         return Cell.template().stream()
-                .map(cell -> cell.filled(names(), folder))
+                .map(cell -> cell.filled(names(), comparison.verdict().sentences(), folder))
                 .toList();
     }
 
@@ -184,6 +207,14 @@ public final class Export {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    private static void write(Destination to, TableSchema schema, List<Row> rows) throws IOException {
+        write(to, schema.name(), schema, sink -> {
+            for (Row row : rows) {
+                sink.append(row);
+            }
+        });
     }
 
     private static void write(Destination to, String name, TableSchema schema, Destination.Rows rows)

@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 import org.quorumsgd.drawing.Drawing;
 import org.quorumsgd.report.RunFacts;
 import org.quorumsgd.report.RunFiles;
+import org.quorumsgd.report.RunResult;
 import org.quorumsgd.run.Forecast;
 import org.quorumsgd.run.RoundsTable;
 import org.quorumsgd.run.Row;
@@ -18,17 +19,29 @@ import org.quorumsgd.run.Row;
  * @param forecast null where the run did not ask for one
  */
 record ExportedRun(
-        String name, String group, RunFacts facts, @Nullable Forecast forecast, RunFiles files, RunVectors vectors) {
+        String name,
+        String group,
+        RunFacts facts,
+        @Nullable Forecast forecast,
+        RunFiles files,
+        RunVectors vectors,
+        RunResult result) {
 
     /** Reads everything there is, so that all that is wrong comes to light. */
     static ExportedRun read(RunFiles files, RunFacts facts) {
         RunFiles.TABLES.forEach(table -> files.forEach(table, row -> {}));
         return new ExportedRun(
-                facts.directory().name(), "", facts, files.forecast(), files, RunVectors.read(files, facts));
+                facts.directory().name(),
+                "",
+                facts,
+                files.forecast(),
+                files,
+                RunVectors.read(files, facts),
+                RunResult.read(files, facts));
     }
 
     ExportedRun named(String newName, String newGroup) {
-        return new ExportedRun(newName, newGroup, facts, forecast, files, vectors);
+        return new ExportedRun(newName, newGroup, facts, forecast, files, vectors, result);
     }
 
     Drawing figure() {

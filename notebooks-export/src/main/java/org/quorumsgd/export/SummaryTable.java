@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.quorumsgd.report.ComparedRun;
 import org.quorumsgd.report.GroupNames;
 import org.quorumsgd.report.RunFacts;
 import org.quorumsgd.run.BatchTable;
@@ -54,7 +55,7 @@ final class SummaryTable {
     }
 
     /** @param checkpointRound of the agents that were written, if any */
-    Row row(ExportedRun run, OptionalLong checkpointRound) {
+    Row row(ExportedRun run, ComparedRun compared, OptionalLong checkpointRound) {
         RunFacts facts = run.facts();
         Map<String, String> configuration = facts.configuration();
         Map<String, @Nullable String> values = new LinkedHashMap<>();
@@ -65,9 +66,9 @@ final class SummaryTable {
                         facts.manifest().configurationSha256().substring(0, 12),
                         run.group(),
                         values,
-                        facts.status(),
+                        compared.status(),
                         facts.summary(),
-                        facts.manifest().failure()));
+                        compared.reason()));
         row.set(GROUP, run.group())
                 .set(DIRECTORY, facts.directory().path())
                 .set(SEED, facts.manifest().seed())

@@ -19,6 +19,10 @@ record Night(LocalDate date, Directory directory, List<BatchRun> runs) {
         return new Night(date, directory, BatchRun.readAll(directory));
     }
 
+    boolean isWithdrawn() {
+        return runs.stream().allMatch(BatchRun::isWithdrawn);
+    }
+
     /** Of runs that differ in their seed only; in the order of the batch. */
     Map<String, List<BatchRun>> groups() {
         return runs.stream().collect(Collectors.groupingBy(BatchRun::group, LinkedHashMap::new, Collectors.toList()));

@@ -210,7 +210,7 @@ record NightComparison(
             doneWithAllSeeds.merge(run.group(), run.isDone(), Boolean::logicalAnd);
         }
         return tonight.runs().stream()
-                .filter(run -> (!run.isDone() || hasLostResult(run, last)) && !run.isStopped())
+                .filter(run -> (!run.isDone() || hasLostResult(run, last)) && !run.isStopped() && !run.isWithdrawn())
                 .filter(run -> done.getOrDefault(run.run(), doneWithAllSeeds.getOrDefault(run.group(), false)))
                 .toList();
     }

@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -54,40 +55,80 @@ public final class Nights {
      * @throws InvalidInputException when no night or a broken one is found
      */
     public static Nights read(Directory output, String batch, LocalDate tonight) throws IOException {
-        TreeMap<LocalDate, Directory> found = new TreeMap<>();
-        for (Directory directory : output.subdirectories()) {
-            Optional<LocalDate> date = date(directory.name(), batch);
-            if (date.isPresent() && !date.get().isAfter(tonight) && BatchRun.isIn(directory)) {
-                found.put(date.get(), directory);
-            }
-        }
+        NavigableMap<LocalDate, Directory> found = find(output, batch).headMap(tonight, true);
         if (found.isEmpty()) {
             throw InvalidInputException.of("Invalid nights: none of " + batch + " in " + output
                     + " (expected directories such as " + batch + "-" + tonight + ")");
         }
-        List<Night> nights = new ArrayList<>();
-        for (Map.Entry<LocalDate, Directory> night : found.entrySet()) {
-            if (found.tailMap(night.getKey(), false).size() <= COMPARED_WITH) {
-                nights.add(Night.read(night.getKey(), night.getValue()));
+        List<Night> nights = before(found, found.lastKey(), COMPARED_WITH);
+        nights.add(Night.read(found.lastKey(), found.lastEntry().getValue()));
+        return new Nights(batch, nights);
+    }
+
+    /** Returns the directories of a batch's nights by their dates. */
+    public static NavigableMap<LocalDate, Directory> find(Directory output, String batch) throws IOException {
+        NavigableMap<LocalDate, Directory> found = new TreeMap<>();
+        for (Directory directory : output.subdirectories()) {
+            Optional<LocalDate> date = date(directory.name(), batch);
+            if (date.isPresent() && BatchRun.isIn(directory)) {
+                found.put(date.get(), directory);
             }
         }
-        return new Nights(batch, nights);
+        return found;
+    }
+
+    /** Reads the last nights before a date that were not withdrawn, the oldest first. */
+    private static List<Night> before(NavigableMap<LocalDate, Directory> all, LocalDate date, int most)
+            throws IOException {
+        List<Night> nights = new ArrayList<>();
+        for (Map.Entry<LocalDate, Directory> entry :
+                all.headMap(date, false).descendingMap().entrySet()) {
+            if (nights.size() == most) {
+                break;
+            }
+            Night night = Night.read(entry.getKey(), entry.getValue());
+            if (!night.isWithdrawn()) {
+                nights.add(0, night);
+            }
+        }
+        return nights;
+    }
+
+    /** Returns what can be said of a night whose runs have not all ended: which settings differ from last night's. */
+    public static EarlierNights soFar(String batch, LocalDate date, Directory tonight, List<BatchRun> runs)
+            throws IOException {
+        List<Night> last = before(find(tonight.parent(), batch), date, 1);
+        return new EarlierNights(
+                title(batch, date),
+                last.isEmpty() ? first(batch) : "The results are compared with earlier nights when all runs have ended",
+                "",
+                List.of(),
+                last.isEmpty() ? List.of() : ChangedSettings.between(last.get(0), new Night(date, tonight, runs)),
+                "",
+                List.of(),
+                Map.of());
     }
 
     /** The report of these directories; of one night of a batch it also says what changed since the nights before. */
     public static Report report(List<Directory> directories) throws IOException {
         Report report = Report.of(directories);
-        Directory directory = directories.get(0);
+        return directories.size() > 1
+                ? report
+                : of(directories.get(0)).map(report::since).orElse(report);
+    }
+
+    /** Returns what earlier nights say of a directory, if it is that of a night. */
+    public static Optional<EarlierNights> of(Directory directory) throws IOException {
         String name = directory.name();
         int split = name.length() - "-2026-01-31".length();
-        if (directories.size() > 1 || split <= 0 || !BatchRun.isIn(directory)) {
-            return report;
+        if (split <= 0 || !BatchRun.isIn(directory)) {
+            return Optional.empty();
         }
         String batch = name.substring(0, split);
         Optional<LocalDate> date = date(name, batch);
         return date.isEmpty()
-                ? report
-                : report.since(read(directory.parent(), batch, date.get()).forPage());
+                ? Optional.empty()
+                : Optional.of(read(directory.parent(), batch, date.get()).forPage());
     }
 
     /** Returns the date in the name of a directory, if it is one of this batch's nights. */
@@ -126,11 +167,18 @@ public final class Nights {
                     group,
                     nights.stream().map(night -> night.mean(group, result)).toList());
         }
-        String title = batch + ", night of " + DAY.format(tonight.date()) + " "
-                + tonight.date().getYear();
+        String title = title(batch, tonight.date()) + (tonight.isWithdrawn() ? ", withdrawn" : "");
         List<String> dates =
                 nights.stream().map(night -> DAY.format(night.date())).toList();
-        return new EarlierNights(title, verdict(), visible(), findings(), changed, dates, results);
+        return new EarlierNights(title, verdict(), visible(), findings(), changed, result.label, dates, results);
+    }
+
+    private static String title(String batch, LocalDate date) {
+        return batch + ", night of " + DAY.format(date) + " " + date.getYear();
+    }
+
+    private static String first(String batch) {
+        return "The first night of " + batch + "; the next one will be compared with it";
     }
 
     private List<Finding> findings() {
@@ -174,8 +222,11 @@ public final class Nights {
     }
 
     private String verdict() {
+        if (nights.get(nights.size() - 1).isWithdrawn()) {
+            return "This night was withdrawn, so later nights are not compared with it";
+        }
         if (comparison.isEmpty()) {
-            return "The first night of " + batch + "; the next one will be compared with it";
+            return first(batch);
         }
         NightComparison found = comparison.get();
         LocalDate first = nights.get(0).date();

@@ -14,7 +14,10 @@ public enum PageFile {
     SCRIPT("quorum.js"),
     /** The section about the delivered model. */
     MODEL_SCRIPT("model.js"),
+    /** The comparison of several runs. */
+    BATCH_SCRIPT("batch.js"),
     STYLE("quorum.css"),
+    BATCH_STYLE("batch.css"),
     MODEL_STYLE("model.css"),
     /** The terms of the chart library; they go where its script goes. */
     CHART_LICENSE("uPlot.LICENSE");

@@ -71,6 +71,10 @@ public record BatchRun(
         return status.equals("done");
     }
 
+    public boolean isWithdrawn() {
+        return status.equals(GateVerdict.WITHDRAWN);
+    }
+
     /** Not worth its time beside the others of its night, which is no fault of its own. */
     public boolean isStopped() {
         return status.equals("stopped");

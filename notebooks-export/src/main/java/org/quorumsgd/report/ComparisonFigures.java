@@ -6,12 +6,13 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.ToDoubleFunction;
+import org.jspecify.annotations.Nullable;
 import org.quorumsgd.drawing.Curve;
 import org.quorumsgd.drawing.Panel;
 import org.quorumsgd.run.Column;
 import org.quorumsgd.run.RoundsTable;
 
-/** The pictures of a comparison: each measure of the best groups over the rounds, with the range over their seeds. */
+/** The pictures of a comparison: each measure of the best groups over the epochs, with the range over their seeds. */
 final class ComparisonFigures {
     /** The page's colours, in its order. */
     private static final List<Color> COLOURS = List.of(
@@ -43,13 +44,21 @@ final class ComparisonFigures {
 
     static List<Figure> of(List<SeedGroup> groups) {
         List<SeedGroup> best = groups.subList(0, Math.min(groups.size(), COLOURS.size()));
+        List<GroupCurves> curves = best.stream()
+                .map(group -> GroupCurves.read(group, RunCurves.COMPARED))
+                .toList();
+        boolean hasEpochs = curves.stream()
+                .allMatch(each -> each.curves().isEmpty() || each.axes().containsKey(RoundsTable.EPOCH));
         List<Figure> figures = new ArrayList<>();
         for (Measure measure : MEASURES) {
-            Panel panel = new Panel(measure.title(), "round", measure.unit()).legendBeside();
+            Panel panel = new Panel(measure.title(), hasEpochs ? "epoch" : "round", measure.unit()).legendBeside();
             if (measure.logarithmic()) {
                 panel.logarithmic();
             }
-            draw(best, measure, panel);
+            List<NavigableMap<Double, Sample>> points = curves.stream()
+                    .map(each -> drawable(each, measure, hasEpochs ? each.axes().get(RoundsTable.EPOCH) : null))
+                    .toList();
+            draw(best, points, panel);
             if (panel.points() > 1) {
                 figures.add(Figure.of(measure.column().name().replace('_', '-'), panel));
             }
@@ -58,11 +67,9 @@ final class ComparisonFigures {
     }
 
     /** Bands first: lines are to be seen on them. */
-    private static void draw(List<SeedGroup> groups, Measure measure, Panel panel) {
-        List<NavigableMap<Long, Sample>> points =
-                groups.stream().map(group -> drawable(group, measure)).toList();
+    private static void draw(List<SeedGroup> groups, List<NavigableMap<Double, Sample>> points, Panel panel) {
         for (int at = 0; at < groups.size(); at++) {
-            NavigableMap<Long, Sample> drawn = points.get(at);
+            NavigableMap<Double, Sample> drawn = points.get(at);
             if (drawn.values().stream().anyMatch(sample -> sample.size() > 1)) {
                 Curve lowest = curve(drawn, Sample::lowest);
                 panel.band(groups.get(at).name(), COLOURS.get(at), lowest, curve(drawn, Sample::highest));
@@ -73,17 +80,20 @@ final class ComparisonFigures {
         }
     }
 
-    private static NavigableMap<Long, Sample> drawable(SeedGroup group, Measure measure) {
-        NavigableMap<Long, Sample> points = new TreeMap<>(group.curve(measure.column()));
+    private static NavigableMap<Double, Sample> drawable(GroupCurves group, Measure measure, @Nullable Polyline axis) {
+        NavigableMap<Double, Sample> points = new TreeMap<>();
+        group.curves()
+                .getOrDefault(measure.column(), new TreeMap<>())
+                .forEach((round, sample) -> points.put(axis == null ? round : axis.clockAt(round), sample));
         points.values()
                 .removeIf(
                         sample -> !Double.isFinite(sample.mean()) || (measure.logarithmic() && !(sample.lowest() > 0)));
         return points;
     }
 
-    private static Curve curve(NavigableMap<Long, Sample> points, ToDoubleFunction<Sample> value) {
+    private static Curve curve(NavigableMap<Double, Sample> points, ToDoubleFunction<Sample> value) {
         return new Curve(
-                points.keySet().stream().mapToDouble(Long::doubleValue).toArray(),
+                points.keySet().stream().mapToDouble(Double::doubleValue).toArray(),
                 points.values().stream().mapToDouble(value).toArray());
     }
 }

@@ -2,6 +2,7 @@ package org.quorumsgd.report;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import org.quorumsgd.config.HoconWriter;
 
 /** The configuration of a manifest as names with values, and as HOCON in the form in which runs print theirs. */
@@ -19,6 +20,17 @@ public final class ConfigurationText {
             }
         });
         return flat;
+    }
+
+    /** Returns the value of a key without quotes, if it has one. */
+    static Optional<String> text(Map<String, ?> configuration, String key) {
+        int dot = key.indexOf('.');
+        Object value = dot < 0
+                ? configuration.get(key)
+                : configuration.get(key.substring(0, dot)) instanceof Map<?, ?> section
+                        ? section.get(key.substring(dot + 1))
+                        : null;
+        return Optional.ofNullable(value).map(Object::toString);
     }
 
     /** One block a section. */

@@ -65,7 +65,7 @@ final class PageJson {
         json.put("parameters", manifest.parameters());
         json.put("rounds", plannedRounds);
         json.put("status", facts.status());
-        json.put("failure", Objects.requireNonNullElse(manifest.failure(), ""));
+        json.put("failure", Objects.requireNonNullElse(facts.failure(), ""));
         json.put("startMillis", manifest.start().toEpochMilli());
         json.put("endMillis", manifest.end() == null ? 0 : manifest.end().toEpochMilli());
         json.put("logged", logged);

@@ -24,16 +24,7 @@ public sealed interface Report permits RunReport, ComparisonReport, SimulationRe
         if (one) {
             return RunReport.of(RunFiles.readAll(directories, RunDetails::read).get(0));
         }
-        if (directories.size() != 1) {
-            List<RunCurves> runs = RunFiles.readAll(directories, RunCurves::read);
-            return ComparisonReport.of(runs.size() + " runs", runs, List.of(), null);
-        }
-        Directory batch = directories.get(0);
-        List<BatchRun> table = batch.exists() && BatchRun.isIn(batch) ? BatchRun.readAll(batch) : List.of();
-        // The runs of a batch may all have failed before they wrote anything.
-        List<RunCurves> runs =
-                table.isEmpty() || RunFiles.hasRuns(batch) ? RunFiles.readAll(directories, RunCurves::read) : List.of();
-        return ComparisonReport.of(batch.name(), runs, table, RunFiles.commands(batch));
+        return ComparisonReport.read(directories);
     }
 
     String title();
@@ -41,11 +32,6 @@ public sealed interface Report permits RunReport, ComparisonReport, SimulationRe
     /** The same with what earlier nights of the batch say; a single run has none. */
     default Report since(EarlierNights nights) {
         return this;
-    }
-
-    /** What it says in a few lines, for a console. */
-    default List<String> text() {
-        return List.of();
     }
 
     /**

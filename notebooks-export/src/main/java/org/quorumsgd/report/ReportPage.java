@@ -54,13 +54,13 @@ final class ReportPage {
         return FRAME.formatted(
                 Html.escaped(title),
                 PageFile.CHART_STYLE.text(),
-                PageFile.STYLE.text() + PageFile.MODEL_STYLE.text(),
+                PageFile.STYLE.text() + PageFile.MODEL_STYLE.text() + PageFile.BATCH_STYLE.text(),
                 Html.resource(ReportPage.class, "report.css"),
                 PageJson.text(data),
                 PageFile.CHART_LICENSE.text(),
                 PageFile.CHART_SCRIPT.text(),
                 PageFile.SCRIPT.text() + PageFile.MODEL_SCRIPT.text(),
-                Html.resource(ReportPage.class, "morning.js") + Html.resource(ReportPage.class, "report.js"),
+                PageFile.BATCH_SCRIPT.text() + Html.resource(ReportPage.class, "report.js"),
                 page,
                 PageJson.text(details));
     }

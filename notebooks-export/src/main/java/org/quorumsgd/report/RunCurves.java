@@ -3,13 +3,13 @@ package org.quorumsgd.report;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.stream.Stream;
 import org.quorumsgd.run.Column;
 import org.quorumsgd.run.RoundsTable;
-import org.quorumsgd.run.Summary;
 
-/** A run with the few measures that comparisons draw, thinned. */
-record RunCurves(RunFacts facts, Map<Column, ThinCurve> curves) {
+/** The curves of a run that comparisons draw, thinned. */
+record RunCurves(Map<Column, ThinCurve> curves) {
     /** What is compared. */
     static final List<Column> COMPARED = List.of(
             RoundsTable.TEST_ERROR,
@@ -22,31 +22,24 @@ record RunCurves(RunFacts facts, Map<Column, ThinCurve> curves) {
             RoundsTable.MEAN_STALENESS,
             RoundsTable.VIRTUAL_TIME);
 
-    private static final List<Column> READ = Stream.concat(
-                    COMPARED.stream(), Stream.of(RoundsTable.EPOCH, RoundsTable.WALL_SECONDS))
-            .toList();
+    /** What curves can be drawn over, beside the round. Each is 0 before the first round, and grows. */
+    static final List<Column> AXES = List.of(RoundsTable.EPOCH, RoundsTable.WALL_SECONDS, RoundsTable.VIRTUAL_TIME);
 
-    static RunCurves read(RunFiles files, RunFacts facts) {
+    static RunCurves read(RunFiles files, List<Column> measures) {
         Map<Column, ThinCurve> curves = new LinkedHashMap<>();
-        READ.forEach(measure -> curves.put(measure, new ThinCurve()));
+        Stream.concat(measures.stream(), AXES.stream()).forEach(measure -> curves.put(measure, new ThinCurve()));
         files.forEach(
                 RoundsTable.SCHEMA,
                 row -> curves.forEach(
                         (measure, curve) -> curve.add(row.whole(RoundsTable.ROUND), row.number(measure))));
-        return new RunCurves(facts, curves);
+        return new RunCurves(curves);
     }
 
-    ThinCurve curve(Column measure) {
-        return curves.getOrDefault(measure, new ThinCurve());
-    }
-
-    /** The value of the whole run or of its delivered model where the summary has one, otherwise the newest; NaN where there is none. */
-    double latest(Column measure) {
-        Summary summary = facts.summary();
-        if (measure == RoundsTable.MEAN_STALENESS && summary != null && summary.meanStaleness() != null) {
-            return summary.meanStaleness();
-        }
-        double last = curve(measure).last();
-        return summary == null ? last : summary.finalValues().getOrDefault(measure, last);
+    Polyline curve(Column measure) {
+        NavigableMap<Long, Double> points =
+                curves.getOrDefault(measure, new ThinCurve()).points();
+        return new Polyline(
+                points.keySet().stream().mapToDouble(Long::doubleValue).toArray(),
+                points.values().stream().mapToDouble(Double::doubleValue).toArray());
     }
 }

@@ -3,6 +3,7 @@ package org.quorumsgd.report;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -25,7 +26,8 @@ public record RunFacts(
         String id,
         Directory directory,
         Manifest manifest,
-        @Nullable Summary summary) {
+        @Nullable Summary summary,
+        Optional<GateVerdict> gate) {
 
     /** What {@code --resume} may change, but for what decides where a run ends, and whose reports count. */
     private static final Set<String> WITHOUT_EFFECT = Stream.concat(
@@ -39,11 +41,19 @@ public record RunFacts(
             .collect(Collectors.toUnmodifiableSet());
 
     RunFacts named(String newId) {
-        return new RunFacts(newId, directory, manifest, summary);
+        return new RunFacts(newId, directory, manifest, summary, gate);
     }
 
+    /** Returns the status in its manifest, or that it was withdrawn since. */
     public String status() {
-        return manifest.status().name().toLowerCase(Locale.ROOT);
+        return gate.filter(GateVerdict::isWithdrawn)
+                .map(GateVerdict::kind)
+                .orElse(manifest.status().name().toLowerCase(Locale.ROOT));
+    }
+
+    /** Returns why it has delivered no model, or null. */
+    public @Nullable String failure() {
+        return gate.filter(GateVerdict::isWithdrawn).map(GateVerdict::text).orElse(manifest.failure());
     }
 
     public String algorithm() {
@@ -64,7 +74,7 @@ public record RunFacts(
     }
 
     /**
-     * All that a run is a function of but its seed: equal for runs that may be averaged. Name and place are no part of it, nor
+     * All that a run is a function of but its seed and the content of its data. Name and place are no part of it, nor
      * are keys that say how often to look, unless model selection depends on that.
      */
     public Map<String, String> settings() {
@@ -75,7 +85,11 @@ public record RunFacts(
                 .removeIf(key ->
                         WITHOUT_EFFECT.contains(key) && !(selects && key.equals(Keys.EVALUATION_EVERY_EPOCHS.name())));
         settings.put("commit", Objects.requireNonNullElse(manifest.commit(), ""));
-        settings.put("data", new TreeMap<>(manifest.dataSha256()).toString());
+        Map<String, String> files = new TreeMap<>(manifest.dataSha256());
+        files.keySet().removeAll(RunData.files(manifest).keySet());
+        if (!files.isEmpty()) {
+            settings.put("model-sha256", String.join(" ", files.values()));
+        }
         return settings;
     }
 }

@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -47,6 +48,7 @@ public final class RunFiles {
 
     private final Directory directory;
     private final Problems problems;
+    private final Set<List<String>> reported = new HashSet<>();
     /** Of the run; more than any has until its manifest is read. */
     private long agents = Integer.MAX_VALUE;
 
@@ -147,7 +149,10 @@ public final class RunFiles {
             agents = manifest.agents();
             checkComplete(manifest);
         }
-        return manifest == null ? null : new RunFacts(directory.name(), directory, manifest, summary);
+        GateVerdict gate = orProblem(() -> GateVerdict.of(directory).orElse(null));
+        return manifest == null
+                ? null
+                : new RunFacts(directory.name(), directory, manifest, summary, Optional.ofNullable(gate));
     }
 
     /** Null where the run did not ask for it. */
@@ -221,7 +226,9 @@ public final class RunFiles {
         try {
             return source.read();
         } catch (InvalidInputException e) {
-            problems.addAll(e);
+            if (reported.add(e.problems())) { // a file may be read twice
+                problems.addAll(e);
+            }
             return null;
         } catch (IOException e) {
             problems.invalid("run directory", directory, "files that can be read: " + e.getMessage());

@@ -3,22 +3,22 @@ package org.quorumsgd.report;
 import java.util.List;
 
 /** Values of one measure in several runs; NaN is left out. */
-record Sample(List<Double> values) {
-    Sample {
+public record Sample(List<Double> values) {
+    public Sample {
         values = values.stream().filter(value -> !Double.isNaN(value)).toList();
     }
 
-    int size() {
+    public int size() {
         return values.size();
     }
 
     /** NaN of no value. */
-    double mean() {
+    public double mean() {
         return values.stream().mapToDouble(value -> value).average().orElse(Double.NaN);
     }
 
     /** Sample standard deviation, with n - 1 below; NaN of less than two values. */
-    double standardDeviation() {
+    public double standardDeviation() {
         double mean = mean();
         double squares = values.stream()
                 .mapToDouble(value -> (value - mean) * (value - mean))
@@ -27,12 +27,12 @@ record Sample(List<Double> values) {
     }
 
     /** NaN of no value. */
-    double lowest() {
+    public double lowest() {
         return values.stream().mapToDouble(value -> value).min().orElse(Double.NaN);
     }
 
     /** NaN of no value. */
-    double highest() {
+    public double highest() {
         return values.stream().mapToDouble(value -> value).max().orElse(Double.NaN);
     }
 }

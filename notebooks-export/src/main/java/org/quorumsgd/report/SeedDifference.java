@@ -6,7 +6,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.commons.math3.stat.StatUtils;
-import org.quorumsgd.run.Column;
 
 /**
  * How far a setting is from another one, seed by seed.
@@ -20,7 +19,7 @@ record SeedDifference(int seeds, double value, double halfWidth) {
     static final double FALSE_ALARMS = 0.05;
 
     /** Of each setting to the given one, in their order. */
-    static List<SeedDifference> to(SeedGroup other, List<SeedGroup> settings, Column measure) {
+    static List<SeedDifference> to(SeedGroup other, List<SeedGroup> settings, RankingMetric measure) {
         Map<Long, Double> base = other.bySeed(measure);
         List<double[]> pairs = settings.stream()
                 .map(setting -> setting.bySeed(measure).entrySet().stream()
@@ -30,7 +29,7 @@ record SeedDifference(int seeds, double value, double halfWidth) {
                 .toList();
         List<Integer> repeated = new ArrayList<>();
         for (int at = 0; at < settings.size(); at++) {
-            if (settings.get(at) != other && pairs.get(at).length > 1) {
+            if (!settings.get(at).name().equals(other.name()) && pairs.get(at).length > 1) {
                 repeated.add(at);
             }
         }
@@ -60,6 +59,11 @@ record SeedDifference(int seeds, double value, double halfWidth) {
     /** Beyond chance. */
     boolean isCertain() {
         return Math.abs(value) > halfWidth;
+    }
+
+    /** Returns whether this one is worse than the other beyond chance. */
+    boolean isCertainlyWorse(RankingMetric metric) {
+        return metric.cost(value) > halfWidth;
     }
 
     /** How many seeds would show a difference of this size. */

@@ -1,127 +1,62 @@
 package org.quorumsgd.report;
 
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
-import java.util.Objects;
-import java.util.TreeMap;
-import java.util.stream.Collectors;
-import org.quorumsgd.run.Column;
-import org.quorumsgd.run.RunStatus;
-import org.quorumsgd.run.Summary;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /**
- * Runs that differ in their seed only.
+ * A configuration: the runs on one data set that differ only in their seed.
  *
- * @param name the keys in which it differs from the other groups, with their values
+ * @param name no other group of its comparison has it
  */
-record SeedGroup(String name, List<RunCurves> runs) {
-
-    /** Groups in the order of their first runs, by the batch's own labels. */
-    static List<SeedGroup> of(List<RunCurves> runs, List<BatchRun> batch) {
-        Map<String, RunCurves> byName = new LinkedHashMap<>();
-        runs.forEach(run -> byName.put(run.facts().id(), run));
-        Map<String, List<RunCurves>> byLabel = new LinkedHashMap<>();
-        for (BatchRun row : batch) {
-            RunCurves run = byName.remove(row.run());
-            if (run != null) {
-                String label = row.group().isEmpty() ? run.facts().manifest().name() : row.group();
-                byLabel.computeIfAbsent(label, each -> new ArrayList<>()).add(run);
-            }
-        }
-        if (!byName.isEmpty()) { // the table is older than some of the runs
-            return of(runs);
-        }
-        List<SeedGroup> groups = new ArrayList<>();
-        byLabel.forEach((label, members) -> groups.add(new SeedGroup(label, members)));
-        return groups;
+public record SeedGroup(String name, List<ComparedRun> runs) {
+    /** Returns the runs that have delivered a model. Only their figures count. */
+    Stream<RunResult> done() {
+        return runs.stream().filter(ComparedRun::isDone).map(ComparedRun::begun);
     }
 
-    /** Groups in the order of their first runs, named by what they differ in. */
-    static List<SeedGroup> of(List<RunCurves> runs) {
-        Map<Map<String, String>, List<RunCurves>> bySettings = runs.stream()
-                .collect(Collectors.groupingBy(run -> run.facts().settings(), LinkedHashMap::new, Collectors.toList()));
-        Map<Map<String, String>, String> names =
-                GroupNames.of(runs.stream().map(RunCurves::facts).toList());
-        List<SeedGroup> groups = new ArrayList<>();
-        bySettings.forEach((settings, members) -> groups.add(new SeedGroup(names.getOrDefault(settings, ""), members)));
-        return groups;
+    /** Returns the values of a metric in those runs. */
+    public Sample results(String metric) {
+        return new Sample(done().map(run -> run.value(metric)).toList());
     }
 
-    /** Those whose results count: the done ones; where there are none yet, those that are on their way. */
-    List<RunCurves> judged() {
-        List<RunCurves> done =
-                runs.stream().filter(run -> has(run, RunStatus.DONE)).toList();
-        return done.isEmpty()
-                ? runs.stream()
-                        .filter(run -> has(run, RunStatus.RUNNING) || has(run, RunStatus.INTERRUPTED))
-                        .toList()
-                : done;
-    }
-
-    private static boolean has(RunCurves run, RunStatus status) {
-        return run.facts().manifest().status() == status;
-    }
-
-    /** The newest values of the runs whose results count. */
-    Sample results(Column measure) {
-        return new Sample(judged().stream().map(run -> run.latest(measure)).toList());
-    }
-
-    /** The newest finite values by seed. */
-    Map<Long, Double> bySeed(Column measure) {
+    /** Returns the finite ones by seed. */
+    Map<Long, Double> bySeed(RankingMetric metric) {
         Map<Long, Double> values = new LinkedHashMap<>();
-        for (RunCurves run : judged()) {
-            if (Double.isFinite(run.latest(measure))) {
-                values.put(run.facts().manifest().seed(), run.latest(measure));
-            }
-        }
+        done().filter(run -> Double.isFinite(run.value(metric.key())))
+                .forEach(run -> values.put(run.seed(), run.value(metric.key())));
         return values;
     }
 
-    RunFacts bestRun(Column measure) {
-        return judged().stream()
-                .min(Comparator.comparingDouble(run -> run.latest(measure)))
-                .orElseThrow()
-                .facts();
+    /** Returns nothing if no run is done. */
+    public Optional<ComparedRun> bestRun(RankingMetric metric) {
+        return runs.stream()
+                .filter(ComparedRun::isDone)
+                .min(Comparator.comparingDouble(run -> metric.cost(run.begun().value(metric.key()))));
     }
 
-    /** Wall time of a run that is done; NaN where there is none. */
-    double meanSeconds() {
-        return new Sample(judged().stream()
-                        .map(run -> run.facts().summary())
-                        .filter(Objects::nonNull)
-                        .map(Summary::seconds)
-                        .toList())
-                .mean();
+    boolean has(String status) {
+        return runs.stream().anyMatch(run -> run.status().equals(status));
     }
 
-    /** Whether both have the same mean, but for the rounding of their sums. */
-    boolean isLevelWith(SeedGroup other, Column measure) {
-        double mean = results(measure).mean();
-        return Math.abs(mean - other.results(measure).mean()) <= 1e-12 * Math.abs(mean);
+    /** Returns whether both have the same mean, but for the rounding of their sums. */
+    boolean isLevelWith(SeedGroup other, RankingMetric metric) {
+        double mean = results(metric.key()).mean();
+        return Math.abs(mean - other.results(metric.key()).mean()) <= 1e-12 * Math.abs(mean);
     }
 
-    /** Values of a measure by round, where all runs whose results count have it; of all runs where none counts. */
-    NavigableMap<Long, Sample> curve(Column measure) {
-        List<RunCurves> drawn = judged().isEmpty() ? runs : judged();
-        List<NavigableMap<Long, Double>> curves = drawn.stream()
-                .map(run -> run.curve(measure).points())
-                .filter(points -> !points.isEmpty())
+    /** Returns the runs that curves show: those that are done or under way, or else any that have begun. */
+    List<RunResult> drawn() {
+        List<ComparedRun> begun =
+                runs.stream().filter(run -> run.result() != null).toList();
+        List<ComparedRun> good = begun.stream()
+                .filter(run -> Set.of("done", "interrupted", ComparedRun.RUNNING, ComparedRun.WAITING)
+                        .contains(run.status()))
                 .toList();
-        NavigableMap<Long, Sample> common = new TreeMap<>();
-        if (!curves.isEmpty()) {
-            curves.get(0).keySet().stream()
-                    .filter(round -> curves.stream().allMatch(points -> points.containsKey(round)))
-                    .forEach(round -> common.put(
-                            round,
-                            new Sample(curves.stream()
-                                    .map(points -> points.getOrDefault(round, Double.NaN))
-                                    .toList())));
-        }
-        return common;
+        return (good.isEmpty() ? begun : good).stream().map(ComparedRun::begun).toList();
     }
 }

@@ -20,13 +20,10 @@ public final class WarningsFile {
     }
 
     /** Returns each warning of several runs once, after the name of the first run that has it. */
-    public static List<String> readAll(List<Directory> runs) throws IOException {
+    static List<String> merged(Map<String, List<String>> byRun) {
         Map<String, List<String>> names = new LinkedHashMap<>();
-        for (Directory run : runs) {
-            read(run)
-                    .forEach(warning -> names.computeIfAbsent(warning, first -> new ArrayList<>())
-                            .add(run.name()));
-        }
+        byRun.forEach((run, warnings) -> warnings.forEach(warning ->
+                names.computeIfAbsent(warning, first -> new ArrayList<>()).add(run)));
         List<String> lines = new ArrayList<>();
         names.forEach((warning, of) ->
                 lines.add(of.get(0) + (of.size() > 1 ? " and " + (of.size() - 1) + " more" : "") + ": " + warning));

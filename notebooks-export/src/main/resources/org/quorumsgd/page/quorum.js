@@ -7,7 +7,7 @@
  *   run(id, query)  a promise of a run, null where there is nothing new; query: {points, seen, from, to}
  *   state(run)      its status in words
  *   links           addresses, or null where there is none: run(run), runs(), comparison(runs); of(run): [[text, address, file name if it is one to keep]];
- *                   job(number), left out where there are no jobs
+ *                   batch(), where runs() names one; job(number), left out where there are no jobs
  */
 'use strict';
 
@@ -59,8 +59,8 @@ const Quorum = (() => {
   ];
   const HISTOGRAM = {title: 'Staleness of all commits', unit: 'commits', bars: true};
   const COMPARISONS = [
-    {title: 'Test error', unit: 'error rate, or 1 − R² for regression', key: 'test_error'},
-    {title: 'Validation error', unit: 'error rate, or 1 − R² for regression', key: 'validation_error'},
+    {title: 'Test error', unit: 'error rate, or 1 − R²', key: 'test_error'},
+    {title: 'Validation error', unit: 'error rate, or 1 − R²', key: 'validation_error'},
     {title: 'Train loss', unit: 'loss', key: 'train_loss'},
     {title: 'Test loss', unit: 'loss', key: 'test_loss'},
     {title: 'Spread of the agents', unit: '(1/p) Σ |xⁱ − x̄|²', key: 'spread', log: true},
@@ -189,6 +189,27 @@ const Quorum = (() => {
     whenViewChanges();
   }
 
+  let smoothing = 0; // the share of a curve's points over which it is averaged
+  const allCharts = new Set();
+
+  /** A slider that smooths all charts of the page. */
+  const smoothingChoice = () => el('label', {class: 'choice'}, 'smoothing', el('input', {type: 'range', min: 0, max: .3, step: .01, value: 0, oninput: event => {
+    smoothing = Number(event.target.value);
+    allCharts.forEach(chart => chart.plot?.setData(chart.data()));
+  }}));
+
+  /** A centred moving average of the measured values. Its window narrows towards both ends, so that it shifts nothing. */
+  function smoothed(values) {
+    const measured = values.filter(value => value != null);
+    const half = Math.round(smoothing * measured.length / 2);
+    let at = -1;
+    return half === 0 ? values : values.map(value => {
+      if (value == null) return value;
+      const reach = Math.min(half, ++at, measured.length - 1 - at);
+      return measured.slice(at - reach, at + reach + 1).reduce((sum, each) => sum + each) / (2 * reach + 1);
+    });
+  }
+
   /** A chart, in its place among the others, that keeps its hidden series and its scale when its data change. */
   class Chart {
     constructor(host, {title, unit, log, bars}, place) {
@@ -205,6 +226,14 @@ const Quorum = (() => {
       this.figure = el('figure', {style: `order: ${place}`}, el('figcaption', null, el('span', null, title, ' ', this.told), this.logButton), this.plotted);
       host.append(this.figure);
       new ResizeObserver(() => this.plot?.setSize(this.size())).observe(this.plotted);
+      allCharts.add(this);
+    }
+
+    remove() {
+      allCharts.delete(this);
+      this.plot?.destroy();
+      this.plot = null;
+      this.figure.remove();
     }
 
     /** How far two bars are apart. */
@@ -239,7 +268,7 @@ const Quorum = (() => {
       const drawn = value => (value != null && Math.abs(value) < FARTHEST && (!this.log || value > 0) ? value : null);
       const banded = this.series.filter(s => s.low);
       return [this.rounds, ...[...this.series.map(s => s.values), ...banded.flatMap(s => [s.high, s.low])]
-        .map(values => values.map(drawn))];
+        .map(values => (this.bars ? values.map(drawn) : smoothed(values.map(drawn))))];
     }
 
     draw() {
@@ -256,7 +285,8 @@ const Quorum = (() => {
           y: {distr: this.log ? 3 : 1, ...(this.bars ? {range: (u, min, max) => (this.log ? [.5, 2 * max] : [0, 1.05 * max])} : {})}},
         axes: [
           {...axis, label: this.over, labelSize: 18, size: 32},
-          {...axis, label: this.unit, labelSize: 18, size: 58, values: (u, ticks) => ticks.map(tick => (tick == null ? '' : format(tick, 4))),
+          {...axis, label: this.unit, labelSize: 18, size: (u, ticks) => 20 + 7.5 * Math.max(4, ...(ticks ?? []).map(tick => tick?.length ?? 0)),
+            values: (u, ticks) => ticks.map(tick => (tick == null ? '' : format(tick, 4))),
             ...(this.far && this.log ? decades : {})},
         ],
         cursor: {
@@ -272,7 +302,7 @@ const Quorum = (() => {
           if (u.select.width < 4) return;
           const range = [u.posToVal(u.select.left, 'x'), u.posToVal(u.select.left + u.select.width, 'x')];
           u.setSelect({left: 0, top: 0, width: 0, height: 0}, false);
-          look([Math.max(0, Math.floor(range[0])), Math.ceil(range[1])]);
+          look(this.over.startsWith('round') ? [Math.max(0, Math.floor(range[0])), Math.ceil(range[1])] : range);
         }], setSeries: [(u, at, {show}) => {
           const band = banded.indexOf(this.series[at - 1]);
           if (show != null && band >= 0) [0, 1].forEach(edge => u.setSeries(this.edgeOf(band) + edge, {show}));
@@ -496,9 +526,10 @@ const Quorum = (() => {
       {key: 'validation_error', label: 'validation error'}, {key: 'test_error', label: 'test error'}, {key: 'spread', label: 'spread'},
     ], 'Runs');
     await repeatedly(async () => {
-      const {runs} = await source.runs();
+      const {runs, batch} = await source.runs();
       note.textContent = runs.length ? `${runs.length} in this application` : 'None yet: a run appears here when it starts.';
-      links.replaceChildren(...(runs.length > 1 ? [link(source.links.comparison(runs.slice(0, COMPARED)),
+      if (batch) links.replaceChildren(link(source.links.batch(), `The batch ${batch}`));
+      else links.replaceChildren(...(runs.length > 1 ? [link(source.links.comparison(runs.slice(0, COMPARED)),
         runs.length > COMPARED ? `The first ${COMPARED} side by side` : 'Side by side')] : []));
       table.show(runs.map(run => ({
         ...run, ...run.latest, state: state(run), lasting: lasting(run).length, alarming: inShort(run), words: inWords(run), progress: roundOf(run) / allRounds(run), rate: roundsPerSecond(run),
@@ -528,7 +559,7 @@ const Quorum = (() => {
     parts.tiles.className = 'tiles';
     parts.tools.className = 'links';
     const reset = el('button', {type: 'button', disabled: '', onclick: () => look(null)}, 'all rounds');
-    parts.tools.append(reset, el('span', {class: 'hint'}, 'Drag over a chart to zoom, click a name below it to hide a line.'));
+    parts.tools.append(reset, smoothingChoice(), el('span', {class: 'hint'}, 'Drag over a chart to zoom, click a name below it to hide a line.'));
     const charts = new Map();
     let strip = null;
     parts.rows.append(el('h3', null, 'Last rounds'));
@@ -677,24 +708,27 @@ const Quorum = (() => {
       source.links.comparison(all.filter(other => chosen.has(other.id) !== (other.id === run.id))), chosen.has(run.id) ? '− ' : '+ ', titleOf(run), ' ', idBeside(run)))));
     const host = el('div', {class: 'charts'});
     const tableHost = el('div');
-    const tools = el('div', {class: 'links'});
+    const axes = el('span');
+    const tools = el('div', {class: 'links'}, axes, smoothingChoice());
     main.append(el('div', {class: 'links'}, link(source.links.runs(), 'All runs')),
       tableHost, tools, host, choice);
     const charts = new Map();
-    let axis = 'rounds';
+    let axis = 'epochs';
 
     async function load() {
       const range = view && axis === 'rounds' ? {from: view[0], to: view[1]} : {}; // of other axes the server knows nothing
       const runs = await Promise.all([...chosen].map(id => source.run(id, {points: 200, ...range})));
       showDifferences(tableHost, runs);
-      tools.replaceChildren(axisChoice(Object.keys(AXES).filter(name => runs.some(run => run.series[AXES[name]])), axis, name => {
+      const offered = Object.keys(AXES).filter(name => runs.some(run => run.series[AXES[name]]));
+      if (offered.length && !offered.includes(axis)) [axis] = offered;
+      axes.replaceChildren(axisChoice(offered, axis, name => {
         axis = name;
         look(null);
       }));
       for (const chart of COMPARISONS) {
         const measured = runs.filter(run => run.series[chart.key] && run.series[AXES[axis]]);
         if (!measured.length) {
-          charts.get(chart)?.figure.remove();
+          charts.get(chart)?.remove();
           charts.delete(chart);
           continue;
         }
@@ -712,9 +746,9 @@ const Quorum = (() => {
   }
 
   /** The points between both ends of a range, null for all. */
-  function within(range, x, values) {
+  function within(range, x, ...lines) {
     const shown = x.map((_, at) => at).filter(at => x[at] != null && (!range || (x[at] >= range[0] && x[at] <= range[1])));
-    return [shown.map(at => x[at]), shown.map(at => values[at])];
+    return [x, ...lines].map(values => shown.map(at => values[at]));
   }
 
   /** What charts may be drawn over. */
@@ -775,5 +809,8 @@ const Quorum = (() => {
     whenViewChanges = () => changed(view);
   }
 
-  return {show, main, el, colour, format, duration, configurationOf, look, follow, Chart, SortedTable, tiles, axisChoice, showDifferences, COMPARISONS, COLOURS};
+  return {
+    show, main, el, colour, format, duration, configurationOf, look, follow, repeatedly, within, Chart, SortedTable, tiles, axisChoice, smoothingChoice,
+    showDifferences, COMPARISONS, COLOURS, AXES,
+  };
 })();

@@ -3,7 +3,7 @@
 
 const Report = (() => {
   const data = JSON.parse(document.getElementById('data').textContent);
-  const {main, el, colour, format, Chart, SortedTable} = Quorum;
+  const {main, el, format, SortedTable} = Quorum;
   const names = new Map([
     ['test_error', 'test error'], ['validation_error', 'validation error'], ['test_loss', 'test loss'], ['validation_loss', 'validation loss'],
     ['train_loss', 'train loss'], ['spread', 'spread'], ['images_per_second', 'examples/s'],
@@ -107,27 +107,6 @@ const Report = (() => {
 
   // ---- Several runs, those that differ in their seed only as one group
 
-  const AXES = {rounds: () => 1, epochs: group => group.epochs, seconds: group => group.seconds, 'service times': group => group.serviceTimes};
-  const slots = new Map(); // group -> number of its colour
-  let axis = 'rounds';
-
-  function choose(group) {
-    const used = new Set(slots.values());
-    slots.set(group, Array.from({length: data.groups.length}, (_, at) => at).find(at => !used.has(at)));
-  }
-
-  /** As much of a group's name as tells it from all others. */
-  function shortName({name}) {
-    const parts = name.split(', ');
-    const begin = (text, length) => text.split(', ').slice(0, length).join(', ');
-    const length = parts.findIndex((_, at) => data.groups.filter(other => begin(other.name, at + 1) === begin(name, at + 1)).length === 1);
-    return length < 0 ? name : begin(name, length + 1);
-  }
-
-  const colourName = group => 'c' + slots.get(group) % Quorum.COLOURS;
-  /** For a canvas, which knows no variables. */
-  const colourOf = group => colour(colourName(group));
-
   /** The mean with the digits that its deviation leaves. */
   function meanText({n, mean, deviation}) {
     if (mean == null) return '–';
@@ -139,128 +118,50 @@ const Report = (() => {
   }
 
   /** The answers first; whatever else was measured is drawn when somebody asks for it. */
-  function groups() {
-    data.groups.slice(0, Quorum.COLOURS).forEach(choose);
-    if (data.baseline != null && !slots.has(data.groups[data.baseline])) {
-      slots.delete(data.groups[Quorum.COLOURS - 1]);
-      choose(data.groups[data.baseline]);
-    }
-    document.title = `${data.title} - Quorum`;
-    const [heading, ranking, best] = ['heading', 'ranking', 'best'].map(name => el('div', {id: 'quorum-' + name}));
-    heading.append(el('h2', null, data.title), el('p', null, data.ended, data.times ? '; ' + data.times : ''));
-    main.append(heading, Morning.answers(data), best, ranking);
-    Morning.ranking(ranking, data, {swatch, label: names.get(data.rankedBy)});
-    drawBest(best);
+  function comparison() {
+    let details;
+    const read = () => (details ??= JSON.parse(document.getElementById('details').textContent));
+    const complete = group => Object.assign(group, read().groups[group.name]);
+    Batch.begin({live: false, state: stateOf, links: {run: each => each.page ?? null}, address: page => page, curvesOf: complete});
+    Batch.show(data);
     const more = el('details', {id: 'quorum-more', ontoggle: () => {
-      if (more.childElementCount === 1) everything(more);
+      if (more.childElementCount > 1) return;
+      data.rankings.forEach(ranking => ranking.groups.forEach(complete));
+      everything(more, read());
     }}, el('summary', null, 'All metrics, charts and runs'));
     // What it shows is read last.
     document.addEventListener('DOMContentLoaded', () => main.append(more));
   }
 
-  /** The best three and the baseline, by what ranks them; where that is measured once only, by what is measured more often. */
-  function drawBest(host) {
-    const chosen = [...new Set([...data.groups.slice(0, 3), ...(data.baseline == null ? [] : [data.groups[data.baseline]])])];
-    const key = [data.rankedBy, ...names.keys()].find(each => chosen.some(group => group.curves?.[each]?.round.length > 1));
-    const lines = chosen.filter(group => group.curves?.[key]);
-    if (!lines.length) return;
-    const scale = lines.every(group => group.epochs > 0) ? group => group.epochs : () => 1;
-    const name = names.get(key);
-    Morning.chart(host, name[0].toUpperCase() + name.slice(1), lines[0].epochs > 0 ? 'over epochs' : 'over rounds', lines.map(group => ({
-      name: group.name, colour: `var(--${colourName(group)})`, x: group.curves[key].round.map(round => round * scale(group)), y: group.curves[key].mean,
-    })));
-  }
-
-  function everything(host) {
-    const details = JSON.parse(document.getElementById('details').textContent);
-    details.groups.forEach((group, at) => Object.assign(data.groups[at], group));
-    const seeded = data.groups.some(group => group.runs.length > 1);
-    const [ranking, tools, charts, differences] = ['measures', 'tools', 'charts', 'runs'].map(name => el('div', {id: 'quorum-' + name}));
+  function everything(host, details) {
+    const groups = data.rankings.flatMap(ranking => ranking.groups);
+    const seeded = groups.some(group => group.runs.length > 1);
+    const [measures, charts, runs] = ['measures', 'charts', 'runs'].map(name => el('div', {id: 'quorum-' + name}));
     charts.className = 'charts';
-    tools.className = 'links';
     host.append(seeded ? el('p', null, 'Runs that differ only in their seed share a row, with the mean ± sample standard deviation and the range of the n finished runs.') : '',
-      ranking, tools, charts, differences);
-    const drawn = new Map();
-
-    function draw(range) {
-      const chosen = data.groups.filter(group => slots.has(group));
-      const scale = AXES[axis];
-      for (const [place, chart] of Quorum.COMPARISONS.entries()) {
-        const measured = chosen.filter(group => group.curves[chart.key] && scale(group) > 0);
-        if (!measured.some(group => group.curves[chart.key].round.length > 1)) {
-          drawn.get(chart)?.figure.remove();
-          drawn.delete(chart);
-          continue;
-        }
-        if (!drawn.has(chart)) drawn.set(chart, new Chart(charts, chart, place));
-        const curves = measured.map(group => {
-          const {round, mean, low, high} = group.curves[chart.key];
-          const shown = round.map((each, at) => at).filter(at => !range || (round[at] * scale(group) >= range[0] && round[at] * scale(group) <= range[1]));
-          const of = values => shown.map(at => values[at]);
-          return [shown.map(at => round[at] * scale(group)), of(mean), of(low ?? mean), of(high ?? mean)];
-        });
-        const [x, ...lines] = uPlot.join(curves);
-        drawn.get(chart).show(x, measured.map((group, at) => ({
-          label: shortName(group), colour: colourOf(group), values: lines[3 * at],
-          ...(group.curves[chart.key].low ? {low: lines[3 * at + 1], high: lines[3 * at + 2]} : {}),
-        })), {over: axis});
-      }
-      showTools(range);
-    }
-
-    function showTools(range) {
-      const axes = Object.keys(AXES).filter(name => data.groups.some(group => AXES[name](group) > 0));
-      tools.replaceChildren(
-        Quorum.axisChoice(axes, axis, name => {
-          axis = name;
-          Quorum.look(null);
-        }),
-        el('button', {type: 'button', disabled: range ? null : '', onclick: () => Quorum.look(null)}, 'everything'),
-        el('span', {class: 'hint'}, seeded ? 'Lines are means, bands go from the lowest to the highest seed. Drag over a chart to zoom.' : 'Drag over a chart to zoom.'));
-    }
-
-    showRanking(ranking, seeded, () => Quorum.look(null));
-    Quorum.follow({live: false, state: stateOf, links: {run: each => each.page ?? null}}, range => {
-      draw(range);
-      showRuns(differences, details.runs);
-    });
-    Quorum.look(null);
-    host.append(el('details', null, el('summary', null, 'What all runs share'), el('pre', null, details.common)));
+      measures, charts, runs, el('details', null, el('summary', null, 'What all runs share'), el('pre', null, details.common)));
+    data.rankings.forEach(({metric}) => names.set(metric.key, metric.name));
+    const measured = [...names.keys()].filter(key => groups.some(group => group.results[key]));
+    data.rankings.forEach(ranking => showMeasures(measures, ranking, measured, seeded));
+    measures.append(el('div', {class: 'links'}, el('a', {href: rankingCsv(groups, measured), download: `${data.title}-ranking.csv`}, 'Ranking as CSV')));
+    Batch.drawOthers(charts);
+    showRuns(runs, groups, details.runs);
   }
 
-  function showRanking(host, seeded, changed) {
-    const measured = [...names.keys()].filter(key => data.groups.some(group => group.results[key]));
-    const table = new SortedTable(host, [
-      {key: 'rank', label: 'rank', cell: row => String(row.rank)},
-      {key: 'name', label: 'group', text: true, cell: row => el('label', {class: 'pick'}, pick(row.group, table, changed), swatch(row.group), row.name)},
-      {key: 'n', label: 'n', cell: row => count(row.group)},
-      ...(seeded ? [{key: 'each', label: `${names.get(data.rankedBy)} of each`, cell: row => dots(row.group)}] : []),
+  function showMeasures(host, {data: dataSet, metric, groups}, measured, seeded) {
+    const samples = groups.map(group => group.results[metric.key]).filter(Boolean);
+    const scale = [Math.min(...samples.map(each => each.lowest)), Math.max(...samples.map(each => each.highest))];
+    if (dataSet) host.append(el('h3', null, 'On ' + dataSet));
+    new SortedTable(host, [
+      {key: 'rank', label: 'rank', cell: row => String(row.rank ?? '–')},
+      {key: 'name', label: 'configuration', text: true, cell: row => row.name},
+      {key: 'n', label: 'n'},
+      ...(seeded ? [{key: 'each', label: `${metric.name} of each`, cell: row => dots(row.group.results[metric.key], scale)}] : []),
       ...measured.map(key => ({key, label: names.get(key), cell: row => result(row.group.results[key])})),
-    ], 'Ranking');
-    table.show(data.groups.map(group => ({
-      rank: group.rank, group, name: group.name, each: group.results[data.rankedBy]?.mean, n: group.results[data.rankedBy]?.n ?? 0,
+    ], 'All metrics').show(groups.map(group => ({
+      rank: group.rank, group, name: group.name, each: group.results[metric.key]?.mean, n: group.results[metric.key]?.n ?? 0,
       ...Object.fromEntries(measured.map(key => [key, group.results[key]?.mean])),
     })));
-    host.append(el('div', {class: 'links'}, el('a', {href: rankingCsv(measured), download: `${data.title}-ranking.csv`}, 'Ranking as CSV')));
-  }
-
-  function pick(group, table, changed) {
-    return el('input', {
-      type: 'checkbox', 'aria-label': 'draw', checked: slots.has(group) ? '' : null, onchange: event => {
-        if (event.target.checked) choose(group);
-        else slots.delete(group);
-        table.show(table.rows);
-        changed();
-      },
-    });
-  }
-
-  const swatch = group => el('span', {class: 'swatch', style: slots.has(group) ? `background:var(--${colourName(group)})` : null});
-
-  function count(group) {
-    const n = group.results[data.rankedBy]?.n ?? 0;
-    const others = Object.entries(group.states).filter(([state]) => state !== 'done').map(([state, runs]) => `${runs} ${state}`);
-    return el('span', null, String(n), others.length ? el('small', null, others.join(', ')) : null);
   }
 
   function result(sample) {
@@ -269,29 +170,25 @@ const Report = (() => {
   }
 
   /** Each run as a dot, on one scale for all groups; a tick is the mean. */
-  function dots(group) {
-    const of = each => each.results[data.rankedBy];
-    const all = data.groups.map(of).filter(Boolean);
-    const [low, high] = [Math.min(...all.map(each => each.lowest)), Math.max(...all.map(each => each.highest))];
+  function dots(sample, [low, high]) {
     const left = value => `left:${(high > low ? 100 * (value - low) / (high - low) : 50).toFixed(1)}%`;
-    const sample = of(group);
     return el('span', {class: 'dots', title: sample?.values.map(value => format(value, 4)).join(', ')},
       ...(sample ? [el('i', {class: 'mean', style: left(sample.mean)}), ...sample.values.map(value => el('i', {style: left(value)}))] : []));
   }
 
-  function rankingCsv(measured) {
+  function rankingCsv(groups, measured) {
     const parts = ['n', 'mean', 'deviation', 'lowest', 'highest'];
     return csv([['group', ...measured.flatMap(key => parts.map(name => `${key}_${name}`))],
-      ...data.groups.map(group => [group.name, ...measured.flatMap(key => parts.map(name => group.results[key]?.[name]))])]);
+      ...groups.map(group => [group.name, ...measured.flatMap(key => parts.map(name => group.results[key]?.[name]))])]);
   }
 
   /** The tab's own table, each run in the colour of its group. */
-  function showRuns(host, runs) {
+  function showRuns(host, groups, runs) {
     const table = el('div');
     host.replaceChildren(el('h3', null, 'Runs and their differences'), table);
-    const colours = new Map(data.groups.flatMap(group => group.runs.map(id => [id, slots.has(group) ? colourOf(group) : 'transparent'])));
+    const colours = new Map(groups.flatMap(group => group.runs.map(([id]) => [id, Batch.colourOf(group)])));
     Quorum.showDifferences(table, runs.map(each => ({...each, colour: colours.get(each.id)})));
   }
 
-  return {run, groups};
+  return {run, comparison};
 })();

@@ -155,6 +155,7 @@ class ExportTest {
                         "agents.csv",
                         "layers.csv",
                         "order.csv",
+                        "ranking.csv",
                         "rounds.csv",
                         "rounds.csv-2",
                         "run",

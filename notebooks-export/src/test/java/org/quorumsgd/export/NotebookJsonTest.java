@@ -54,20 +54,22 @@ class NotebookJsonTest {
     void namesOfRunsAreABlockInWhichNothingHasAMeaning() {
         Cell cell = new Cell(Cell.Kind.MARKDOWN, "# Runs\n\n{{runs}}\n\nend");
 
-        assertThat(cell.filled(List.of("a", HOSTILE), ".").text().lines())
+        assertThat(cell.filled(List.of("a", HOSTILE), List.of(), ".").text().lines())
                 .hasSize(6)
                 .startsWith("# Runs", "", "    a")
                 .endsWith("", "end")
                 .element(3)
                 .asString()
                 .startsWith("    \"]}, <img");
-        assertThat(cell.filled(Collections.nCopies(100, "a"), ".").text()).contains("\n    and 80 more\n");
+        assertThat(cell.filled(Collections.nCopies(100, "a"), List.of(), ".").text())
+                .contains("\n    and 80 more\n");
     }
 
     @Test
     void folderIsALiteralOfPython() {
         Cell cell = new Cell(Cell.Kind.CODE, "folder = Path({{folder}})");
 
-        assertThat(cell.filled(List.of(), "a\"b\\c\né").text()).isEqualTo("folder = Path(\"a\\\"b\\\\c\\né\")");
+        assertThat(cell.filled(List.of(), List.of(), "a\"b\\c\né").text())
+                .isEqualTo("folder = Path(\"a\\\"b\\\\c\\né\")");
     }
 }

@@ -16,6 +16,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorumsgd.report.BatchRun;
+import org.quorumsgd.report.ComparisonReport;
 import org.quorumsgd.report.LocalDirectory;
 import org.quorumsgd.report.MeanDifference;
 import org.quorumsgd.report.Report;
@@ -233,7 +234,27 @@ final class NightsTest {
         assertThat(report.html(tonight))
                 .contains("grid, night of 21 Nov 2026", "regression: gain=1: test error", "gain=\\u003c10>")
                 .doesNotContain("gain=<10>");
-        assertThat(report.text()).last().asString().startsWith("Next: ");
+        assertThat(((ComparisonReport) report).comparison().verdict().lines())
+                .last()
+                .asString()
+                .startsWith("Next: ");
+    }
+
+    @Test
+    void aWithdrawnNightSaysSoAndIsNoYardstickForLaterOnes() throws IOException {
+        SplittableRandom random = new SplittableRandom(2);
+        write(FIRST, night(random, 0, 1, 1));
+        write(FIRST.plusDays(1), night(random, 3, 0.1, 1));
+        write(FIRST.plusDays(2), night(random, 6, 1, 1));
+        assertThat(read(FIRST.plusDays(2)).text().get(0)).contains("against 2 nights");
+
+        Path table = output.resolve("grid-" + FIRST.plusDays(1) + "/batch.csv");
+        Files.writeString(table, Files.readString(table).replace(",done,", ",withdrawn,"));
+
+        assertThat(read(FIRST.plusDays(1)).text())
+                .containsExactly("This night was withdrawn, so later nights are not compared with it");
+        assertThat(read(FIRST.plusDays(2)).text().get(0))
+                .startsWith("0 regressions and 0 improvements against " + FIRST);
     }
 
     private record Result(String group, int seed, RunStatus status, double error, double speed, String sha256) {

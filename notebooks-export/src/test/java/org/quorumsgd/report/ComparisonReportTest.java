@@ -44,9 +44,11 @@ class ComparisonReportTest {
         assertThat(groups.at("/0/name").asText()).contains("downpour");
         assertThat(groups.at("/0/results/mean_staleness/mean").asDouble()).isEqualTo(0.5);
         assertThat(groups.at("/0/results/virtual_time/mean").asDouble()).isEqualTo(60);
-        assertThat(groups.at("/0/serviceTimes").asDouble()).as("of a round").isEqualTo(1.5);
+        assertThat(groups.at("/0/axes/virtual_time/0").asDouble())
+                .as("of the first round")
+                .isEqualTo(1.5);
         assertThat(groups.at("/1/results").has("mean_staleness")).isFalse();
-        assertThat(groups.at("/1/serviceTimes").isNull()).isTrue();
+        assertThat(groups.at("/1/axes").has("virtual_time")).isFalse();
     }
 
     @Test
@@ -77,11 +79,12 @@ class ComparisonReportTest {
         JsonNode data = data(html(batch()));
 
         assertThat(data.at("/verdict").toString())
-                .isEqualTo("[\"easgd is best: validation loss 0.510, the mean of 3 seeds.\","
-                        + "\"easgd has a test error of 0.200.\","
-                        + "\"All other configurations are significantly worse (false alarm rate 1 in 20).\"]");
-        assertThat(data.at("/differences/0/1/0").asDouble()).isCloseTo(0.3, within(1e-9));
-        assertThat(data.at("/differences/0/1/1").asDouble()).isCloseTo(0.124, within(1e-9));
+                .isEqualTo(
+                        "[\"easgd is best: validation loss 0.510, the mean of 3 seeds.\","
+                                + "\"easgd has a test error of 0.200.\","
+                                + "\"All other configurations have a significantly worse validation loss (false alarm rate 1 in 20).\"]");
+        assertThat(data.at("/rankings/0/differences/0/1/0").asDouble()).isCloseTo(0.3, within(1e-9));
+        assertThat(data.at("/rankings/0/differences/0/1/1").asDouble()).isCloseTo(0.124, within(1e-9));
         assertThat(data.at("/ended").asText()).isEqualTo("6 done, 0 diverged, 0 failed");
         assertThat(data.at("/times").asText()).isEqualTo("finished 04:05 UTC, took 4 s");
     }
@@ -107,7 +110,8 @@ class ComparisonReportTest {
         assertThat(data.at("/verdict/0").asText())
                 .isEqualTo("a and b are equally good: validation loss 0.410, one seed.");
         assertThat(data.at("/verdict/2").asText())
-                .isEqualTo("With one seed per configuration, significance cannot be tested.");
+                .isEqualTo(
+                        "With fewer than two common seeds, differences in validation loss cannot be tested for significance.");
         assertThat(data.at("/next").asText()).isEqualTo("2 more seeds would allow a significance test");
     }
 

@@ -85,6 +85,11 @@ public final class ArrowTable {
         return counts.rows[KeyedRows.TEST];
     }
 
+    /** Returns a sum over all rows that changes with any of their values or splits, but not with their order. */
+    public long checksum() {
+        return counts.checksum;
+    }
+
     /** Estimates the bytes that a row takes in an agent's files. */
     public long rowBytes() {
         return counts.bytes / Arrays.stream(counts.rows).sum();

@@ -35,9 +35,12 @@ public final class BatchExecution {
     private final RunLauncher launcher;
     private final Optional<Integer> parallel;
     private final Optional<Retraining> retraining;
+    private final BatchFollower follower;
 
     /** @param parallel runs at a time; where it is not said, as many as their placement allows */
-    public BatchExecution(RunLauncher launcher, Optional<Integer> parallel, Optional<Retraining> retraining) {
+    BatchExecution(
+            RunLauncher launcher, Optional<Integer> parallel, Optional<Retraining> retraining, BatchFollower follower) {
+        this.follower = follower;
         this.retraining = retraining;
         this.launcher = launcher;
         this.parallel = parallel;
@@ -93,10 +96,17 @@ public final class BatchExecution {
         runs.run();
     }
 
-    private BatchResult result(Batch.Run run, PlannedRun plan) throws IOException {
+    private BatchResult result(Batch.Run run, PlannedRun plan) {
         if (launcher.interruption().requested() || launcher.context().sc().isStopped()) {
             return BatchResult.pending(run);
         }
+        follower.running(run);
+        BatchResult result = train(run, plan);
+        follower.returned(result);
+        return result;
+    }
+
+    private BatchResult train(Batch.Run run, PlannedRun plan) {
         try {
             ExitCode end = retraining.isPresent()
                     ? retraining.get().launch(launcher, plan)

@@ -11,6 +11,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +22,10 @@ import org.quorumsgd.config.Problems;
 import org.quorumsgd.config.Secrets;
 import org.quorumsgd.driver.ExitCode;
 import org.quorumsgd.files.SmallText;
+import org.quorumsgd.report.Comparison;
+import org.quorumsgd.report.Ranking;
+import org.quorumsgd.report.Sample;
+import org.quorumsgd.report.SeedGroup;
 import org.quorumsgd.session.RecordedCommand;
 import org.quorumsgd.session.RunLauncher;
 import org.slf4j.Logger;
@@ -36,6 +41,9 @@ import org.slf4j.LoggerFactory;
 public record BatchNotification(String target, Duration patience) {
     private static final Logger LOG = LoggerFactory.getLogger(BatchNotification.class);
 
+    /** The configurations of each data set that a message lists. */
+    private static final int MOST_RANKED = 10;
+
     public BatchNotification(String target) {
         this(target, Duration.ofSeconds(30));
     }
@@ -44,7 +52,7 @@ public record BatchNotification(String target, Duration patience) {
      * How a batch ended.
      *
      * @param counts number of runs by status
-     * @param verdict which setting is best and what to do next, a line each
+     * @param comparison of its runs, if it has one
      * @param changes lines about tonight against the nights before; none for a batch without a date
      * @param problems why the batch or some of its runs failed
      * @param warnings those of all runs
@@ -52,7 +60,7 @@ public record BatchNotification(String target, Duration patience) {
     public record End(
             ExitCode exitCode,
             Map<String, Integer> counts,
-            List<String> verdict,
+            Optional<Comparison> comparison,
             List<String> changes,
             List<String> problems,
             List<String> warnings) {}
@@ -103,7 +111,9 @@ public record BatchNotification(String target, Duration patience) {
         message.put("directory", directory);
         message.put("exit_code", end.exitCode().code);
         message.put("runs", end.counts());
-        message.put("verdict", end.verdict());
+        message.put(
+                "verdict", end.comparison().map(each -> each.verdict().lines()).orElse(List.of()));
+        message.put("ranking", end.comparison().map(BatchNotification::ranking).orElse(List.of()));
         message.put("changes", end.changes());
         message.put("problems", end.problems());
         message.put("warnings", end.warnings());
@@ -122,6 +132,25 @@ public record BatchNotification(String target, Duration patience) {
             String reason = Secrets.masked(e.toString().replace(target, addressee()));
             LOG.warn("The notification about {} was not delivered to {}: {}", batch, addressee(), reason);
         }
+    }
+
+    private static List<Map<String, Object>> ranking(Comparison comparison) {
+        List<Map<String, Object>> rows = new ArrayList<>();
+        for (Ranking ranking : comparison.rankings()) {
+            for (int at = 0; at < Math.min(MOST_RANKED, ranking.ranks().size()); at++) {
+                SeedGroup group = ranking.groups().get(at);
+                Sample results = group.results(ranking.metric().key());
+                Map<String, Object> row = new LinkedHashMap<>();
+                row.put("data", ranking.data());
+                row.put("rank", ranking.ranks().get(at));
+                row.put("group", group.name());
+                row.put("metric", ranking.metric().key());
+                row.put("mean", results.mean());
+                row.put("runs", results.size());
+                rows.add(row);
+            }
+        }
+        return rows;
     }
 
     /** For a log: the path and the query of a web hook are its password. */

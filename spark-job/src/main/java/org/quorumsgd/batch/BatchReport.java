@@ -2,13 +2,14 @@ package org.quorumsgd.batch;
 
 import java.io.PrintStream;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.DoubleSummaryStatistics;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,7 @@ import org.quorumsgd.config.Notice;
 import org.quorumsgd.config.PlainLine;
 import org.quorumsgd.config.Secrets;
 import org.quorumsgd.driver.ExitCode;
+import org.quorumsgd.report.Comparison;
 import org.quorumsgd.run.BatchTable;
 import org.quorumsgd.run.DeliveredModel;
 import org.quorumsgd.run.Row;
@@ -27,7 +29,7 @@ import org.quorumsgd.run.Summary;
 import org.quorumsgd.run.TableSchema;
 import org.quorumsgd.session.Progress;
 
-/** How the runs of a batch stand: a line as each ends, the rows of batch.csv, and a table that compares them. */
+/** How the runs of a batch stand: a line as each ends, the rows of batch.csv, and the closing text. */
 public final class BatchReport {
     /** The ratio of two runs' lengths above which their comparison gets a warning. */
     private static final double UNFAIR = 1.1;
@@ -72,8 +74,8 @@ public final class BatchReport {
                 .collect(Collectors.joining(", "));
     }
 
-    /** Takes in a run that has just ended and tells of it. */
-    public void ended(BatchResult result) {
+    /** Takes in a run that has just ended, and prints its line with the figure by which it is ranked. */
+    public void ended(BatchResult result, Optional<String> figure) {
         results.put(result.run().label(), result);
         ended++;
         double seconds = (System.nanoTime() - begin) * 1e-9;
@@ -82,11 +84,7 @@ public final class BatchReport {
         parts.add(ended + "/" + toDo);
         parts.add(result.run().label());
         parts.add(result.statusText());
-        if (summary != null && summary.testError() != null) {
-            parts.add(format("test error %.4f", summary.testError()));
-        } else if (summary != null && summary.testLoss() != null) {
-            parts.add(format("test loss %.4g", summary.testLoss()));
-        }
+        figure.ifPresent(parts::add);
         if (summary != null) {
             DeliveredModel delivered = summary.delivered();
             if (delivered != null && delivered.best()) {
@@ -139,45 +137,19 @@ public final class BatchReport {
                 .toList();
     }
 
-    /** One line for all runs that differ in their seed only: mean and sample standard deviation over those that are done. */
-    public void printTable() {
-        Map<String, List<BatchResult>> groups = results.values().stream()
-                .collect(
-                        Collectors.groupingBy(result -> result.run().group(), LinkedHashMap::new, Collectors.toList()));
-        List<List<Summary>> done =
-                groups.values().stream().map(BatchReport::done).toList();
-        List<MeasureOfRuns> errors = MeasureOfRuns.ofEach(done, Summary::testError);
-        List<String> errorMeans = MeasureOfRuns.means(errors);
-        List<String> lossMeans = MeasureOfRuns.means(MeasureOfRuns.ofEach(done, Summary::testLoss));
-        List<String> spreadMeans = MeasureOfRuns.means(MeasureOfRuns.ofEach(done, Summary::spread));
-        List<String> validationMeans = MeasureOfRuns.means(MeasureOfRuns.ofEach(done, Summary::validationLoss));
-        TextTable text = new TextTable(
-                "configuration",
-                "runs",
-                "test error",
-                "min .. max",
-                "test loss",
-                "spread at the end",
-                "validation loss");
-        int line = 0;
-        for (Map.Entry<String, List<BatchResult>> group : groups.entrySet()) {
-            int runs = group.getValue().size();
-            int runsDone = done.get(line).size();
-            text.add(
-                    group.getKey(),
-                    runsDone == runs ? Integer.toString(runs) : runsDone + " of " + runs,
-                    errorMeans.get(line),
-                    errors.get(line).range(),
-                    lossMeans.get(line),
-                    spreadMeans.get(line),
-                    validationMeans.get(line));
-            line++;
-        }
+    /** Returns how all runs stand, in the order of the batch. */
+    Collection<BatchResult> results() {
+        return results.values();
+    }
+
+    /** Prints the rankings, the runs that are not done, and the verdict. */
+    void print(Optional<Comparison> comparison) {
         console.println();
-        console.println("Mean ± standard deviation over the seeds, of the runs that are done");
-        text.lines().forEach(console::println);
+        comparison.map(RankingTable::lines).ifPresent(lines -> lines.forEach(console::println));
         warnOfRounding();
         List.of("stopped", "diverged", "failed", "interrupted", "pending").forEach(this::listRuns);
+        console.println();
+        comparison.ifPresent(each -> each.verdict().lines().forEach(line -> console.println(PlainLine.of(line))));
     }
 
     /** Warns if runs that asked for the same epochs have trained for clearly different ones, which makes their comparison unfair. */
@@ -202,14 +174,6 @@ public final class BatchReport {
                         asked, trained.getMin(), trained.getMax())));
             }
         });
-    }
-
-    private static List<Summary> done(List<BatchResult> results) {
-        return results.stream()
-                .filter(result -> result.is(RunStatus.DONE))
-                .map(BatchResult::summary)
-                .filter(Objects::nonNull)
-                .toList();
     }
 
     private void listRuns(String status) {

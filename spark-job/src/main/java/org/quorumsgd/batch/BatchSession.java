@@ -12,17 +12,19 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.quorumsgd.config.Batch;
+import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Notice;
-import org.quorumsgd.config.PlainLine;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.driver.ExitCode;
 import org.quorumsgd.files.BatchDirectory;
 import org.quorumsgd.files.BatchLock;
-import org.quorumsgd.files.HadoopDirectory;
 import org.quorumsgd.files.ReportWriter;
 import org.quorumsgd.plan.PlannedRun;
 import org.quorumsgd.plan.Planner;
-import org.quorumsgd.report.WarningsFile;
+import org.quorumsgd.report.Comparison;
+import org.quorumsgd.report.ComparisonReport;
+import org.quorumsgd.report.Report;
+import org.quorumsgd.report.RunResult;
 import org.quorumsgd.run.BatchCommands;
 import org.quorumsgd.run.RunIds;
 import org.quorumsgd.run.RunStatus;
@@ -40,8 +42,8 @@ public final class BatchSession {
     private final PrintStream console;
     private final BatchReport report;
     private Optional<Retraining> retraining = Optional.empty();
-    /** What the batch's page says first. */
-    private List<String> verdict = List.of();
+    /** That of the batch's report, once it is written. */
+    private Optional<Comparison> comparison = Optional.empty();
 
     public BatchSession(BatchRequest request, SparkApplication application, PrintStream console) {
         this.request = request;
@@ -64,7 +66,6 @@ public final class BatchSession {
             List<String> changes = request.night()
                     .map(night -> NightsWriter.tryWrite(hadoop, request.output(), locked, night, console))
                     .orElse(List.of());
-            HadoopDirectory directory = HadoopDirectory.of(hadoop, request.output() + "/" + request.id());
             List<String> warnings = new ArrayList<>(
                     retraining.isPresent()
                             ? Registration.ofLastGood(retraining.get().publish(console))
@@ -73,10 +74,9 @@ public final class BatchSession {
                 Registration.staleAlias(retraining.get()).ifPresent(warnings::add);
             }
             warnings.forEach(warning -> console.println(Notice.warning(warning)));
-            if (directory.exists()) {
-                warnings.addAll(WarningsFile.readAll(directory.subdirectories()));
-            }
-            return new BatchNotification.End(exitCode, report.counts(), verdict, changes, report.failures(), warnings);
+            comparison.map(Comparison::warnings).ifPresent(warnings::addAll);
+            return new BatchNotification.End(
+                    exitCode, report.counts(), comparison, changes, report.failures(), warnings);
         }
     }
 
@@ -96,7 +96,14 @@ public final class BatchSession {
         }
         if (toDo.isEmpty() && plan.untrainable().isEmpty()) {
             console.println("Batch " + request.id() + " is done; nothing to resume");
-            report.printTable();
+            BatchDirectory directory = BatchDirectory.open(hadoop, request.output(), request.id());
+            if (directory.files().has(Report.FILE)) {
+                comparison = Optional.of(
+                        ComparisonReport.read(List.of(directory.files())).comparison());
+            } else { // the driver was killed after the last run
+                writeResults(directory);
+            }
+            report.print(comparison);
             return ExitCode.DONE;
         }
         application.checkOutput(toDo.values());
@@ -109,9 +116,7 @@ public final class BatchSession {
             }
         });
         ExitCode exitCode = application.<InterruptedException>train(notes, launcher -> train(launcher, plan, toDo));
-        report.printTable();
-        console.println();
-        verdict.forEach(line -> console.println(PlainLine.of(line)));
+        report.print(comparison);
         return exitCode;
     }
 
@@ -135,18 +140,22 @@ public final class BatchSession {
         if (!context.isLocal()) {
             context.setCheckpointDir(directory.lineage().toString());
         }
-        byte[] commands = request.commands().apply(context.master()).toJson();
-        directory.files().write(BatchCommands.FILE, out -> out.write(commands));
+        BatchCommands commands = request.commands().apply(context.master());
+        directory.files().write(BatchCommands.FILE, out -> out.write(commands.toJson()));
         report.begin(toDo.size() + plan.untrainable().size());
+        BatchFollower follower =
+                new BatchFollower(context.sc(), request, directory.files(), commands, report.results());
+        follower.start();
         try {
             BatchExecution.Observer observer = result -> {
-                report.ended(result);
+                follower.ended(result);
+                report.ended(result, figure(directory, result));
                 directory.write(report.schema(), report.rows());
             };
             for (BatchResult failed : plan.untrainable()) {
                 observer.ended(failed);
             }
-            BatchExecution execution = new BatchExecution(launcher, request.parallel(), retraining);
+            BatchExecution execution = new BatchExecution(launcher, request.parallel(), retraining, follower);
             Map<Batch.Run, PlannedRun> alone = new LinkedHashMap<>(toDo);
             batch.contests().forEach(contest -> contest.runs().forEach(alone::remove));
             execution.run(alone, observer);
@@ -154,12 +163,31 @@ public final class BatchSession {
                 new ContestExecution(contest, execution, launcher, console, plan.runs(), toDo).run(observer);
             }
         } finally {
-            directory.write(report.schema(), report.rows());
-            directory.writeParquet(
-                    report.schema(), request.night().map(night -> BatchDirectory.cells(request.name(), night)));
-            directory.clearLineage();
-            verdict = ReportWriter.tryWrite(directory.files());
+            try {
+                writeResults(directory);
+            } finally {
+                follower.end();
+            }
         }
         return launcher.interruption().requested() && !report.isComplete() ? ExitCode.INTERRUPTED : report.exitCode();
+    }
+
+    private static Optional<String> figure(BatchDirectory directory, BatchResult result) {
+        try {
+            return result.summary() == null
+                    ? Optional.empty()
+                    : RunResult.read(directory.files().subdirectory(result.run().label()))
+                            .figure();
+        } catch (InvalidInputException e) { // the report warns of a damaged run
+            return Optional.empty();
+        }
+    }
+
+    private void writeResults(BatchDirectory directory) throws IOException {
+        directory.write(report.schema(), report.rows());
+        directory.writeParquet(
+                report.schema(), request.night().map(night -> BatchDirectory.cells(request.name(), night)));
+        directory.clearLineage();
+        comparison = ReportWriter.tryWrite(directory.files()).map(written -> ((ComparisonReport) written).comparison());
     }
 }

@@ -2,13 +2,16 @@ package org.quorumsgd.batch;
 
 import java.io.IOException;
 import java.io.PrintStream;
+import java.time.Instant;
 import java.time.LocalDate;
 import java.util.List;
+import java.util.NavigableMap;
 import org.apache.hadoop.conf.Configuration;
 import org.quorumsgd.config.PlainLine;
 import org.quorumsgd.files.HadoopDirectory;
 import org.quorumsgd.files.ReportWriter;
 import org.quorumsgd.nights.Nights;
+import org.quorumsgd.report.Directory;
 import org.quorumsgd.report.OwnFiles;
 import org.quorumsgd.run.RunIds;
 import org.slf4j.Logger;
@@ -28,17 +31,37 @@ public final class NightsWriter {
             Nights nights = Nights.read(directory, batch, night);
             console.println();
             nights.text().forEach(line -> console.println(PlainLine.of(line)));
-            String page = batch + ".html";
-            if (!OwnFiles.mayWritePage(directory, page)) {
-                throw new IOException(directory.path() + "/" + page + " was not written by Quorum");
-            }
-            HadoopDirectory tonight = HadoopDirectory.of(hadoop, output + "/" + RunIds.ofNight(batch, night));
-            ReportWriter.write(Nights.report(List.of(tonight)), directory, page);
-            console.println("The newest night: " + directory.path() + "/" + page);
+            console.println("The newest night: " + writePage(directory, batch, night));
             return nights.text();
         } catch (IOException | RuntimeException e) {
             LOG.warn("No comparison of the nights of {}: {}", batch, e.toString());
             return List.of();
         }
+    }
+
+    /** Writes only the page, of the newest night whose date has come. */
+    static void tryWritePage(Configuration hadoop, String output, String batch) {
+        try {
+            HadoopDirectory directory = HadoopDirectory.of(hadoop, output);
+            NavigableMap<LocalDate, Directory> all = Nights.find(directory, batch);
+            writePage(
+                    directory,
+                    batch,
+                    all.descendingKeySet().stream()
+                            .filter(date -> !LastNight.isAhead(date, Instant.now()))
+                            .findFirst()
+                            .orElseGet(all::lastKey));
+        } catch (IOException | RuntimeException e) {
+            LOG.warn("The page of the newest night of {} is outdated: {}", batch, e.toString());
+        }
+    }
+
+    private static String writePage(HadoopDirectory output, String batch, LocalDate night) throws IOException {
+        String page = batch + ".html";
+        if (!OwnFiles.mayWritePage(output, page)) {
+            throw new IOException(output.path() + "/" + page + " was not written by Quorum");
+        }
+        ReportWriter.write(Nights.report(List.of(output.subdirectory(RunIds.ofNight(batch, night)))), output, page);
+        return output.path() + "/" + page;
     }
 }

@@ -12,13 +12,18 @@ import java.util.regex.Pattern;
 import org.apache.hadoop.fs.Path;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Notice;
+import org.quorumsgd.files.BatchDirectory;
 import org.quorumsgd.files.BatchLock;
 import org.quorumsgd.files.HadoopDirectory;
 import org.quorumsgd.files.HeldRun;
 import org.quorumsgd.files.LastGoodLink;
+import org.quorumsgd.files.ReportWriter;
 import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.nights.Nights;
+import org.quorumsgd.report.BatchRun;
 import org.quorumsgd.report.Directory;
+import org.quorumsgd.report.GateVerdict;
+import org.quorumsgd.run.RunIds;
 
 /** Takes back the models that a night has delivered. Each step can be repeated, so a withdrawal that was killed is finished by the next one. */
 public final class Withdrawal {
@@ -91,8 +96,25 @@ public final class Withdrawal {
                                     + " or let the next one start cold with --set start.from=null"));
                 }
                 isComplete &= Registration.withdraw(run.run(), back, label, console);
+                ReportWriter.tryWrite(run.run().files());
             }
+            rewriteViews();
         }
         return isComplete;
+    }
+
+    /** Rewrites the night's tables and pages, which have shown its runs as delivered. */
+    private void rewriteViews() throws IOException {
+        BatchDirectory night =
+                BatchDirectory.open(nights.hadoop(), nights.output(), RunIds.ofNight(nights.batch(), nights.tonight()));
+        if (BatchRun.isIn(night.files())) { // a killed night may have none
+            night.restate(
+                    labels,
+                    GateVerdict.WITHDRAWN,
+                    HeldRun.WITHDRAWN.strip(),
+                    Optional.of(BatchDirectory.cells(nights.batch(), nights.tonight())));
+            ReportWriter.tryWrite(night.files());
+            NightsWriter.tryWritePage(nights.hadoop(), nights.output(), nights.batch());
+        }
     }
 }

@@ -45,7 +45,7 @@ final class BatchCommand implements Callable<Integer> {
             }
         } catch (IOException | InterruptedException | RuntimeException e) {
             BatchNotification.End failed = new BatchNotification.End(
-                    Quorum.exitCodeOf(e), Map.of(), List.of(), List.of(), Quorum.explanation(e), List.of());
+                    Quorum.exitCodeOf(e), Map.of(), Optional.empty(), List.of(), Quorum.explanation(e), List.of());
             if (notification.isPresent()) {
                 notification.get().send(id, directory, failed);
             }

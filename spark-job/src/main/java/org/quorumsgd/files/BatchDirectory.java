@@ -6,7 +6,9 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.time.LocalDate;
+import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileStatus;
@@ -15,8 +17,10 @@ import org.apache.hadoop.fs.Path;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.run.BatchCommands;
+import org.quorumsgd.run.BatchTable;
 import org.quorumsgd.run.Row;
 import org.quorumsgd.run.RunIds;
+import org.quorumsgd.run.TableReader;
 import org.quorumsgd.run.TableSchema;
 
 /** The directory {@code <out>/<batch-id>} that holds the directories of a batch's runs and the table of all. */
@@ -137,6 +141,24 @@ public final class BatchDirectory {
         if (cells.isPresent()) {
             directory.copy(schema.name() + ".parquet", new Path(path().getParent(), cells.get()));
         }
+    }
+
+    /** Gives some runs of an ended batch another status, in all forms of its table. */
+    public void restate(Collection<String> labels, String status, String reason, Optional<String> cells)
+            throws IOException {
+        List<String> header;
+        try (BufferedReader lines = new BufferedReader(new InputStreamReader(files().open(TABLE), UTF_8))) {
+            header = List.of(Objects.requireNonNullElse(lines.readLine(), "").split(",", -1));
+        }
+        TableSchema fixed = new BatchTable(List.of()).schema();
+        BatchTable table = new BatchTable(
+                header.stream().filter(name -> fixed.position(name) == null).toList());
+        List<Row> rows = TableReader.readAll(path() + "/" + TABLE, files().open(TABLE), table.schema());
+        rows.stream()
+                .filter(row -> labels.contains(row.text(table.column("run"))))
+                .forEach(row -> row.set(table.column("status"), status).set(table.column("reason"), reason));
+        write(table.schema(), rows);
+        writeParquet(table.schema(), cells);
     }
 
     /** Writes or replaces a whole table as CSV; a reader never finds a part of it. */

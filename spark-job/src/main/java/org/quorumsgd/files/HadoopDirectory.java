@@ -92,8 +92,12 @@ public final class HadoopDirectory implements Directory {
                 .map(status -> status.getPath().getName())
                 .filter(name -> !name.startsWith("."))
                 .sorted(Comparator.naturalOrder())
-                .<Directory>map(name -> new HadoopDirectory(fileSystem, inside(name)))
+                .<Directory>map(this::subdirectory)
                 .toList();
+    }
+
+    public HadoopDirectory subdirectory(String name) {
+        return new HadoopDirectory(fileSystem, inside(name));
     }
 
     /** Returns whether this has one of these names and lies in the directory of a run. */

@@ -6,12 +6,14 @@ import java.util.Set;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.Path;
 import org.quorumsgd.report.Directory;
+import org.quorumsgd.report.GateVerdict;
 import org.quorumsgd.run.NightlyFiles;
 import org.quorumsgd.run.RunStatus;
 
 /** A run is held from before its first file until it has passed the gate, so that no kill leaves an unchecked run that looks delivered. */
 public record HeldRun(RunDirectory run) {
-    private static final String WITHDRAWN =
+    /** Why a withdrawn run is refused. */
+    public static final String WITHDRAWN =
             "Withdrawn after its delivery. Correct the data and repeat the night's command to train it again.\n";
 
     /** The run need not have begun. */
@@ -45,8 +47,7 @@ public record HeldRun(RunDirectory run) {
 
     /** Returns whether a run's model is refused only because it was withdrawn. */
     public static boolean isWithdrawn(Directory run) throws IOException {
-        return run.has(NightlyFiles.REFUSED)
-                && new String(run.read(NightlyFiles.REFUSED), StandardCharsets.UTF_8).startsWith("Withdrawn");
+        return GateVerdict.of(run).filter(GateVerdict::isWithdrawn).isPresent();
     }
 
     public void refuseWithdrawn() throws IOException {

@@ -3,6 +3,7 @@ package org.quorumsgd.files;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
 import org.quorumsgd.nights.Nights;
 import org.quorumsgd.report.Report;
 import org.slf4j.Logger;
@@ -14,19 +15,15 @@ public final class ReportWriter {
 
     private ReportWriter() {}
 
-    /**
-     * Answers with what the report says in a few lines; nothing where there is none.
-     *
-     * @param directory of a run or a batch
-     */
-    public static List<String> tryWrite(HadoopDirectory directory) {
+    /** Returns the report of a run or a batch, if it could be written. */
+    public static Optional<Report> tryWrite(HadoopDirectory directory) {
         try {
             Report report = Nights.report(List.of(directory));
             write(report, directory, Report.FILE);
-            return report.text();
+            return Optional.of(report);
         } catch (IOException | RuntimeException e) {
             LOG.warn("No {} in {}: {}", Report.FILE, directory, e.toString());
-            return List.of();
+            return Optional.empty();
         }
     }
 

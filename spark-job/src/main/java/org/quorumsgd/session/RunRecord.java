@@ -88,7 +88,8 @@ final class RunRecord {
                 loaded.dataSha256(),
                 configuration.sha256(),
                 configuration.asMap(),
-                configuration.automatic().isAlikeEverywhere() ? plan.choicesWithPlacement() : List.of());
+                configuration.automatic().isAlikeEverywhere() ? plan.choicesWithPlacement() : List.of(),
+                experiment.workload().dataChecksums());
         this.manifest = executors.resumed(made, from.kernels());
     }
 
@@ -225,7 +226,11 @@ final class RunRecord {
                 outcome.task().map(task -> Metric.byKey(task.metrics(test))).orElse(Map.of()),
                 delivery(outcome),
                 evaluation.map(EvaluationReport::beatsConstant).orElse(null),
-                time);
+                time,
+                outcome.task()
+                        .filter(task -> validation.count() > 0)
+                        .map(task -> Metric.byKey(task.metrics(validation)))
+                        .orElse(Map.of()));
     }
 
     private DeliveredModel delivery(TrainingRun.Outcome outcome) {

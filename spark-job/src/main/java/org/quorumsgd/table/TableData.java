@@ -2,6 +2,7 @@ package org.quorumsgd.table;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -22,6 +23,7 @@ import org.quorumsgd.features.Input;
 import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.features.Transform;
 import org.quorumsgd.reading.TableReading;
+import org.quorumsgd.run.Manifest;
 import org.quorumsgd.run.MissingShares;
 import org.quorumsgd.run.Part;
 import org.quorumsgd.run.SeenRows;
@@ -178,6 +180,16 @@ public final class TableData {
 
     public SplitRule split() {
         return source.split().rule();
+    }
+
+    /** Returns the checksums for the manifest. The labels have none if the split has left some of them out. */
+    public Map<String, String> checksums() {
+        Map<String, String> checksums = new LinkedHashMap<>();
+        checksums.put(Manifest.ROWS, Long.toHexString(source.scan().checksum()));
+        if (source.strays().isEmpty()) {
+            checksums.put(Manifest.LABELS, Long.toHexString(source.scan().labelChecksum()));
+        }
+        return checksums;
     }
 
     public SeenRows seenRows() {

@@ -26,7 +26,8 @@ public final class QuorumHistoryPlugin implements AppHistoryServerPlugin {
 
     @Override
     public void setupUI(SparkUI ui) {
-        if (!new RunReader(ui.store().store()).runs().isEmpty()) {
+        RunReader reader = new RunReader(ui.store().store());
+        if (!reader.runs().isEmpty() || reader.batch().isPresent()) {
             QuorumTab.install(ui, QuorumTab.Source.EVENT_LOG);
         }
     }

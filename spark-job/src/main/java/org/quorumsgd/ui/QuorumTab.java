@@ -4,7 +4,7 @@ import org.apache.spark.ui.SparkUI;
 import org.apache.spark.ui.SparkUITab;
 import org.quorumsgd.compat.SparkWeb;
 
-/** The tab: a list of runs, a page a run, and a page of several runs side by side. */
+/** The tab: the page of a batch, a list of runs, a page a run, and a page of several runs side by side. */
 final class QuorumTab extends SparkUITab {
     private static final String DATA = "/quorum-data";
 
@@ -16,17 +16,19 @@ final class QuorumTab extends SparkUITab {
 
     private final Source source;
 
-    private QuorumTab(SparkUI ui, Source source) {
+    private QuorumTab(SparkUI ui, Source source, RunReader reader) {
         super(ui, "quorum");
         this.source = source;
-        SparkWeb.attachPage(this, "", "Quorum runs", root -> frame("runs", root));
+        SparkWeb.attachPage(this, "", "Quorum", root -> frame(reader.batch().isPresent() ? "batch" : "start", root));
+        SparkWeb.attachPage(this, "runs", "Quorum runs", root -> frame("runs", root));
         SparkWeb.attachPage(this, "run", "Quorum run", root -> frame("run", root));
         SparkWeb.attachPage(this, "compare", "Quorum runs side by side", root -> frame("compare", root));
     }
 
     static void install(SparkUI ui, Source source) {
-        ui.attachTab(new QuorumTab(ui, source));
-        RunReader reader = new RunReader(ui.store().store());
+        RunReader reader = new RunReader(
+                ui.store().store(), source == Source.LIVE ? Withdrawals.UNKNOWN : Withdrawals.of(ui.conf()));
+        ui.attachTab(new QuorumTab(ui, source, reader));
         SparkWeb.attachResource(ui, DATA, new TabData(reader));
     }
 
@@ -38,12 +40,16 @@ final class QuorumTab extends SparkUITab {
     /** A frame without content of its own: the script fills it, and writes whatever users have named as text. */
     private String frame(String page, String root) {
         String data = root + DATA + "/";
+        String batch = page.equals("batch")
+                ? "<link rel=\"stylesheet\" href=\"%1$sbatch.css\"><script src=\"%1$sbatch.js\"></script>"
+                        .formatted(escape(data))
+                : "";
         return """
                     <link rel="stylesheet" href="%1$suPlot.min.css"><link rel="stylesheet" href="%1$squorum.css"><link rel="stylesheet" href="%1$stab.css">
                     <main id="quorum" data-page="%2$s" data-root="%3$s" data-live="%4$s"></main>
                     <noscript>The Quorum tab draws with JavaScript.</noscript>
-                    <script src="%1$suPlot.iife.min.js"></script><script src="%1$squorum.js"></script><script src="%1$stab.js"></script>
-                    """.formatted(escape(data), page, escape(root), source == Source.LIVE);
+                    <script src="%1$suPlot.iife.min.js"></script><script src="%1$squorum.js"></script>%5$s<script src="%1$stab.js"></script>
+                    """.formatted(escape(data), page, escape(root), source == Source.LIVE, batch);
     }
 
     private static String escape(String attribute) {

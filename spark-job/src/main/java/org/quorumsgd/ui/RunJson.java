@@ -32,8 +32,8 @@ final class RunJson {
 
     private RunJson() {}
 
-    static void writeRuns(Writer out, List<RunRow> runs) throws IOException {
-        MAPPER.writeValue(out, Map.of("runs", runs.stream().map(RunJson::head).toList()));
+    static void writeRuns(Writer out, List<RunRow> runs, Optional<String> batch) throws IOException {
+        MAPPER.writeValue(out, Map.of("runs", runs.stream().map(RunJson::head).toList(), "batch", batch.orElse("")));
     }
 
     /** @param rows the kept rounds of the part that is looked at */

@@ -18,6 +18,7 @@ import org.apache.spark.scheduler.StageInfo;
 import org.apache.spark.util.kvstore.KVStore;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.event.AgentsLate;
+import org.quorumsgd.event.BatchUpdated;
 import org.quorumsgd.event.RoundCompleted;
 import org.quorumsgd.event.RunEnded;
 import org.quorumsgd.event.RunForecast;
@@ -124,6 +125,8 @@ final class RunListener extends SparkListener {
     public void onOtherEvent(SparkListenerEvent event) {
         if (event instanceof RunStarted started) {
             begin(started);
+        } else if (event instanceof BatchUpdated batch) {
+            BatchRow.of(batch).ifPresent(this::write);
         } else if (event instanceof RoundCompleted round) {
             complete(round, runs.get(round.runId()));
         } else if (event instanceof AgentsLate late) {

@@ -4,23 +4,40 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.UnaryOperator;
 import org.apache.spark.util.kvstore.KVStore;
 import org.apache.spark.util.kvstore.KVStoreIterator;
 import org.apache.spark.util.kvstore.KVStoreView;
 
 /** Reads runs and their rounds out of Spark's store, in memory or on disk. */
-record RunReader(KVStore store) {
+record RunReader(KVStore store, Withdrawals withdrawals) {
+    RunReader(KVStore store) {
+        this(store, Withdrawals.UNKNOWN);
+    }
+
+    Optional<BatchRow> batch() {
+        return row(BatchRow.class, BatchRow.KEY);
+    }
+
     List<RunRow> runs() {
-        return read(RunRow.class, "order", view -> view);
+        return read(RunRow.class, "order", view -> view).stream().map(current()).toList();
     }
 
     Optional<RunRow> run(String id) {
-        return row(RunRow.class, id);
+        return row(RunRow.class, id).map(current());
+    }
+
+    private UnaryOperator<RunRow> current() {
+        String night = batch().map(BatchRow::batchId).orElse("");
+        return run -> withdrawals.appliedTo(run, night);
     }
 
     /** Returns the results of a run that is done. */
     Optional<ResultRow> result(RunRow run) {
-        return run.status().equals("done") ? row(ResultRow.class, run.runId()) : Optional.empty();
+        return Set.of("done", Withdrawals.STATUS).contains(run.status())
+                ? row(ResultRow.class, run.runId())
+                : Optional.empty();
     }
 
     List<String> warnings(RunRow run) {

@@ -41,8 +41,13 @@ final class TabData implements WebResource {
         }
         if (path.equals("/runs.json")) {
             StringWriter json = new StringWriter();
-            RunJson.writeRuns(json, reader.runs());
+            RunJson.writeRuns(json, reader.runs(), reader.batch().map(BatchRow::batchId));
             return answer(HTTP_OK, "application/json", json.toString());
+        }
+        Optional<BatchRow> batch = path.equals("/batch.json") ? reader.batch() : Optional.empty();
+        if (batch.isPresent()) {
+            return answer(
+                    HTTP_OK, "application/json", BatchJson.of(batch.get(), reader.runs(), System.currentTimeMillis()));
         }
         if (!path.equals("/run.json") && !path.equals("/rounds.csv")) {
             return answer(HTTP_NOT_FOUND, "text/plain", "Not found");

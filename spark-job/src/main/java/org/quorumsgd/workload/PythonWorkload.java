@@ -326,6 +326,11 @@ record PythonWorkload(
     }
 
     @Override
+    public Map<String, String> dataChecksums() {
+        return Map.of(Manifest.ROWS, Long.toHexString(table.checksum()));
+    }
+
+    @Override
     public List<String> warnings() {
         List<String> warnings = new ArrayList<>(table.notes());
         warnings.addAll(leaks.warnings());

@@ -232,6 +232,11 @@ record TableWorkload(
     }
 
     @Override
+    public Map<String, String> dataChecksums() {
+        return table.checksums();
+    }
+
+    @Override
     public List<String> warnings() {
         return Stream.of(table.warnings(), leaks.warnings(), network.model().warnings())
                 .flatMap(List::stream)

@@ -66,6 +66,11 @@ public interface Workload {
         return Optional.empty();
     }
 
+    /** Returns the checksums of a table, by their names in {@link Manifest#dataChecksums}. */
+    default Map<String, String> dataChecksums() {
+        return Map.of();
+    }
+
     /** Returns the rows of a table with the part that each is in. Images have none. */
     default Optional<AssignedRows> assignedRows(SparkSession session) {
         return Optional.empty();

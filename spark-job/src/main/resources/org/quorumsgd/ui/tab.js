@@ -25,23 +25,46 @@
     return run;
   }
 
-  Quorum.show(page, {
+  const sideBySide = ids => `${root}/quorum/compare/?${ids.map(id => 'id=' + encodeURIComponent(id)).join('&')}`;
+
+  /** The tab begins with the list of runs, until a batch has announced itself. */
+  function withBatch(answer) {
+    if (page === 'start' && answer.batch) location.reload();
+    return answer;
+  }
+
+  const source = {
     live: live === 'true',
     id: () => chosen.get('id') ?? '',
     ids: () => chosen.getAll('id'),
-    runs: () => get('runs.json'),
+    runs: () => get('runs.json').then(withBatch),
     run: (id, query) => get('run.json?' + new URLSearchParams({id, ...query})).then(withModelFiles),
     state: run => (run.status === 'running' && live !== 'true' ? 'log ends early' : run.status),
     links: {
       run: runAddress,
-      runs: () => `${root}/quorum/`,
-      comparison: runs => `${root}/quorum/compare/?${runs.map(run => 'id=' + encodeURIComponent(run.id)).join('&')}`,
+      batch: () => `${root}/quorum/`,
+      runs: () => `${root}/quorum/runs/`,
+      comparison: runs => sideBySide(runs.map(run => run.id)),
       job: job => `${root}/jobs/job/?id=${job}`,
       of: run => [
-        ['All runs', `${root}/quorum/`],
+        ['All runs', `${root}/quorum/runs/`],
         ['Plotted rounds as CSV', `${root}/quorum-data/rounds.csv?id=${encodeURIComponent(run.id)}`],
         ['Spark’s jobs', `${root}/jobs/`],
       ],
     },
-  });
+  };
+
+  function batchPage() {
+    Batch.begin({...source, address: id => runAddress({id}), comparison: sideBySide});
+    Quorum.main.append(Quorum.el('div', {class: 'links'}, Quorum.el('a', {href: source.links.runs()}, 'All runs of this application')));
+    Quorum.repeatedly(async () => {
+      const {page: data, ended, report, withdrawn, ...progress} = await get('batch.json');
+      const goesOn = source.live && !ended;
+      Batch.show(data, {isUnderWay: !ended, report, withdrawn, progress: goesOn ? progress : null, note: ended || goesOn ? null : 'the event log ends here'});
+      return goesOn;
+    });
+  }
+
+  if (page === 'batch') batchPage();
+  else Quorum.show(page === 'start' ? 'runs' : page, source);
 })();

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -63,7 +64,7 @@ final class BatchNotificationTest {
     void aHookThatFailsOrHangsIsOnlyAWarning() throws IOException {
         Path message = directory.resolve("message.json");
         BatchNotification.End end = new BatchNotification.End(
-                ExitCode.DONE, Map.of(), List.of(), List.of("x".repeat(200_000)), List.of(), List.of());
+                ExitCode.DONE, Map.of(), Optional.empty(), List.of("x".repeat(200_000)), List.of(), List.of());
         new BatchNotification("cat > " + message + "; exit 3").send("b", "d", end);
         assertThat(message).isNotEmptyFile();
         long begin = System.nanoTime();

@@ -114,21 +114,24 @@ final class BatchCommandTest {
                         .summary()
                         .testError());
 
-        assertThat(whole.out()).filteredOn(line -> line.matches("[1-4]/4 · .*")).hasSize(4);
+        assertThat(whole.out())
+                .filteredOn(line -> line.matches("[1-4]/4 · .* · validation loss .*"))
+                .hasSize(4);
         assertThat(whole.out())
                 .filteredOn(line -> line.startsWith("  "))
                 .satisfiesExactly(
                         line -> assertThat(line.strip().split(" {2,}"))
                                 .containsExactly(
                                         "configuration",
+                                        "rank",
                                         "runs",
-                                        "test error",
+                                        "validation loss",
                                         "min .. max",
+                                        "test error",
                                         "test loss",
-                                        "spread at the end",
-                                        "validation loss"),
-                        line -> assertThat(line).matches("  coupling.gain=0.5 +2 .* ± .* \\.\\. .* ± .* ± .*"),
-                        line -> assertThat(line).matches("  coupling.gain=2 +2 .* ± .* \\.\\. .* ± .* ± .*"));
+                                        "spread"),
+                        line -> assertThat(line).matches("  coupling.gain=(0.5|2) +1 +2 .* ± .* \\.\\. .* ± .* ± .*"),
+                        line -> assertThat(line).matches("  coupling.gain=(0.5|2) +2 +2 .* ± .* \\.\\. .* ± .* ± .*"));
     }
 
     @Test

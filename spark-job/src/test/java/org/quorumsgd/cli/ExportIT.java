@@ -96,7 +96,7 @@ final class ExportIT {
             double squares = IntStream.range(0, SEEDS)
                     .mapToDouble(i -> Math.pow(errors[i] - mean, 2))
                     .sum();
-            String group = "gain=" + gain + ".0";
+            String group = "coupling.gain=" + gain;
             assertNumber(statistic(notebook, group, "count"), "test_error", SEEDS);
             assertNumber(statistic(notebook, group, "mean"), "test_error", mean);
             assertNumber(statistic(notebook, group, "std"), "test_error", Math.sqrt(squares / (SEEDS - 1)));
@@ -278,7 +278,7 @@ final class ExportIT {
     }
 
     private static Map<String, String> statistic(ExecutedNotebook notebook, String group, String statistic) {
-        return notebook.table(1).stream()
+        return notebook.table(2).stream()
                 .filter(row -> group.equals(row.get("index 0")) && statistic.equals(row.get("index 1")))
                 .findFirst()
                 .orElseThrow();

@@ -151,6 +151,9 @@ final class NightlyGateTest {
         export(440, CHURNS);
         assertThat(night(3, 0, BRIEF)).contains("Agents start from file:" + run(1));
         assertLastGood(3);
+        assertThat(directory.resolve("n.html"))
+                .content()
+                .contains("\"kind\":\"passed\"", "\"command\":\"bin/quorum score ");
 
         assertThat(withdraw(name(), 2).err()).singleElement().asString().contains("n-2026-03-03/model");
         withdraw(directory, 2);
@@ -158,6 +161,19 @@ final class NightlyGateTest {
         withdraw(directory.resolve("n-2026-03-03"), 0);
         withdraw(run(3), 0);
         assertLastGood(1);
+        for (Path page : List.of(directory.resolve("n.html"), run(3).resolveSibling("report.html"))) {
+            assertThat(page)
+                    .content()
+                    .contains("night of 3 Mar 2026, withdrawn", "\"kind\":\"withdrawn\"")
+                    .doesNotContain("bin/quorum score ");
+        }
+        assertThat(run(3).resolve("report.html")).content().contains("\"status\":\"withdrawn\"");
+        assertThat(run(3).resolveSibling("batch.csv"))
+                .content()
+                .contains(",withdrawn,")
+                .doesNotContain(",done,");
+        assertThat(directory.resolve("cells/batch=n/night=2026-03-03/batch.parquet"))
+                .hasSameBinaryContentAs(run(3).resolveSibling("batch.parquet"));
         assertThat(score(run(3)).err()).singleElement().asString().contains("was refused");
         assertThat(withdraw(run(1), 0).toString()).contains("There is no last good model");
         assertThat(score(name()).exitCode()).isEqualTo(2);

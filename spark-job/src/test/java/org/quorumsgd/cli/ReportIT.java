@@ -186,12 +186,13 @@ final class ReportIT {
     void groupsCanBeLeftOutAndTheAxisChosen() {
         browser.open(batch.resolve("report.html").toUri().toString());
         openEverything();
-        browser.evaluate("document.querySelector('#quorum-measures input').click()");
+        browser.evaluate("document.querySelector('#quorum-ranking td input').click()");
         // The axis, one group, and the two edges of its band.
-        browser.await("document.querySelectorAll('#quorum-charts figure:first-child .u-series').length === 4");
+        browser.await("document.querySelectorAll('#quorum-best figure:first-child .u-series').length === 4");
+        assertThat(browser.text("figure .u-series")).startsWith("epochs");
         browser.evaluate(
-                "[...document.querySelectorAll('#quorum-tools button')].find(b => b.textContent === 'epochs').click()");
-        browser.await("document.querySelector('figure .u-series').textContent.startsWith('epochs')");
+                "[...document.querySelectorAll('#quorum-tools button')].find(b => b.textContent === 'rounds').click()");
+        browser.await("document.querySelector('figure .u-series').textContent.startsWith('rounds')");
     }
 
     @Test

@@ -47,6 +47,7 @@ public final class TableScan implements Serializable {
     private long badOffsets;
     private long skipped;
     private long checksum;
+    private long labelChecksum;
     private double lastTime = -Float.MAX_VALUE;
     private String unknownSplit = "";
 
@@ -77,6 +78,7 @@ public final class TableScan implements Serializable {
         boolean training = part == Part.TRAINING;
         count(row, part, selected, pass.range());
         checksum += checksum(rowHash, part.ordinal());
+        labelChecksum += pass.hash().ofLabel(row);
         if (pass.link() == Link.SOFTMAX) {
             countClass(selected.label(row), part);
         }
@@ -162,6 +164,7 @@ public final class TableScan implements Serializable {
         badOffsets += other.badOffsets;
         skipped += other.skipped;
         checksum += other.checksum;
+        labelChecksum += other.labelChecksum;
         lastTime = Math.max(lastTime, other.lastTime);
         unknownSplit = unknownSplit.isEmpty() ? other.unknownSplit : unknownSplit;
         return this;
@@ -214,6 +217,11 @@ public final class TableScan implements Serializable {
     /** Returns a sum over all rows that changes with any of their values or splits, but not with their order. */
     public long checksum() {
         return checksum;
+    }
+
+    /** Returns the same for the labels alone. It does not depend on the features or the split. */
+    public long labelChecksum() {
+        return labelChecksum;
     }
 
     /** Returns a value of the split column that names no split, if there is one. */

@@ -31,10 +31,7 @@ public record RowHash(long key, SelectedColumns columns, boolean numbered, boole
 
     /** @param row whose label is there */
     public long of(InternalRow row) {
-        long hash = columns.labelIsText()
-                ? TextKind.hash(key, row.getUTF8String(Role.LABEL.place()))
-                : NumberStorage.hash(key, (float) columns.number(row, 0));
-        hash = NumberStorage.FLOAT.hash(hash, row, Role.WEIGHT.place(), exact);
+        long hash = NumberStorage.FLOAT.hash(ofLabel(row), row, Role.WEIGHT.place(), exact);
         for (int i : features) {
             int place = Role.placeOfFeature(i);
             hash = row.isNullAt(place)
@@ -42,6 +39,13 @@ public record RowHash(long key, SelectedColumns columns, boolean numbered, boole
                     : columns.features().get(i).kind().hash(hash, row, place, exact);
         }
         return numbered ? RandomStreams.absorb(hash, row.getInt(row.numFields() - 1)) : hash;
+    }
+
+    /** Returns the hash of a row's label alone. */
+    public long ofLabel(InternalRow row) {
+        return columns.labelIsText()
+                ? TextKind.hash(key, row.getUTF8String(Role.LABEL.place()))
+                : NumberStorage.hash(key, (float) columns.number(row, 0));
     }
 
     /** Appends a column that numbers the copies of each row from 1, in the order of time. Otherwise they are alike, so their order cannot matter. */

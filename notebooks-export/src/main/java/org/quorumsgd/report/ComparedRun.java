@@ -1,0 +1,68 @@
+package org.quorumsgd.report;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A run in a comparison.
+ *
+ * @param group the same for runs that differ only in their seed
+ * @param status that of its manifest or its batch's table, or {@link GateVerdict#WITHDRAWN} or {@link #WAITING}
+ * @param reason why it ended early, or null
+ * @param result null if it has no files
+ */
+public record ComparedRun(
+        String id,
+        String group,
+        String status,
+        @Nullable String reason,
+        @Nullable RunResult result) {
+    /** The status of a run that a running batch has yet to begin or to continue. */
+    public static final String WAITING = "waiting";
+
+    public static final String RUNNING = "running";
+
+    /**
+     * Returns the runs of a batch in its order, with the labels of their configurations. Runs that an earlier grid has left follow them.
+     *
+     * @param results by the names of the runs' directories
+     */
+    public static List<ComparedRun> ofBatch(String name, List<BatchRun> table, Map<String, RunResult> results) {
+        Map<String, RunResult> rest = new LinkedHashMap<>(results);
+        List<ComparedRun> runs = new ArrayList<>();
+        for (BatchRun row : table) {
+            RunResult result = rest.remove(row.run());
+            // Only the batch knows whether the gate and the final training have followed a finished training.
+            boolean batchKnowsMore = Set.of(WAITING, RUNNING).contains(row.status())
+                    || (result != null
+                            && result.status().equals("done")
+                            && Set.of("failed", "interrupted").contains(row.status()));
+            String group = row.group().isEmpty() ? name : row.group();
+            runs.add(
+                    result == null || batchKnowsMore
+                            ? new ComparedRun(row.run(), group, row.status(), row.reason(), result)
+                            : new ComparedRun(row.run(), group, result.status(), result.failure(), result));
+        }
+        rest.forEach((id, result) -> {
+            String group = id.replaceFirst("(^|,)seed=-?\\d+(?=,|$)", "")
+                    .replaceFirst("^,", "")
+                    .replace(",", ", ");
+            runs.add(new ComparedRun(id, group.isEmpty() ? name : group, result.status(), result.failure(), result));
+        });
+        return runs;
+    }
+
+    boolean isDone() {
+        return status.equals("done") && result != null;
+    }
+
+    /** Returns the result of a run that is known to have one. */
+    RunResult begun() {
+        return Objects.requireNonNull(result, id);
+    }
+}

@@ -1,0 +1,39 @@
+package org.quorumsgd.report;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+import org.quorumsgd.run.NightlyFiles;
+
+/**
+ * What became of a retrained model on its way to delivery.
+ *
+ * @param kind {@code passed}, {@code accepted}, {@code refused} or {@code withdrawn}
+ */
+public record GateVerdict(String kind, String text) {
+    /** The status of a run that was withdrawn after its delivery. */
+    public static final String WITHDRAWN = "withdrawn";
+
+    /** Returns nothing for a run that the gate has not checked. */
+    public static Optional<GateVerdict> of(Directory run) throws IOException {
+        if (run.has(NightlyFiles.REFUSED)) {
+            String reason = new String(run.read(NightlyFiles.REFUSED), StandardCharsets.UTF_8).strip();
+            return Optional.of(new GateVerdict(NightlyFiles.isWithdrawal(reason) ? WITHDRAWN : "refused", reason));
+        }
+        if (!run.has("gate.json") || run.parent().has("." + run.name() + ".held")) {
+            return Optional.empty();
+        }
+        List<String> accepted = WarningsFile.read(run).stream()
+                .filter(warning -> warning.startsWith("Accepted by "))
+                .toList();
+        return Optional.of(
+                accepted.isEmpty()
+                        ? new GateVerdict("passed", "The gate has found no reason to refuse the model.")
+                        : new GateVerdict("accepted", String.join("; ", accepted)));
+    }
+
+    public boolean isWithdrawn() {
+        return kind.equals(WITHDRAWN);
+    }
+}

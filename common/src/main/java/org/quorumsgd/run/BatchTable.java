@@ -101,7 +101,7 @@ public final class BatchTable {
 
     private static TableSchema summaryColumns() {
         TableSchema.Builder columns = TableSchema.named("summary");
-        columns.strings(STATUS, "how the run ended; pending if it has not started");
+        columns.strings(STATUS, "how the run ended; pending if it has not started, withdrawn after withdraw");
         columns.strings("algorithm", "algorithm");
         columns.longs("agents", "number of agents p");
         columns.longs("rounds", "rounds completed");

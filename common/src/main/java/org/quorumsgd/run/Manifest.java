@@ -88,11 +88,8 @@ public record Manifest(
         @JsonInclude(JsonInclude.Include.NON_EMPTY) @JsonProperty
         Map<String, String> dataChecksums) {
 
-    /** The entry of {@code dataChecksums} that depends on all selected columns and on the split. */
+    /** The entry of {@code dataChecksums} that depends on all selected columns and on the split. The others are of single columns. */
     public static final String ROWS = "rows";
-
-    /** The entry of {@code dataChecksums} that depends on the labels alone. */
-    public static final String LABELS = "labels";
 
     /** The entry of {@code computing} that lists {@link #kernels}. */
     public static final String KERNELS = "kernels";

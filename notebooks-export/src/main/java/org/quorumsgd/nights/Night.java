@@ -20,7 +20,7 @@ record Night(LocalDate date, Directory directory, List<BatchRun> runs) {
     }
 
     boolean isWithdrawn() {
-        return runs.stream().allMatch(BatchRun::isWithdrawn);
+        return runs.stream().anyMatch(BatchRun::isWithdrawn) && runs.stream().noneMatch(BatchRun::isDone);
     }
 
     /** Of runs that differ in their seed only; in the order of the batch. */

@@ -5,7 +5,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,11 +36,14 @@ public record ComparedRun(
         List<ComparedRun> runs = new ArrayList<>();
         for (BatchRun row : table) {
             RunResult result = rest.remove(row.run());
-            // Only the batch knows whether the gate and the final training have followed a finished training.
-            boolean batchKnowsMore = Set.of(WAITING, RUNNING).contains(row.status())
-                    || (result != null
-                            && result.status().equals("done")
-                            && Set.of("failed", "interrupted").contains(row.status()));
+            // Only the batch knows of a failure before or after the training, and of an interrupted final training.
+            String own = result == null ? "" : result.status();
+            boolean batchKnowsMore = switch (row.status()) {
+                case WAITING, RUNNING -> true;
+                case "failed" -> !own.equals(RUNNING) && !own.equals(GateVerdict.WITHDRAWN);
+                case "interrupted" -> own.equals("done");
+                default -> false;
+            };
             String group = row.group().isEmpty() ? name : row.group();
             runs.add(
                     result == null || batchKnowsMore

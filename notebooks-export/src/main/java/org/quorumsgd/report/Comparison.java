@@ -33,7 +33,7 @@ public record Comparison(List<ComparedRun> runs, List<Ranking> rankings, Verdict
                     .collect(Collectors.groupingBy(ComparedRun::group, LinkedHashMap::new, Collectors.toList()))
                     .forEach((name, members) -> groups.add(new SeedGroup(
                             setsOfGroup.getOrDefault(name, 0L) > 1 ? name + " (" + number + ")" : name, members)));
-            rankings.add(Ranking.of(sets.size() > 1 ? number + ": " + set.name() : "", groups));
+            rankings.add(Ranking.of(sets.size() > 1 ? number + ": " + set.name() : "", groups, set));
         }
         boolean hasChanged = sets.stream().anyMatch(DataSet::isOutdated);
         return new Comparison(

@@ -85,6 +85,23 @@ record DataSet(String name, List<ComparedRun> runs, boolean isOutdated) {
                 .toList();
     }
 
+    /** Returns whether checksums connect all of its runs, so that their data are known to be the same. */
+    boolean isConfirmed() {
+        List<RunData> rest = runs.stream()
+                .filter(ComparedRun::isDone)
+                .map(run -> run.begun().data())
+                .distinct()
+                .collect(Collectors.toCollection(ArrayList::new));
+        List<RunData> connected = new ArrayList<>(rest.subList(0, Math.min(1, rest.size())));
+        for (int at = 0; at < connected.size(); at++) {
+            List<RunData> next =
+                    rest.stream().filter(connected.get(at)::hasChecksumOf).toList();
+            rest.removeAll(new HashSet<>(next));
+            connected.addAll(next);
+        }
+        return rest.stream().allMatch(data -> data.checksums().isEmpty());
+    }
+
     private static Version versionOf(RunResult run, List<Version> newestFirst) {
         for (Version version : newestFirst) {
             if (version.all.stream().allMatch(run.data()::matches)) {

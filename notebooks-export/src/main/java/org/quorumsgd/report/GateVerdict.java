@@ -9,19 +9,24 @@ import org.quorumsgd.run.NightlyFiles;
 /**
  * What became of a retrained model on its way to delivery.
  *
- * @param kind {@code passed}, {@code accepted}, {@code refused} or {@code withdrawn}
+ * @param kind {@code pending}, {@code passed}, {@code accepted}, {@code refused} or {@code withdrawn}
  */
 public record GateVerdict(String kind, String text) {
     /** The status of a run that was withdrawn after its delivery. */
     public static final String WITHDRAWN = "withdrawn";
 
-    /** Returns nothing for a run that the gate has not checked. */
+    static final String PENDING = "pending";
+
+    /** Returns nothing for a run that need not pass the gate. */
     public static Optional<GateVerdict> of(Directory run) throws IOException {
         if (run.has(NightlyFiles.REFUSED)) {
             String reason = new String(run.read(NightlyFiles.REFUSED), StandardCharsets.UTF_8).strip();
             return Optional.of(new GateVerdict(NightlyFiles.isWithdrawal(reason) ? WITHDRAWN : "refused", reason));
         }
-        if (!run.has("gate.json") || run.parent().has("." + run.name() + ".held")) {
+        if (run.parent().has("." + run.name() + ".held")) {
+            return Optional.of(new GateVerdict(PENDING, "The gate has not checked the model."));
+        }
+        if (!run.has("gate.json")) {
             return Optional.empty();
         }
         List<String> accepted = WarningsFile.read(run).stream()

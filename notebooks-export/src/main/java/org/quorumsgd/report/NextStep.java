@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.quorumsgd.config.Secrets;
 import org.quorumsgd.run.BatchCommands;
 
 /**
@@ -24,7 +25,9 @@ public record NextStep(String text, @Nullable String command) {
         if (runs.stream().anyMatch(run -> run.status().equals(GateVerdict.WITHDRAWN) || isRefused(run))) {
             return new NextStep("Correct the data and train the night again", resume);
         }
-        if (dataHaveChanged && resume != null) {
+        boolean cannotResume =
+                runs.stream().anyMatch(run -> String.valueOf(run.reason()).startsWith("Invalid SHA-256 of "));
+        if ((dataHaveChanged || cannotResume) && resume != null) {
             return new NextStep("To compare all runs on the present data, train them in a new batch", anew(resume));
         }
         Set<String> incomplete = Set.of("failed", "interrupted", "pending", ComparedRun.RUNNING, ComparedRun.WAITING);
@@ -98,7 +101,7 @@ public record NextStep(String text, @Nullable String command) {
     private static NextStep use(Ranking ranking, String before) {
         RunResult best =
                 ranking.groups().get(0).bestRun(ranking.metric()).orElseThrow().begun();
-        String run = ShellText.quoted(best.directory().path());
+        String run = ShellText.quoted(Secrets.masked(best.directory().path()));
         if (!best.hasModel()) {
             return new NextStep(before + "To analyse the best run", "bin/quorum export " + run + " --to exported");
         }

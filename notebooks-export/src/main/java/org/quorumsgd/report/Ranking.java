@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.quorumsgd.config.Keys;
 import org.quorumsgd.run.Column;
 
 /**
@@ -34,7 +35,7 @@ public record Ranking(
         List<String> remarks) {
 
     /** @param groups in the order of the batch */
-    static Ranking of(String data, List<SeedGroup> groups) {
+    static Ranking of(String data, List<SeedGroup> groups, DataSet set) {
         List<RunResult> done = groups.stream().flatMap(SeedGroup::done).toList();
         List<RunResult> known = done.isEmpty()
                 ? groups.stream().flatMap(group -> group.drawn().stream()).toList()
@@ -52,6 +53,19 @@ public record Ranking(
                             ? "they state different ones."
                             : "not all of them have recorded the "
                                     + stated.get(0).name() + "."));
+        }
+        if (!followsStated && done.stream().map(RunResult::code).distinct().count() > 1) {
+            remarks.add("The " + metric.name()
+                    + " comes from different Python code or arguments. If they define it differently, rank by a common metric with "
+                    + Keys.PYTHON_MAXIMIZE.name() + " or " + Keys.PYTHON_MINIMIZE.name() + ".");
+        }
+        if (!followsStated && done.stream().map(RunResult::loss).distinct().count() > 1) {
+            remarks.add("These runs train different losses, and are ranked by their " + metric.name() + "; "
+                    + Keys.SELECTION_METRIC.name() + " chooses another metric.");
+        }
+        if (!set.isConfirmed()) {
+            remarks.add("Some runs have no checksum in common, so their " + metric.name()
+                    + " is comparable only if the data have not changed between them.");
         }
         List<SeedGroup> ranked = groups.stream()
                 .map(group -> Map.entry(group, cost(group, metric)))

@@ -1,6 +1,7 @@
 package org.quorumsgd.report;
 
 import java.nio.charset.StandardCharsets;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -8,6 +9,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -30,6 +32,9 @@ record RunData(String source, Map<String, String> definition, Map<String, String
             ConfigurationText.flat(Configuration.defaults().asMap());
 
     private static final Set<String> SOURCE = names(Keys.DATA_PATH, Keys.DATA_TEST_PATH, Keys.DATA_TABLE);
+
+    /** Beside the path, these can make one source yield other rows. */
+    private static final Set<String> READING = names(Keys.DATA_TEST_PATH, Keys.DATA_READER, Keys.DATA_OPTIONS);
 
     private static final Set<String> DEFINITION = names(
             Keys.PROBLEM,
@@ -59,6 +64,9 @@ record RunData(String source, Map<String, String> definition, Map<String, String
 
     static RunData of(Manifest manifest) {
         Map<String, String> settings = new TreeMap<>(ConfigurationText.flat(manifest.configuration()));
+        manifest.readingOverrides().stream()
+                .map(override -> override.split("=", 2))
+                .forEach(pair -> settings.put(pair[0], pair[1]));
         settings.entrySet().removeIf(setting -> setting.getValue().equals(DEFAULTS.get(setting.getKey())));
         boolean isTable = isTable(manifest);
         boolean hasTime = settings.containsKey(Keys.DATA_TIME_COLUMN.name());
@@ -67,12 +75,14 @@ record RunData(String source, Map<String, String> definition, Map<String, String
         if (settings.containsKey(Keys.MODEL_LOSS.name())) {
             definition.put("task", "regression");
         }
-        String source = SOURCE.stream()
-                .sorted()
-                .flatMap(key -> ConfigurationText.text(manifest.configuration(), key).stream())
-                .findFirst()
-                .orElse(ConfigurationText.text(manifest.configuration(), Keys.DATA_FORMAT.name())
-                        .orElse(""));
+        Function<String, Optional<String>> text = key -> ConfigurationText.text(manifest.configuration(), key);
+        String place = text.apply(Keys.DATA_TABLE.name())
+                .or(() -> text.apply(Keys.DATA_PATH.name()))
+                .or(() -> text.apply(Keys.DATA_FORMAT.name()))
+                .orElse("");
+        String source = only(settings, READING::contains).entrySet().stream()
+                .map(setting -> ", " + setting)
+                .collect(Collectors.joining("", place, ""));
         return new RunData(
                 source,
                 definition,
@@ -109,10 +119,14 @@ record RunData(String source, Map<String, String> definition, Map<String, String
                 only(settings, key -> SELECTION.contains(key) || (key.startsWith("data.") && !SOURCE.contains(key))));
         Map<String, String> checksums = new HashMap<>();
         manifest.dataChecksums()
-                .forEach((name, value) -> checksums.put(name.equals(Manifest.LABELS) ? name : name + selection, value));
+                .forEach((name, value) -> checksums.put(name.equals(Manifest.ROWS) ? name + selection : name, value));
         // Runs of earlier versions have only this one, which also depends on the number of agents.
         files(manifest).values().forEach(sha256 -> checksums.put(manifest.agents() + " agents" + selection, sha256));
         return checksums;
+    }
+
+    boolean hasChecksumOf(RunData other) {
+        return !Collections.disjoint(checksums.keySet(), other.checksums.keySet());
     }
 
     /** Returns whether nothing shows a difference. Without a common checksum, the same source counts as the same data. */

@@ -14,6 +14,7 @@ import org.quorumsgd.config.Key;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.TrainingLoss;
 import org.quorumsgd.run.Manifest;
+import org.quorumsgd.run.RunStatus;
 import org.quorumsgd.run.Summary;
 
 /**
@@ -44,16 +45,21 @@ public record RunFacts(
         return new RunFacts(newId, directory, manifest, summary, gate);
     }
 
-    /** Returns the status in its manifest, or that it was withdrawn since. */
+    /** Returns the status in its manifest, unless it was withdrawn since or has yet to pass the gate. */
     public String status() {
-        return gate.filter(GateVerdict::isWithdrawn)
-                .map(GateVerdict::kind)
+        return undelivered()
+                .map(verdict -> verdict.isWithdrawn() ? GateVerdict.WITHDRAWN : "interrupted")
                 .orElse(manifest.status().name().toLowerCase(Locale.ROOT));
     }
 
     /** Returns why it has delivered no model, or null. */
     public @Nullable String failure() {
-        return gate.filter(GateVerdict::isWithdrawn).map(GateVerdict::text).orElse(manifest.failure());
+        return undelivered().map(GateVerdict::text).orElse(manifest.failure());
+    }
+
+    private Optional<GateVerdict> undelivered() {
+        return gate.filter(verdict -> manifest.status() == RunStatus.DONE
+                && (verdict.isWithdrawn() || verdict.kind().equals(GateVerdict.PENDING)));
     }
 
     public String algorithm() {

@@ -21,6 +21,7 @@ import org.quorumsgd.run.Summary;
  * What a comparison keeps of a run's files. It is small, because a batch may have thousands of runs.
  *
  * @param loss the settings that define its loss
+ * @param code the function and the arguments of a PyTorch model, which may define its loss too
  * @param stated the metric by which it selects its model, unless that is the loss
  * @param values the figures of its delivered model by their keys, or the newest ones if it has none
  * @param hasModel false for an analytic problem, which has nothing to score with
@@ -34,6 +35,7 @@ public record RunResult(
         @Nullable Instant end,
         RunData data,
         List<String> loss,
+        String code,
         Optional<RankingMetric> stated,
         Map<String, Double> values,
         List<String> warnings,
@@ -69,6 +71,7 @@ public record RunResult(
                 OF_THE_LOSS.stream()
                         .map(key -> settings.getOrDefault(key.name(), ""))
                         .toList(),
+                settings.get(Keys.MODEL_PYTHON.name()) + " " + settings.get(Keys.PYTHON_ARGUMENTS.name()),
                 RankingMetric.statedIn(manifest.configuration()),
                 values(files, facts.summary()),
                 Objects.requireNonNullElse(files.orProblem(() -> WarningsFile.read(facts.directory())), List.of()),

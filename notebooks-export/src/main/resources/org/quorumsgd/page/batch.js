@@ -35,11 +35,11 @@ const Batch = (() => {
   }
 
   /** state: {isUnderWay, withdrawn, report}; only the tab has one. */
-  function answers(data, {isUnderWay, withdrawn = [], report}) {
+  function answers(data, {isUnderWay, progress: isLive, withdrawn = [], report}) {
     const [first, ...others] = data.verdict;
     const {nights} = data;
     const having = (...states) => data.early.filter(({status}) => states.includes(status));
-    const [open, stopped] = [isUnderWay ? having('running', 'waiting') : [], having('stopped')];
+    const [open, stopped] = [isUnderWay ? having('waiting', ...(isLive ? ['running'] : [])) : [], having('stopped')];
     const wrong = data.early.filter(each => ![...open, ...stopped].includes(each) && each.status !== 'withdrawn');
     const gate = data.gate.map(each => (withdrawn.includes(each.run[0]) ? {...each, kind: 'withdrawn', text: 'Withdrawn after its delivery.'} : each));
     const column = (...sections) => (sections.some(Boolean) ? el('div', null, ...sections) : null);
@@ -170,8 +170,10 @@ const Batch = (() => {
       if (isBaseline) return el('span', {class: 'hint'}, 'baseline');
       if (difference == null) return '–';
       const sign = difference > 0 ? '+' : difference < 0 ? '−' : '';
+      const isNegligible = this.digits != null && Math.abs(difference) < Math.min(1, half);
+      const size = isNegligible ? Math.abs(difference).toFixed(this.digits) : fixed(Math.abs(difference), this.digits);
       const kind = half == null || Math.abs(difference) <= half ? 'hint' : (difference > 0) === this.ranking.metric.higherIsBetter ? 'better' : 'worse';
-      return el('span', {class: kind}, sign + fixed(Math.abs(difference), this.digits), half == null ? '' : ' ± ' + fixed(half, this.digits));
+      return el('span', {class: kind}, sign + size, half == null ? '' : ' ± ' + fixed(half, this.digits));
     }
   }
 
@@ -247,6 +249,12 @@ const Batch = (() => {
     return values[next - 1] + (values[next] - values[next - 1]) * (round - known[next - 1]) / (known[next] - known[next - 1]);
   }
 
+  /** The end of such curves is what matters, and it would lie on the axis. */
+  function spansDecades(measured, {key}) {
+    const values = measured.flatMap(group => group.curves[key].mean).filter(value => value != null);
+    return key.endsWith('loss') && Math.min(...values) > 0 && Math.max(...values) > 30 * Math.min(...values);
+  }
+
   function draw() {
     const chosen = groups.filter(group => slots.has(group.name));
     chosen.filter(group => !group.curves).forEach(group => source.curvesOf?.(group));
@@ -261,7 +269,7 @@ const Batch = (() => {
           charts.delete(chart);
           continue;
         }
-        if (!charts.has(chart)) charts.set(chart, new Chart(host, chart, wanted.indexOf(chart)));
+        if (!charts.has(chart)) charts.set(chart, new Chart(host, {...chart, log: chart.log || spansDecades(measured, chart)}, wanted.indexOf(chart)));
         const [x, ...lines] = uPlot.join(measured.map(group => {
           const {round, mean, low = mean, high = mean} = group.curves[chart.key];
           return Quorum.within(range, round.map(each => place(group.axes, each)), mean, low, high);
@@ -318,7 +326,7 @@ const Batch = (() => {
     changed(parts.heading, [data.title, data.ended, data.times, state.note], () => [
       el('h2', null, data.title), el('p', null, [data.ended, data.times, state.note].filter(Boolean).join('; '))]);
     changed(parts.running, state.progress, () => (state.progress ? progress(state.progress) : []));
-    changed(parts.answers, [{...data, rankings: null, drawn: null}, {...state, progress: null}], () => answers(data, state));
+    changed(parts.answers, [{...data, rankings: null, drawn: null}, {...state, progress: Boolean(state.progress)}], () => answers(data, state));
     if (shown.get(parts.ranking) === JSON.stringify(data)) return;
     shown.set(parts.ranking, JSON.stringify(data));
     groups = data.rankings.flatMap(ranking => ranking.groups);

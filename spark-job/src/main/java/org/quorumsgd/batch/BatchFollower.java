@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import org.apache.spark.SparkContext;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.Batch;
+import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.Secrets;
 import org.quorumsgd.event.BatchUpdated;
@@ -55,6 +56,9 @@ final class BatchFollower {
 
     private static final long LONGEST_LOG_MILLIS = 300_000;
 
+    /** A file system that hangs must not keep the batch from ending. */
+    private static final long LONGEST_WAIT_MILLIS = 20_000;
+
     /** What a run's files said while it was in a state. */
     private record Reading(BatchRun state, Optional<RunResult> result) {}
 
@@ -62,7 +66,7 @@ final class BatchFollower {
     private final BatchRequest request;
     private final HadoopDirectory directory;
     private final BatchCommands commands;
-    private final long startMillis = System.currentTimeMillis();
+    private final long begin = System.nanoTime();
     private final Map<String, BatchRun> states = new ConcurrentHashMap<>();
     private final Set<String> begunHere = ConcurrentHashMap.newKeySet();
     private final CountDownLatch closing = new CountDownLatch(1);
@@ -74,6 +78,8 @@ final class BatchFollower {
     private final ComparisonPage page =
             new ComparisonPage(MOST_LISTED, run -> begunHere.contains(run.id()) ? run.id() : null);
     private @Nullable Map<String, RunResult> ofEarlierGrids;
+    private Optional<EarlierNights> lastNights = Optional.empty();
+    private int begunAtLastNights = -1;
 
     /** @param before how all runs stand; those that have no status are to do */
     BatchFollower(
@@ -130,13 +136,12 @@ final class BatchFollower {
     }
 
     private void follow() {
-        long logged = 0;
+        long logged = -LONGEST_LOG_MILLIS;
         long pause = 0;
         try {
             while (!closing.await(pause, TimeUnit.MILLISECONDS)) {
-                long now = System.currentTimeMillis();
-                boolean logs = now - logged
-                        >= Math.max(SHORTEST_LOG_MILLIS, Math.min(LONGEST_LOG_MILLIS, (now - startMillis) / 10));
+                long now = millis();
+                boolean logs = now - logged >= Math.max(SHORTEST_LOG_MILLIS, Math.min(LONGEST_LOG_MILLIS, now / 10));
                 if (logs || context.ui().isDefined()) {
                     try {
                         post(false, logs);
@@ -145,14 +150,18 @@ final class BatchFollower {
                         LOG.debug("The page of {} is not updated this time", request.id(), e);
                     }
                 }
-                pause = Math.max(SHORTEST_PAUSE_MILLIS, PAUSE_FACTOR * (System.currentTimeMillis() - now));
+                pause = Math.max(SHORTEST_PAUSE_MILLIS, PAUSE_FACTOR * (millis() - now));
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private void post(boolean ended, boolean logs) throws IOException {
+    private long millis() {
+        return (System.nanoTime() - begin) / 1_000_000;
+    }
+
+    private Comparison post(boolean ended, boolean logs) throws IOException {
         List<BatchRun> table = request.batch().runs().stream()
                 .map(run -> Objects.requireNonNull(states.get(run.label())))
                 .toList();
@@ -162,13 +171,21 @@ final class BatchFollower {
         }
         String name = request.batch().runs().get(0).configuration().value(Keys.NAME);
         Comparison comparison = Comparison.of(ComparedRun.ofBatch(name, table, results), commands);
-        Optional<EarlierNights> nights = ended || request.night().isEmpty()
-                ? Nights.of(directory)
-                : Optional.of(Nights.soFar(
-                        RunIds.safe(request.name()), request.night().get(), directory, table));
+        Optional<EarlierNights> nights = ended ? Nights.of(directory) : changedSettings(table, results.size());
         String json = page.text(request.id(), comparison, nights.orElse(null));
         context.listenerBus()
-                .post(new BatchUpdated(request.id(), reportOf(directory), startMillis, toDo, ended, json, logs));
+                .post(new BatchUpdated(request.id(), reportOf(directory), millis() / 1e3, toDo, ended, json, logs));
+        return comparison;
+    }
+
+    /** This reads manifests of two nights, so it is repeated only when a quarter more runs have begun. */
+    private Optional<EarlierNights> changedSettings(List<BatchRun> table, int begun) throws IOException {
+        if (request.night().isPresent() && 4 * begun > 5 * begunAtLastNights) {
+            lastNights = Optional.of(
+                    Nights.soFar(RunIds.safe(request.name()), request.night().get(), directory, table));
+            begunAtLastNights = begun;
+        }
+        return lastNights;
     }
 
     private static String reportOf(HadoopDirectory batch) {
@@ -180,20 +197,26 @@ final class BatchFollower {
     private Optional<RunResult> result(BatchRun state) throws IOException {
         Reading reading = readings.get(state.run());
         if (reading == null || reading.state() != state || state.status().equals(ComparedRun.RUNNING)) {
-            HadoopDirectory run = directory.subdirectory(state.run());
-            reading = new Reading(
-                    state, run.has(RunFiles.MANIFEST) ? Optional.of(RunResult.read(run)) : Optional.empty());
+            reading = new Reading(state, read(directory.subdirectory(state.run())));
             readings.put(state.run(), reading);
         }
         return reading.result();
+    }
+
+    private static Optional<RunResult> read(Directory run) throws IOException {
+        try {
+            return run.has(RunFiles.MANIFEST) ? Optional.of(RunResult.read(run)) : Optional.empty();
+        } catch (InvalidInputException e) { // a damaged run is left out, and the report warns of it
+            return Optional.empty();
+        }
     }
 
     private Map<String, RunResult> ofEarlierGrids() throws IOException {
         if (ofEarlierGrids == null) {
             Map<String, RunResult> found = new LinkedHashMap<>();
             for (Directory run : directory.subdirectories()) {
-                if (!states.containsKey(run.name()) && run.has(RunFiles.MANIFEST)) {
-                    found.put(run.name(), RunResult.read(run));
+                if (!states.containsKey(run.name())) {
+                    read(run).ifPresent(result -> found.put(run.name(), result));
                 }
             }
             ofEarlierGrids = found;
@@ -201,10 +224,13 @@ final class BatchFollower {
         return ofEarlierGrids;
     }
 
-    /** Posts the last state. The batch's table must have been written. */
-    void end() throws InterruptedException {
+    /** Posts the last state, and returns its comparison. The batch's table must have been written. */
+    Optional<Comparison> end() throws InterruptedException {
         closing.countDown();
-        thread.join();
+        thread.join(LONGEST_WAIT_MILLIS);
+        if (thread.isAlive()) {
+            return Optional.empty();
+        }
         for (Batch.Run run : request.batch().runs()) {
             if (Set.of(ComparedRun.WAITING, ComparedRun.RUNNING)
                     .contains(Objects.requireNonNull(states.get(run.label())).status())) {
@@ -212,9 +238,10 @@ final class BatchFollower {
             }
         }
         try {
-            post(true, true);
+            return Optional.of(post(true, true));
         } catch (IOException | RuntimeException e) {
             LOG.warn("Spark's UI does not show the end of {}: {}", request.id(), e.toString());
+            return Optional.empty();
         }
     }
 }

@@ -98,8 +98,7 @@ public final class BatchSession {
             console.println("Batch " + request.id() + " is done; nothing to resume");
             BatchDirectory directory = BatchDirectory.open(hadoop, request.output(), request.id());
             if (directory.files().has(Report.FILE)) {
-                comparison = Optional.of(
-                        ComparisonReport.read(List.of(directory.files())).comparison());
+                comparison = compare(directory);
             } else { // the driver was killed after the last run
                 writeResults(directory);
             }
@@ -166,7 +165,8 @@ public final class BatchSession {
             try {
                 writeResults(directory);
             } finally {
-                follower.end();
+                Optional<Comparison> followed = follower.end();
+                comparison = comparison.or(() -> followed);
             }
         }
         return launcher.interruption().requested() && !report.isComplete() ? ExitCode.INTERRUPTED : report.exitCode();
@@ -179,6 +179,15 @@ public final class BatchSession {
                     : RunResult.read(directory.files().subdirectory(result.run().label()))
                             .figure();
         } catch (InvalidInputException e) { // the report warns of a damaged run
+            return Optional.empty();
+        }
+    }
+
+    private Optional<Comparison> compare(BatchDirectory directory) throws IOException {
+        try {
+            return Optional.of(ComparisonReport.read(List.of(directory.files())).comparison());
+        } catch (InvalidInputException e) {
+            e.problems().forEach(problem -> console.println(Notice.warning("The runs are not compared. " + problem)));
             return Optional.empty();
         }
     }

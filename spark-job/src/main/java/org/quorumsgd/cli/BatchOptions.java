@@ -198,7 +198,12 @@ final class BatchOptions {
             words.addAll(List.of("--master", master));
         }
         String anew = words.stream().map(ShellText::quoted).collect(Collectors.joining(" "));
-        String same = anew + night().map(date -> " --date " + date).orElse(" --run-id " + id + " --resume");
+        String directory = night().map(date -> " --date " + date).orElse(" --run-id " + id + " --resume");
+        String statedSeeds = overrides.stream()
+                .filter(each -> each.startsWith(SEEDS + "="))
+                .map(each -> " --set " + ShellText.quoted(each))
+                .collect(Collectors.joining());
+        String resume = anew + statedSeeds + directory;
         List<Long> seeds = batch.runs().stream()
                 .map(run -> run.configuration().value(Keys.SEED))
                 .distinct()
@@ -211,9 +216,9 @@ final class BatchOptions {
             List<String> labels =
                     load(reseeded).runs().stream().map(Batch.Run::label).toList();
             boolean grows = batch.runs().stream().map(Batch.Run::label).allMatch(labels::contains);
-            return new BatchCommands(same, grows ? same : anew, seeds);
+            return new BatchCommands(resume, grows ? anew + directory : anew, seeds);
         } catch (InvalidInputException e) { // seeds are in a list, or drawn
-            return new BatchCommands(same, null, seeds);
+            return new BatchCommands(resume, null, seeds);
         }
     }
 

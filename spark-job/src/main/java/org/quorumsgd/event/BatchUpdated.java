@@ -9,11 +9,12 @@ import org.apache.spark.scheduler.SparkListenerEvent;
  *
  * @param batchId the name of its directory
  * @param report the path of its report, which is written when it ends
+ * @param seconds since this application began to train it
  * @param toDo the number of runs that this application trains
  * @param page the JSON that the batch's page draws
  * @param logEvent whether the event log keeps it; most updates are only for the live UI
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record BatchUpdated(
-        String batchId, String report, long startMillis, int toDo, boolean ended, String page, boolean logEvent)
+        String batchId, String report, double seconds, int toDo, boolean ended, String page, boolean logEvent)
         implements SparkListenerEvent, Serializable {}

@@ -182,12 +182,12 @@ public final class TableData {
         return source.split().rule();
     }
 
-    /** Returns the checksums for the manifest. The labels have none if the split has left some of them out. */
+    /** Returns the checksums for the manifest. The columns have none if the split has left out some rows. */
     public Map<String, String> checksums() {
         Map<String, String> checksums = new LinkedHashMap<>();
         checksums.put(Manifest.ROWS, Long.toHexString(source.scan().checksum()));
         if (source.strays().isEmpty()) {
-            checksums.put(Manifest.LABELS, Long.toHexString(source.scan().labelChecksum()));
+            checksums.putAll(source.scan().columnChecksums(source.columns()));
         }
         return checksums;
     }

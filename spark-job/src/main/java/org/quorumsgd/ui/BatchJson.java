@@ -16,7 +16,7 @@ final class BatchJson {
     private BatchJson() {}
 
     /** @param runs all of the application */
-    static String of(BatchRow batch, List<RunRow> runs, long nowMillis) throws IOException {
+    static String of(BatchRow batch, List<RunRow> runs) throws IOException {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("page", MAPPER.readTree(batch.page()));
         json.put("report", batch.report());
@@ -34,7 +34,7 @@ final class BatchJson {
                 / Math.max(1, batch.toDo());
         json.put("share", Math.min(1, done));
         if (done > 0 && done < 1) {
-            json.put("secondsLeft", (nowMillis - batch.startMillis()) * 1e-3 * (1 - done) / done);
+            json.put("secondsLeft", batch.seconds() * (1 - done) / done);
         }
         return MAPPER.writeValueAsString(json);
     }

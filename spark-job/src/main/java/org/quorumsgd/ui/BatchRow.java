@@ -5,7 +5,7 @@ import org.apache.spark.util.kvstore.KVIndex;
 import org.quorumsgd.event.BatchUpdated;
 
 /** The newest state of the application's batch in Spark's store; see {@link BatchUpdated}. */
-record BatchRow(String batchId, String report, long startMillis, int toDo, boolean ended, String page) {
+record BatchRow(String batchId, String report, double seconds, int toDo, boolean ended, String page) {
     /** An application has one batch. */
     static final String KEY = "batch";
 
@@ -14,12 +14,7 @@ record BatchRow(String batchId, String report, long startMillis, int toDo, boole
         return event.batchId() == null || event.report() == null || event.page() == null
                 ? Optional.empty()
                 : Optional.of(new BatchRow(
-                        event.batchId(),
-                        event.report(),
-                        event.startMillis(),
-                        event.toDo(),
-                        event.ended(),
-                        event.page()));
+                        event.batchId(), event.report(), event.seconds(), event.toDo(), event.ended(), event.page()));
     }
 
     @KVIndex

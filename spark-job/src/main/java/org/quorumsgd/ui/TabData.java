@@ -46,8 +46,7 @@ final class TabData implements WebResource {
         }
         Optional<BatchRow> batch = path.equals("/batch.json") ? reader.batch() : Optional.empty();
         if (batch.isPresent()) {
-            return answer(
-                    HTTP_OK, "application/json", BatchJson.of(batch.get(), reader.runs(), System.currentTimeMillis()));
+            return answer(HTTP_OK, "application/json", BatchJson.of(batch.get(), reader.runs()));
         }
         if (!path.equals("/run.json") && !path.equals("/rounds.csv")) {
             return answer(HTTP_NOT_FOUND, "text/plain", "Not found");
@@ -91,13 +90,15 @@ final class TabData implements WebResource {
                 || (path.startsWith("/") && PageFile.named(path.substring(1)).isPresent());
     }
 
-    /** Leaves out the indentation, which is several kilobytes of each page. */
+    /** Leaves out indentation and comments, which are several kilobytes of each page. */
     private static Answer file(String name) throws IOException {
         Optional<PageFile> page = PageFile.named(name);
         try (InputStream file = page.isPresent() ? page.get().open() : TabData.class.getResourceAsStream(name)) {
             String text = new String(Objects.requireNonNull(file, name).readAllBytes(), StandardCharsets.UTF_8);
             return answer(
-                    HTTP_OK, name.endsWith(".css") ? "text/css" : "text/javascript", text.replaceAll("(?m)^ +", ""));
+                    HTTP_OK,
+                    name.endsWith(".css") ? "text/css" : "text/javascript",
+                    text.replaceAll("(?m)^ +", "").replaceAll("(?ms)^(/\\*[*\\s].*?\\*/|// [^\\n]*)\\n", ""));
         }
     }
 

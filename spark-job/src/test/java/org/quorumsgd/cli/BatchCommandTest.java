@@ -320,6 +320,23 @@ final class BatchCommandTest {
     }
 
     @Test
+    void aDamagedRunCostsTheOthersNeitherTheirRankingNorTheBatchItsExitCode() throws IOException {
+        assertThat(batch("b").exitCode()).isZero();
+        Files.delete(directory.resolve("b").resolve(LABELS.get(0)).resolve("rounds.csv"));
+
+        InProcess again = batch("b", "--resume");
+        InProcess grown = batch("b", "--resume", "--set=batch.grid.seed=[1, 2, 3]");
+
+        assertThat(again.exitCode()).as("%s", again).isZero();
+        assertThat(again.out())
+                .anyMatch(line -> line.startsWith("Warning: The runs are not compared. Invalid run directory"));
+        assertThat(grown.out()).anyMatch(line -> line.contains(" is best: validation loss "));
+        assertThat(directory.resolve("b/batch.json"))
+                .content()
+                .contains("--set 'batch.grid.seed=[1, 2, 3]' --run-id b --resume\"");
+    }
+
+    @Test
     void aDirectoryInTheWayOfARunIsRefusedBehindTheLabelOfThatRun() throws IOException {
         assertThat(batch("b").exitCode()).isZero();
         Files.delete(directory.resolve("b").resolve(LABELS.get(1)).resolve("manifest.json"));

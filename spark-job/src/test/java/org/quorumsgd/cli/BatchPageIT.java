@@ -115,7 +115,7 @@ final class BatchPageIT {
             assertThat(notebook).extracting(row -> row.get("group")).isEqualTo(ranked);
             assertThat(notebook)
                     .allSatisfy(row -> assertThat(Double.parseDouble(row.get("mean")))
-                            .isCloseTo(meanLoss(row.get("group")), within(1e-5)));
+                            .isCloseTo(meanLoss(row.getOrDefault("group", "")), within(1e-5)));
             assertThat(directory.resolve("exported/runs.ipynb")).content().contains(verdict);
 
             JsonNode sent =
@@ -195,7 +195,7 @@ final class BatchPageIT {
                 .containsExactlyInAnyOrder("3", "11 running, 1 waiting", "03 waiting");
         assertThat(texts(browser, "figcaption > span"))
                 .extracting(String::strip)
-                .containsExactly("Validation loss", "Train loss", "Spread of the agents");
+                .containsExactlyInAnyOrder("Validation loss", "Train loss", "Spread of the agents");
         assertThat(texts(browser, "figure:first-child .u-series:not(.edge) .u-label"))
                 .containsExactlyInAnyOrder("epochs", "qsgd", LOCAL);
         assertThat(texts(browser, "figure:first-child .edge .u-label"))

@@ -93,8 +93,8 @@ final class CommandLineIT {
             assertThat(batch.out())
                     .filteredOn(line -> line.startsWith("  learning-rate.initial="))
                     .hasSize(2)
-                    .anyMatch(line -> line.matches("  learning-rate.initial=0.05 +2 .* ± .*"))
-                    .anyMatch(line -> line.matches("  learning-rate.initial=1e30 +0 of 2 .*"));
+                    .anyMatch(line -> line.matches("  learning-rate.initial=0.05 +1 +2 .* ± .*"))
+                    .anyMatch(line -> line.matches("  learning-rate.initial=1e30 +- +0 of 2 .*"));
             assertThat(batch.out()).anyMatch(line -> line.startsWith("2 diverged: "));
             assertNoStackTrace(batch);
         }

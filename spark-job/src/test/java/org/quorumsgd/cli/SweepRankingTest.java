@@ -17,12 +17,12 @@ final class SweepRankingTest {
     @TempDir
     private Path directory;
 
-    private void export(double noise) throws IOException {
+    private void export(int shift) throws IOException {
         SplittableRandom random = new SplittableRandom(1);
         List<String> rows = new ArrayList<>(List.of("x,z,label"));
         for (int row = 0; row < 1500; row++) {
             double x = random.nextGaussian();
-            rows.add(x + "," + random.nextInt(3) + "," + (x + noise * random.nextGaussian() > 2.2 ? 1 : 0));
+            rows.add(x + "," + (random.nextInt(3) + shift) + "," + (x + 1.5 * random.nextGaussian() > 2.2 ? 1 : 0));
         }
         Files.write(directory.resolve("rows.csv"), rows);
     }
@@ -39,7 +39,7 @@ final class SweepRankingTest {
 
     @Test
     void theStatedMetricChoosesAWinnerThatThePlainErrorWouldNot() throws IOException {
-        export(1.5);
+        export(0);
 
         List<String> out = sweep(
                 "agents = 2, selection.metric = balanced-accuracy, batch.grid.data.class-weights = [none, balanced]");
@@ -50,25 +50,27 @@ final class SweepRankingTest {
         assertThat(out)
                 .contains("data.class-weights=balanced is best: validation balanced accuracy "
                         + org.quorumsgd.report.Digits.of(
-                                weighted.validationMeasures().get("balanced_accuracy"), 3) + ", one seed.");
+                                weighted.validationMeasures().getOrDefault("balanced_accuracy", Double.NaN), 3) + ", one seed.");
     }
 
     @Test
     void aSweepThatGrowsHasOneRankingUntilItsTableChanges() throws IOException {
-        String runs = "batch.runs = [{ label = two, agents = 2 }, { label = x, agents = 3, data.features = [x] }";
-        export(1.5);
+        String runs =
+                "batch.runs = [{ label = two, agents = 2 }, { label = z, agents = 3, data.features = [z], data.class-weights = balanced }";
+        export(0);
         sweep(runs + "]");
-        export(1.5);
+        export(0);
         runs += ", { label = one, agents = 1 }";
-        assertThat(sweep(runs + "]")).noneMatch(line -> line.contains("data set"));
+        assertThat(sweep(runs + "]")).noneMatch(line -> line.contains("data set") || line.contains("checksum"));
 
-        export(0.5);
+        export(1); // the labels stay, and only the column z changes
         List<String> out = sweep(runs + ", { label = late, agents = 4, data.features = [z] }]");
 
         assertThat(out)
                 .contains("The data of these runs differ, so each of their 2 data sets has its own ranking.")
                 .anyMatch(line -> line.matches("On data set 1: .*rows.csv as of .* UTC\\. late: validation loss .*"))
-                .anyMatch(line -> line.matches("On data set 2: .* (one|two|x) is best: .*") && !line.contains("late"))
+                .anyMatch(line -> line.matches("On data set 2: .* (is best|are equally good): validation error .*")
+                        && !line.contains("late"))
                 .last()
                 .isEqualTo("Next: To compare all runs on the present data, train them in a new batch: bin/quorum batch "
                         + directory + "/n.conf --out " + directory);

@@ -34,6 +34,7 @@ public final class TableScan implements Serializable {
     private final TreeMap<String, long[]> labels = new TreeMap<>();
 
     private final ColumnScan[] columns;
+    private final ColumnChecksums columnChecksums;
     private final RowSample sample = new RowSample();
     private final PositionSketch positions = new PositionSketch();
 
@@ -47,12 +48,12 @@ public final class TableScan implements Serializable {
     private long badOffsets;
     private long skipped;
     private long checksum;
-    private long labelChecksum;
     private double lastTime = -Float.MAX_VALUE;
     private String unknownSplit = "";
 
     /** @param uncounted takes the texts that there is no room to count, with the index of their column */
     TableScan(SelectedColumns selected, ObjIntConsumer<UTF8String> uncounted) {
+        columnChecksums = new ColumnChecksums(selected);
         labelsOutOfRange = new long[selected.labels().size()];
         columns = IntStream.range(0, selected.features().size())
                 .mapToObj(i -> new ColumnScan(
@@ -78,7 +79,7 @@ public final class TableScan implements Serializable {
         boolean training = part == Part.TRAINING;
         count(row, part, selected, pass.range());
         checksum += checksum(rowHash, part.ordinal());
-        labelChecksum += pass.hash().ofLabel(row);
+        columnChecksums.add(row, pass.hash().ofLabel(row), selected);
         if (pass.link() == Link.SOFTMAX) {
             countClass(selected.label(row), part);
         }
@@ -164,7 +165,7 @@ public final class TableScan implements Serializable {
         badOffsets += other.badOffsets;
         skipped += other.skipped;
         checksum += other.checksum;
-        labelChecksum += other.labelChecksum;
+        columnChecksums.add(other.columnChecksums);
         lastTime = Math.max(lastTime, other.lastTime);
         unknownSplit = unknownSplit.isEmpty() ? other.unknownSplit : unknownSplit;
         return this;
@@ -219,9 +220,9 @@ public final class TableScan implements Serializable {
         return checksum;
     }
 
-    /** Returns the same for the labels alone. It does not depend on the features or the split. */
-    public long labelChecksum() {
-        return labelChecksum;
+    /** Returns the {@link ColumnChecksums}. */
+    public Map<String, String> columnChecksums(SelectedColumns selected) {
+        return columnChecksums.byName(selected);
     }
 
     /** Returns a value of the split column that names no split, if there is one. */

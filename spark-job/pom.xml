@@ -299,6 +299,14 @@
         </includes>
         <filtering>true</filtering>
       </resource>
+      <!-- For driver.CommandLogging. At the root of the jar, Log4j would apply it to the programs of library users. -->
+      <resource>
+        <directory>../conf</directory>
+        <targetPath>org/quorumsgd/driver</targetPath>
+        <includes>
+          <include>log4j2.properties</include>
+        </includes>
+      </resource>
       <!-- For spark-submit's option py-files, and for the Python workers. -->
       <resource>
         <directory>../python</directory>

@@ -13,6 +13,9 @@ import java.util.Map;
 public record Alarm(Kind kind, long from, long to, String text) {
     public static final long LASTS = -1;
 
+    /** How the warning begins that a run itself gives of {@link Kind#DESYNCHRONIZED}. */
+    public static final String LOST_SYNCHRONY = "The agents lost synchrony";
+
     /** What can go wrong; the names are a format of the History Server's disk store. */
     public enum Kind {
         DESYNCHRONIZED("Desynchronized"),

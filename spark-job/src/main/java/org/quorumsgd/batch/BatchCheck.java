@@ -16,7 +16,7 @@ import org.quorumsgd.config.ProblemsByRun;
 import org.quorumsgd.config.Secrets;
 import org.quorumsgd.plan.PlannedRun;
 import org.quorumsgd.plan.Planner;
-import org.quorumsgd.session.RunLauncher;
+import org.quorumsgd.session.BatchWarnings;
 
 /** Prints the {@link BatchPlan} that a {@link BatchSession} would make for the same request. It takes no lock and changes no file. */
 public record BatchCheck(BatchRequest request, Planner planner, PrintStream console) {
@@ -59,7 +59,7 @@ public record BatchCheck(BatchRequest request, Planner planner, PrintStream cons
         checkData(plan, toDo);
 
         toDo.forEach(this::printStart);
-        RunLauncher.announce(toDo.values(), console);
+        new BatchWarnings(console, plan.batch().runs().size()).announce(toDo.values());
         plan.batch().notes().forEach(console::println);
         int runs = plan.runs().size();
         console.println(

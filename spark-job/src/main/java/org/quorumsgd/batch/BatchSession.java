@@ -8,8 +8,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.quorumsgd.config.Batch;
 import org.quorumsgd.config.InvalidInputException;
@@ -28,6 +26,7 @@ import org.quorumsgd.report.RunResult;
 import org.quorumsgd.run.BatchCommands;
 import org.quorumsgd.run.RunIds;
 import org.quorumsgd.run.RunStatus;
+import org.quorumsgd.session.BatchWarnings;
 import org.quorumsgd.session.RunConsole;
 import org.quorumsgd.session.RunLauncher;
 import org.quorumsgd.session.SparkApplication;
@@ -107,14 +106,11 @@ public final class BatchSession {
         }
         application.checkOutput(toDo.values());
         batch.notes().forEach(console::println);
-        RunLauncher.announce(toDo.values(), console);
-        Set<String> noted = ConcurrentHashMap.newKeySet();
-        RunConsole notes = RunConsole.brief(line -> {
-            if (noted.add(line)) {
-                console.println(line);
-            }
-        });
-        ExitCode exitCode = application.<InterruptedException>train(notes, launcher -> train(launcher, plan, toDo));
+        BatchWarnings warnings = new BatchWarnings(console, batch.runs().size());
+        warnings.announce(toDo.values());
+        ExitCode exitCode =
+                application.<InterruptedException>train(warnings.console(), launcher -> train(launcher, plan, toDo));
+        warnings.printRepeats();
         report.print(comparison);
         return exitCode;
     }

@@ -15,6 +15,7 @@ import org.quorumsgd.compat.SparkLine;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Secrets;
 import org.quorumsgd.driver.AsciiOutput;
+import org.quorumsgd.driver.CommandLogging;
 import org.quorumsgd.driver.ExitCode;
 import org.quorumsgd.driver.Platform;
 import org.quorumsgd.driver.Versions;
@@ -87,6 +88,7 @@ public final class Quorum {
                 problems.forEach(System.err::println);
                 System.exit(ExitCode.INVALID_INPUT.code); // another Spark has another SparkUserAppException
             }
+            CommandLogging.install();
         }
         TaskErrorFilter.install();
         List<String> reasons = new ArrayList<>();

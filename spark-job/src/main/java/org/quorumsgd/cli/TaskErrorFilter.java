@@ -5,6 +5,7 @@ import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.core.LogEvent;
 import org.apache.logging.log4j.core.LoggerContext;
 import org.apache.logging.log4j.core.filter.AbstractFilter;
+import org.quorumsgd.driver.CommandLogging;
 import org.quorumsgd.reading.TaskErrors;
 
 /** Keeps Spark from logging the stack traces of a task that failed on the user's data, which the command reports in one line. */
@@ -16,7 +17,7 @@ final class TaskErrorFilter extends AbstractFilter {
 
     /** Adds the filter to the root logger, unless the user has chosen a log level. */
     static void install() {
-        if (System.getenv("QUORUM_LOG_LEVEL") == null
+        if (System.getenv(CommandLogging.LEVEL) == null
                 && LogManager.getContext(false) instanceof LoggerContext context) {
             context.getConfiguration().getRootLogger().addFilter(new TaskErrorFilter());
         }

@@ -97,7 +97,7 @@ final class TrainCommand implements Callable<Integer> {
                 return ExitCode.DONE.code;
             }
             application.checkOutput(List.of(run));
-            RunLauncher.announce(List.of(run), console);
+            RunLauncher.announce(run, console);
             return application.train(RunConsole.talking(console), launcher -> launcher.launch(run, start)).code;
         }
     }

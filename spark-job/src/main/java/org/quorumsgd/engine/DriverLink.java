@@ -3,6 +3,7 @@ package org.quorumsgd.engine;
 import java.io.IOException;
 import java.io.Serializable;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.spark.SparkContext;
@@ -25,6 +26,8 @@ public final class DriverLink implements SparkPlugin {
 
     private record Line(String text) implements Serializable {}
 
+    private record Warning(String run, String text) implements Serializable {}
+
     private enum Question {
         ARE_RUNS_TO_STOP
     }
@@ -38,6 +41,9 @@ public final class DriverLink implements SparkPlugin {
     /** In the driver. */
     private static volatile Consumer<String> reader = line -> {};
 
+    /** In the driver. */
+    private static volatile BiConsumer<String, String> warned = (run, text) -> {};
+
     private static long lastAsked = System.nanoTime() - ASK_EVERY_NANOS;
     private static boolean stops;
     private static boolean leaves;
@@ -47,10 +53,12 @@ public final class DriverLink implements SparkPlugin {
      *
      * @param asked whether they are to stop after their round
      * @param lines what they tell their reader
+     * @param warnings takes the id of a run and a warning
      */
-    public static void listen(BooleanSupplier asked, Consumer<String> lines) {
+    public static void listen(BooleanSupplier asked, Consumer<String> lines, BiConsumer<String, String> warnings) {
         stopping = asked;
         reader = lines;
+        warned = warnings;
     }
 
     /** In a task: tells the driver's listeners. What does not arrive is missing in the UI and nowhere else. */
@@ -61,6 +69,11 @@ public final class DriverLink implements SparkPlugin {
     /** In a task: tells the run's reader. */
     public static void println(String text) {
         send(new Line(text));
+    }
+
+    /** In a task: sends a run's warning to the driver. */
+    public static void warn(String run, String text) {
+        send(new Warning(run, text));
     }
 
     private static void send(Object message) {
@@ -126,6 +139,8 @@ public final class DriverLink implements SparkPlugin {
                     context.listenerBus().post(event);
                 } else if (message instanceof Line line) {
                     reader.accept(line.text);
+                } else if (message instanceof Warning warning) {
+                    warned.accept(warning.run, warning.text);
                 }
                 return message == Question.ARE_RUNS_TO_STOP ? stopping.getAsBoolean() : null;
             }

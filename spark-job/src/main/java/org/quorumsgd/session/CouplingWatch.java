@@ -27,7 +27,7 @@ final class CouplingWatch {
     /** Twice this pull does not overshoot. */
     private static final double WEAK_PULL = 0.5;
 
-    private static final String LOST = "The agents lost synchrony";
+    private static final String LOST = Alarm.LOST_SYNCHRONY;
 
     private final Experiment experiment;
     private final Configuration configuration;

@@ -9,7 +9,7 @@ import me.tongfei.progressbar.ProgressBarStyle;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.PlainLine;
 
-/** Shows how far a run is: a bar on a terminal, otherwise a plain line every now and then. */
+/** Shows how far a run is: a bar on a terminal, otherwise a line for the first round, for the last, and every ten seconds between them. */
 public final class Progress implements AutoCloseable {
     private static final double SECONDS_BETWEEN_LINES = 10;
 
@@ -22,6 +22,14 @@ public final class Progress implements AutoCloseable {
     private long examples;
 
     private double seconds;
+
+    /** The result of the newest evaluation since the last line, as text, and its round. */
+    private String evaluation = "";
+
+    private long evaluatedRound;
+
+    /** The line of the newest round if it was not printed; that round may turn out to be the last. */
+    private @Nullable String unprinted;
 
     private Progress(Consumer<String> out, @Nullable ProgressBar bar) {
         this.out = out;
@@ -52,48 +60,61 @@ public final class Progress implements AutoCloseable {
         long done = round.record().round() + 1L;
         examples += round.examples();
         seconds += round.roundSeconds();
-        boolean lineIsDue = round.validation().count() > 0
-                || done == rounds
-                || round.wallSeconds() - lastLine >= SECONDS_BETWEEN_LINES;
+        if (round.validation().count() > 0) {
+            evaluation = validation(round);
+            evaluatedRound = done;
+        }
+        boolean lineIsDue = done == rounds || round.wallSeconds() - lastLine >= SECONDS_BETWEEN_LINES;
         if (bar != null) {
-            bar.setExtraMessage(measures(round));
+            bar.setExtraMessage(measures(round) + validation(round));
             bar.maxHint(rounds).stepTo(done);
         } else if (lineIsDue) {
-            double left = round.wallSeconds() / done * (rounds - done);
-            out.accept(String.format(
-                    Locale.ROOT,
-                    "round %d/%d · epoch %.2f · %s · %s left",
-                    done,
-                    rounds,
-                    round.epoch(),
-                    measures(round),
-                    duration(left)));
+            out.accept(line(round, rounds));
+            unprinted = null;
+        } else {
+            unprinted = line(round, rounds);
         }
         if (lineIsDue) {
             lastLine = round.wallSeconds();
             examples = 0;
             seconds = 0;
+            evaluation = "";
         }
     }
 
+    private String line(MeasuredRound round, long rounds) {
+        long done = round.record().round() + 1L;
+        String when = evaluation.isEmpty() || evaluatedRound == done ? "" : " in round " + evaluatedRound;
+        return String.format(
+                Locale.ROOT,
+                "round %d/%d · epoch %.2f · %s · %s left",
+                done,
+                rounds,
+                round.epoch(),
+                measures(round) + evaluation + when,
+                duration(round.wallSeconds() / done * (rounds - done)));
+    }
+
     private String measures(MeasuredRound round) {
-        String measures = String.format(
+        return String.format(
                 Locale.ROOT,
                 "loss %.4f · spread %.2e · %,.0f examples/s",
                 round.record().trainLoss(),
                 round.record().synchronization().spread(),
                 examples / seconds);
+    }
+
+    private static String validation(MeasuredRound round) {
         if (round.validation().count() == 0) {
-            return measures;
+            return "";
         }
         double error = round.validation().errorRate();
-        return measures
-                + (Double.isNaN(error)
-                        ? String.format(
-                                Locale.ROOT,
-                                " · validation loss %.4g",
-                                round.validation().meanLoss())
-                        : String.format(Locale.ROOT, " · validation error %.4f", error));
+        return Double.isNaN(error)
+                ? String.format(
+                        Locale.ROOT,
+                        " · validation loss %.4g",
+                        round.validation().meanLoss())
+                : String.format(Locale.ROOT, " · validation error %.4f", error);
     }
 
     public static String duration(double seconds) {
@@ -107,6 +128,9 @@ public final class Progress implements AutoCloseable {
     public void close() {
         if (bar != null) {
             bar.close();
+        } else if (unprinted != null) {
+            out.accept(unprinted);
+            unprinted = null;
         }
     }
 }

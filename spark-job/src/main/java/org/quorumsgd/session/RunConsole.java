@@ -1,6 +1,7 @@
 package org.quorumsgd.session;
 
 import java.io.PrintStream;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.Notice;
@@ -11,15 +12,23 @@ import org.slf4j.LoggerFactory;
 public final class RunConsole {
     private final @Nullable Consumer<String> out;
     private final @Nullable Consumer<String> notes;
+    /** Takes a run's id and a warning in place of the notes, in a batch. */
+    private final @Nullable BiConsumer<String, String> warnings;
+
     private final boolean here;
     private final boolean printsText;
 
     private RunConsole(@Nullable Consumer<String> out, @Nullable Consumer<String> notes, boolean here) {
-        this(out, notes, here, true);
+        this(out, notes, null, here, true);
     }
 
     private RunConsole(
-            @Nullable Consumer<String> out, @Nullable Consumer<String> notes, boolean here, boolean printsText) {
+            @Nullable Consumer<String> out,
+            @Nullable Consumer<String> notes,
+            @Nullable BiConsumer<String, String> warnings,
+            boolean here,
+            boolean printsText) {
+        this.warnings = warnings;
         this.printsText = printsText;
         this.notes = notes;
         this.out = out;
@@ -39,9 +48,18 @@ public final class RunConsole {
         return new RunConsole(null, null, true);
     }
 
-    /** For a run in a caller's program or in a batch: only warnings and choices. */
+    /** For a run in a caller's program: only warnings and choices. */
     public static RunConsole brief(Consumer<String> notes) {
         return new RunConsole(null, notes, true);
+    }
+
+    /** For the runs of a batch: only choices, and warnings with the id of their run. */
+    static RunConsole ofBatch(Consumer<String> notes, BiConsumer<String, String> warnings) {
+        return new RunConsole(null, notes, warnings, true, true);
+    }
+
+    boolean isOfBatch() {
+        return warnings != null;
     }
 
     /** Tells of a choice that the user should know. */
@@ -53,7 +71,9 @@ public final class RunConsole {
 
     /** Shows a warning, or logs it if nobody reads this console. */
     void warn(String runId, String warning) {
-        if (notes == null) {
+        if (warnings != null) {
+            warnings.accept(runId, warning);
+        } else if (notes == null) {
             LoggerFactory.getLogger(RunConsole.class).warn("{}: {}", runId, warning);
         } else {
             note(Notice.warning(warning).toString());
@@ -61,7 +81,7 @@ public final class RunConsole {
     }
 
     RunConsole progressOnly() {
-        return new RunConsole(out, notes, here, false);
+        return new RunConsole(out, notes, warnings, here, false);
     }
 
     boolean isSilent() {

@@ -5,11 +5,8 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Collection;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.apache.spark.SparkConf;
@@ -19,7 +16,6 @@ import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
-import org.quorumsgd.config.Notice;
 import org.quorumsgd.disk.TemporaryFile;
 import org.quorumsgd.driver.EventLogs;
 import org.quorumsgd.driver.ExitCode;
@@ -103,11 +99,9 @@ public record RunLauncher(JavaSparkContext context, Interruption interruption, R
                 .map(pages -> "Watch it at " + pages + "/quorum/");
     }
 
-    /** Warnings of the configurations, each once, and what computes here. */
-    public static void announce(Collection<PlannedRun> runs, PrintStream out) {
-        Set<Notice> lines = new LinkedHashSet<>();
-        runs.forEach(run -> lines.addAll(run.announcements()));
-        lines.forEach(out::println);
+    /** Prints a run's warnings, each once, and what computes here. A batch uses {@link BatchWarnings}. */
+    public static void announce(PlannedRun run, PrintStream out) {
+        run.announcements().stream().distinct().forEach(out::println);
     }
 
     /** Ends a run that waits in its checkpoint; it can still be resumed. */

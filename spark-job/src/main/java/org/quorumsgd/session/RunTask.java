@@ -35,6 +35,7 @@ import org.quorumsgd.preflight.ChosenPlacement;
  * @param start of the command
  * @param cluster as the driver knows it
  * @param talks whether somebody reads its lines
+ * @param inBatch whether the driver prints its warnings with those of other runs
  */
 record RunTask(
         Experiment experiment,
@@ -46,7 +47,8 @@ record RunTask(
         List<ChosenSetting> choices,
         Instant start,
         Map<String, Object> cluster,
-        boolean talks)
+        boolean talks,
+        boolean inBatch)
         implements Function<Integer, RunTask.End> {
     /** @param lines what is wrong: thrown there, it would come back as a failure of Spark's and be tried again */
     record End(ExitCode code, List<String> lines) implements Serializable {}
@@ -55,7 +57,7 @@ record RunTask(
     static ExitCode submit(
             JavaSparkContext context, PlannedRun run, Instant start, Interruption interruption, RunConsole console)
             throws IOException {
-        DriverLink.listen(interruption::requested, console::println);
+        DriverLink.listen(interruption::requested, console::println, console::warn);
         Path output = new Path(run.output());
         RunTask task = new RunTask(
                 run.experiment(),
@@ -67,7 +69,8 @@ record RunTask(
                 run.choices(),
                 start,
                 new DriverHome(context).cluster(),
-                !console.isSilent());
+                !console.isSilent(),
+                console.isOfBatch());
         try (LocalProperties restored = LocalProperties.save(context)) {
             new JobLabels(run.id(), run.id(), run.experiment().plannedRounds()).describe(context, "the whole run");
             context.setInterruptOnCancel(false);
@@ -101,7 +104,7 @@ record RunTask(
                     experiment.workload().loadHere(),
                     again ? Instant.now() : start,
                     interruption,
-                    talks ? RunConsole.told(DriverLink::println) : RunConsole.silent());
+                    console());
             return new End(code, new ArrayList<>());
         } catch (InvalidInputException e) {
             return new End(ExitCode.INVALID_INPUT, new ArrayList<>(e.problems()));
@@ -110,6 +113,13 @@ record RunTask(
         } finally {
             DriverLink.awaitHeard();
         }
+    }
+
+    private RunConsole console() {
+        if (inBatch) {
+            return RunConsole.ofBatch(note -> {}, DriverLink::warn);
+        }
+        return talks ? RunConsole.told(DriverLink::println) : RunConsole.silent();
     }
 
     /** A task whose job was cancelled ends after its round, also in an application that lacks the plugin of {@link DriverLink}. */

@@ -30,12 +30,12 @@ final class RunWarnings {
 
     RunWarnings(PlannedRun plan, RunDirectory own, RunConsole console, RunEvents events) throws IOException {
         Path outer = own.path().getParent();
-        this.id = plan.id();
         this.console = console;
         this.events = events;
         this.nested = FinalTraining.isInner(own);
         this.directory =
                 nested ? RunDirectory.open(plan.hadoop(), outer.getParent().toString(), outer.getName()) : own;
+        this.id = directory.path().getName();
     }
 
     /** Returns whether the run is part of another, whose settings and data have been warned of already. */

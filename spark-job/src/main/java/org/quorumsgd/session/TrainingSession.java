@@ -302,9 +302,9 @@ final class TrainingSession {
                 if (detail != null) {
                     Map<String, Double> own = ownMetrics.completed(round);
                     Row row = tables.append(round, detail, own);
+                    watch.completed(round, row); // first, so that the log's alarm does not repeat its warning
                     record.events().completed(row, round.record(), detail, own);
                     progress.show(round, training.plannedRounds());
-                    watch.completed(round, row);
                 }
                 // None after the last round: a run that went on from there would have measured none.
                 if (!training.hasEnded()) {

@@ -138,6 +138,7 @@ final class RunListener extends SparkListener {
             Known known = runs.get(warned.runId());
             if (known != null && warned.text() != null && known.warnings.add(warned.text())) {
                 write(new WarningsRow(warned.runId(), List.copyOf(known.warnings)));
+                watcher.warned(warned.runId(), warned.text());
             }
         } else if (event instanceof RunForecast forecast) {
             Known known = runs.get(forecast.runId());

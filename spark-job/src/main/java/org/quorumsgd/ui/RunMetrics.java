@@ -4,6 +4,7 @@ import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.function.ToDoubleFunction;
@@ -43,6 +44,11 @@ final class RunMetrics implements RunWatcher {
     private final ConcurrentMap<String, RunRow> running = new ConcurrentHashMap<>();
     private volatile @Nullable RunRow newest;
 
+    /** Of each running run, the alarms whose beginning or end needs no further line, because it was logged or the run has warned of it. */
+    private final ConcurrentMap<String, Set<Change>> reported = new ConcurrentHashMap<>();
+
+    private record Change(Alarm.Kind kind, boolean begins) {}
+
     void register(MetricRegistry registry) {
         for (Column measure : GAUGES) {
             gauge(registry, measure.name(), run -> run.latest(measure));
@@ -70,14 +76,29 @@ final class RunMetrics implements RunWatcher {
             running.put(run.runId(), run);
         } else {
             running.remove(run.runId());
+            reported.remove(run.runId());
         }
         newest = run;
+    }
+
+    @Override
+    public void warned(String runId, String text) {
+        if (text.startsWith(Alarm.LOST_SYNCHRONY)) {
+            reported(runId).add(new Change(Alarm.Kind.DESYNCHRONIZED, true));
+        }
+    }
+
+    private Set<Change> reported(String runId) {
+        return reported.computeIfAbsent(runId, any -> ConcurrentHashMap.newKeySet());
     }
 
     @Override
     public void changed(RunRow run, Alarm alarm) {
         if (alarm.kind() == Alarm.Kind.AGENT_STUCK || alarm.kind() == Alarm.Kind.SLOW_EXCHANGES) {
             return; // whoever waits for the agents has said so
+        }
+        if (!reported(run.runId()).add(new Change(alarm.kind(), alarm.lasts()))) {
+            return;
         }
         String kind = alarm.kind().title().toLowerCase(Locale.ROOT);
         if (alarm.lasts()) {

@@ -17,4 +17,7 @@ interface RunWatcher {
 
     /** An alarm has begun or ended. */
     void changed(RunRow run, Alarm alarm);
+
+    /** Takes a warning that the run has already shown. */
+    default void warned(String runId, String text) {}
 }

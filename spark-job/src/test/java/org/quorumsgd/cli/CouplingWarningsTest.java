@@ -4,10 +4,18 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.io.StringWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.core.Appender;
+import org.apache.logging.log4j.core.Logger;
+import org.apache.logging.log4j.core.appender.WriterAppender;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class CouplingWarningsTest {
     @TempDir
@@ -64,6 +72,34 @@ final class CouplingWarningsTest {
                 .contains("The agents lost synchrony in round ", "raise coupling.final-gain");
         assertThat(training.run("advised", "--set=coupling.final-gain=2500").out())
                 .noneMatch(line -> line.contains("lost synchrony"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"packed", "spread"})
+    void inABatchAWarningNamesItsRunAndIsNotLoggedAgainAsAnAlarm(String placement) throws IOException {
+        Path file = Files.writeString(directory.resolve("batch.conf"), """
+                problem = quadratic, agents = 4, epochs = 5, theory.lanczos-steps = 0, probe.every-epochs = 0
+                quadratic.dimension = 3, learning-rate.initial = 0.0001
+                coupling { gain = 5000, schedule = linear, over-epochs = 4 }
+                batch.runs = [{ label = fading, coupling.final-gain = 0.1 }, { label = held, coupling.final-gain = 2500 }]
+                """);
+        StringWriter log = new StringWriter();
+        Appender appender =
+                WriterAppender.newBuilder().setName("alarms").setTarget(log).build();
+        Logger root = (Logger) LogManager.getRootLogger();
+        appender.start();
+        root.addAppender(appender);
+        try {
+            assertThat(InProcess.run("batch", file.toString(), "--out=" + directory, "--set=placement=" + placement)
+                            .out())
+                    .filteredOn(line -> line.contains("lost synchrony"))
+                    .singleElement()
+                    .asString()
+                    .startsWith("Warning: fading: The agents lost synchrony in round ");
+        } finally {
+            root.removeAppender(appender);
+        }
+        assertThat(log.toString()).doesNotContain("lost synchrony", "fading: desynchronized");
     }
 
     @Test

@@ -75,6 +75,13 @@ final class OtherSparkIT {
         }
     }
 
+    @Test
+    void spark4DoesNotRestoreItsDefaultLogging() throws IOException {
+        List<String> options = new ArrayList<>(JobProcess.sparkOptions());
+        options.addAll(List.of("--driver-class-path", JobProcess.JAR.toString()));
+        PlainSubmitIT.assertQuietDriver(directory, "local[2]", options);
+    }
+
     private JobProcess train(String home, String... options) {
         List<String> command = new ArrayList<>(List.of(
                 "env",

@@ -11,12 +11,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.apache.commons.io.FileUtils;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -79,6 +81,18 @@ final class ReleasedRunsTest {
         Path manifest = HOME.resolve("interrupted/resnet/manifest.json");
         String images = "file:" + HOME.resolve("images").toAbsolutePath();
         Files.writeString(manifest, Files.readString(manifest).replace("IMAGES", images));
+    }
+
+    @Test
+    void ensemblesAndRefitsAreExported(@TempDir Path to) throws IOException {
+        Path whole = FIFTH_HOME.resolve("whole");
+        InProcess exported = InProcess.run("export", whole.toString(), "--to=" + to);
+
+        assertThat(exported.exitCode()).as("%s", exported).isZero();
+        assertThat(Objects.requireNonNull(whole(FIFTH_HOME, "ids").delivered()).members())
+                .isGreaterThan(1);
+        assertThat(to.resolve("ids/quorum.npy")).hasSameBinaryContentAs(whole.resolve("ids/quorum.npy"));
+        assertThat(to.resolve("forecast/final.npy")).hasSameBinaryContentAs(whole.resolve("forecast/final/quorum.npy"));
     }
 
     @ParameterizedTest

@@ -43,24 +43,38 @@ final class ProgressTest {
     }
 
     @Test
-    void linesComeEveryTenSecondsAndWhenTheModelWasJudgedAndAtTheEnd() {
+    void linesComeEveryTenSecondsWithTheNewestEvaluationAndAtTheEnd() {
         progress.show(round(0, 0.1, EvaluationSums.ZERO), 400);
-        progress.show(round(1, 5, EvaluationSums.ZERO), 400);
+        progress.show(round(1, 5, JUDGED), 400);
         progress.show(round(2, 10.2, EvaluationSums.ZERO), 400);
-        progress.show(round(3, 11, JUDGED), 400);
-        progress.show(round(4, 20, EvaluationSums.ZERO), 400);
-        progress.show(round(399, 20.5, EvaluationSums.ZERO), 400);
+        progress.show(round(3, 11, EvaluationSums.ZERO), 400);
+        progress.show(round(4, 20.3, EvaluationSums.ZERO), 400);
+        progress.show(round(399, 20.5, JUDGED), 400);
+        progress.close();
         assertThat(lines)
                 .map(line -> line.substring(0, line.indexOf(" ·")))
-                .containsExactly("round 1/400", "round 3/400", "round 4/400", "round 400/400");
-        assertThat(lines.get(2)).contains(" · validation error 0.0750 · ");
+                .containsExactly("round 1/400", "round 3/400", "round 5/400", "round 400/400");
+        assertThat(lines.get(1)).contains(" · validation error 0.0750 in round 2 · ");
+        assertThat(lines.get(2)).doesNotContain("validation");
+        assertThat(lines.get(3)).contains(" · validation error 0.0750 · ");
+    }
+
+    @Test
+    void aRunThatStopsEarlyEndsWithTheLineOfItsLastRound() {
+        for (int round = 0; round < 50; round++) {
+            progress.show(round(round, 0.1 * round, JUDGED), 400);
+        }
+        progress.close();
+        assertThat(lines)
+                .map(line -> line.substring(0, line.indexOf(" ·")))
+                .containsExactly("round 1/400", "round 50/400");
     }
 
     @Test
     void throughputIsThatOfAllRoundsSinceTheLastLine() {
         progress.show(round(0, 0.1, EvaluationSums.ZERO, 5), 400);
         progress.show(round(1, 0.2, EvaluationSums.ZERO, 0.1), 400);
-        progress.show(round(2, 0.6, JUDGED, 0.4), 400);
+        progress.show(round(2, 10.6, JUDGED, 0.4), 400);
 
         assertThat(lines.get(1)).contains(" · 512 examples/s · ");
     }

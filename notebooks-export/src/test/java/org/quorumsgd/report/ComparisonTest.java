@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorumsgd.run.RoundsTable;
@@ -168,10 +169,13 @@ class ComparisonTest {
         GroupCurves curves =
                 GroupCurves.read(compare().rankings().get(0).groups().get(0), RunCurves.COMPARED);
 
-        assertThat(curves.curves().get(RoundsTable.TRAIN_LOSS).values())
+        assertThat(Objects.requireNonNull(curves.curves().get(RoundsTable.TRAIN_LOSS))
+                        .values())
                 .extracting(Sample::values)
                 .containsExactly(List.of(8.0, 10.0), List.of(4.0, 7.0), List.of(2.0, 4.0), List.of(1.0));
-        assertThat(curves.axes().get(RoundsTable.WALL_SECONDS).clockAt(2)).isCloseTo(4, within(1e-9));
+        assertThat(Objects.requireNonNull(curves.axes().get(RoundsTable.WALL_SECONDS))
+                        .clockAt(2))
+                .isCloseTo(4, within(1e-9));
     }
 
     @Test

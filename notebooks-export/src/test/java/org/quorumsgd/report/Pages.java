@@ -2,7 +2,6 @@ package org.quorumsgd.report;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -25,12 +24,11 @@ final class Pages {
     static JsonNode data(String html) throws IOException {
         ObjectNode data = json(html, "data");
         JsonNode details = json(html, "details");
-        ArrayNode groups = data.has("rankings") ? data.putArray("groups") : null;
         for (JsonNode ranking : data.path("rankings")) {
             for (JsonNode group : ranking.get("groups")) {
                 ObjectNode more =
                         (ObjectNode) details.get("groups").get(group.get("name").asText());
-                groups.add(((ObjectNode) group).setAll(more));
+                data.withArray("groups").add(((ObjectNode) group).setAll(more));
             }
         }
         details.properties().stream()

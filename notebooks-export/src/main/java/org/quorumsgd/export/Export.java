@@ -11,9 +11,11 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.drawing.Drawing;
+import org.quorumsgd.report.BatchRun;
 import org.quorumsgd.report.ComparedRun;
 import org.quorumsgd.report.Comparison;
 import org.quorumsgd.report.Directory;
@@ -41,10 +43,14 @@ public final class Export {
 
     private final List<ExportedRun> runs;
 
+    /** The runs of batches that have failed before they wrote anything, or have not begun. They have only a row in the summary. */
+    private final List<ComparedRun> withoutFiles;
+
     private final Comparison comparison;
 
-    private Export(List<ExportedRun> runs, Comparison comparison) {
+    private Export(List<ExportedRun> runs, List<ComparedRun> withoutFiles, Comparison comparison) {
         this.runs = runs;
+        this.withoutFiles = withoutFiles;
         this.comparison = comparison;
     }
 
@@ -70,6 +76,15 @@ public final class Export {
                         .map(run -> run.named(
                                 GroupNames.unlike(taken, run.name().isEmpty() ? "run" : run.name()),
                                 groups.getOrDefault(run.facts().id(), "")))
+                        .toList(),
+                comparison.runs().stream()
+                        .filter(run -> run.result() == null)
+                        .map(run -> new ComparedRun(
+                                GroupNames.unlike(taken, run.id()),
+                                groups.getOrDefault(run.id(), ""),
+                                run.status(),
+                                run.reason(),
+                                null))
                         .toList(),
                 comparison);
     }
@@ -101,7 +116,10 @@ public final class Export {
     }
 
     public List<String> names() {
-        return runs.stream().map(ExportedRun::name).toList();
+        return Stream.concat(
+                        runs.stream().map(ExportedRun::name),
+                        withoutFiles.stream().map(ComparedRun::id))
+                .toList();
     }
 
     /** Adds a problem where an export to this directory would write into that of a run, or over files that no export wrote. */
@@ -109,7 +127,7 @@ public final class Export {
         if (!to.exists()) {
             return;
         }
-        boolean ontoRuns = to.has(RunFiles.MANIFEST);
+        boolean ontoRuns = to.has(RunFiles.MANIFEST) || (runs.isEmpty() && BatchRun.isIn(to));
         for (Directory inside : to.subdirectories()) {
             ontoRuns |= names().contains(inside.name()) && inside.has(RunFiles.MANIFEST);
         }
@@ -154,6 +172,7 @@ public final class Export {
                     run.vectors().writeAgents(to, run.name())));
             writeFigure(run, to);
         }
+        withoutFiles.forEach(run -> summaries.add(summary.rowWithoutFiles(run)));
         write(to, summary.schema(), summaries);
         write(to, RankingTable.SCHEMA, RankingTable.rows(comparison, runs));
         for (TableSchema table : tables()) {

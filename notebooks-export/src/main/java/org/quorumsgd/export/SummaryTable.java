@@ -82,6 +82,11 @@ final class SummaryTable {
         return row;
     }
 
+    /** Returns the row of a run of which only its batch knows, with its status and the reason. */
+    Row rowWithoutFiles(ComparedRun run) {
+        return schema.row().setAll(batch.row(run.id(), "", run.group(), Map.of(), run.status(), null, run.reason()));
+    }
+
     /** Text without the quotes that JSON would give it. */
     private static @Nullable String plain(@Nullable String value) {
         return value != null && value.startsWith("\"") ? NotebookJson.text(value) : value;

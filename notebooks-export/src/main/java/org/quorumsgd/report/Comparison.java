@@ -65,7 +65,22 @@ public record Comparison(List<ComparedRun> runs, List<Ranking> rankings, Verdict
             runs.add(new ComparedRun(
                     run.id(), names.getOrDefault(run.settings(), ""), run.status(), run.failure(), results.get(at)));
         }
+        for (Directory directory : directories) {
+            withoutFiles(directory).stream().filter(run -> !runs.contains(run)).forEach(runs::add);
+        }
         return of(runs, directories.size() == 1 ? RunFiles.commands(first) : null);
+    }
+
+    /** Returns the runs that only the table of a batch has, named after that batch. */
+    private static List<ComparedRun> withoutFiles(Directory batch) throws IOException {
+        List<ComparedRun> runs = new ArrayList<>();
+        for (BatchRun row : BatchRun.isIn(batch) ? BatchRun.readAll(batch) : List.<BatchRun>of()) {
+            if (!batch.has(row.run() + "/" + RunFiles.MANIFEST)) {
+                String group = row.group().isEmpty() ? batch.name() : batch.name() + "/" + row.group();
+                runs.add(new ComparedRun(batch.name() + "/" + row.run(), group, row.status(), row.reason(), null));
+            }
+        }
+        return runs;
     }
 
     /** Returns the groups of all rankings, by their rank within each. */

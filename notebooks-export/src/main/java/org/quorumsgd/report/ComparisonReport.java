@@ -35,18 +35,14 @@ public record ComparisonReport(
      */
     public static ComparisonReport read(List<Directory> directories) throws IOException {
         Directory first = directories.get(0);
-        // The runs of a batch may all have failed before they wrote anything.
-        boolean isEmpty = directories.size() == 1 && first.exists() && BatchRun.isIn(first) && !RunFiles.hasRuns(first);
         List<RunFacts> facts = new ArrayList<>();
-        List<RunResult> results = RunFiles.readAll(isEmpty ? List.of() : directories, (files, run) -> {
+        List<RunResult> results = RunFiles.readAll(directories, (files, run) -> {
             facts.add(run);
             return RunResult.read(files, run);
         });
+        Comparison comparison = Comparison.of(directories, facts, results);
         return new ComparisonReport(
-                directories.size() == 1 ? first.name() : facts.size() + " runs",
-                Comparison.of(directories, facts, results),
-                facts,
-                null);
+                directories.size() == 1 ? first.name() : comparison.runs().size() + " runs", comparison, facts, null);
     }
 
     @Override

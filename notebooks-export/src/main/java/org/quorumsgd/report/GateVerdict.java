@@ -15,6 +15,9 @@ public record GateVerdict(String kind, String text) {
     /** The status of a run that was withdrawn after its delivery. */
     public static final String WITHDRAWN = "withdrawn";
 
+    /** Begins the reason of a retraining whose data could not be trained on. */
+    public static final String NOT_TRAINED = "Not trained: ";
+
     static final String PENDING = "pending";
 
     /** Returns nothing for a run that need not pass the gate. */

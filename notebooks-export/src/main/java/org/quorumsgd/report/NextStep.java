@@ -45,11 +45,10 @@ public record NextStep(String text, @Nullable String command) {
     }
 
     private static boolean isRefused(ComparedRun run) {
-        return run.result() != null
-                && run.begun()
-                        .gate()
-                        .filter(gate -> gate.kind().equals("refused"))
-                        .isPresent();
+        if (run.result() == null) {
+            return String.valueOf(run.reason()).startsWith(GateVerdict.NOT_TRAINED);
+        }
+        return run.begun().gate().filter(gate -> gate.kind().equals("refused")).isPresent();
     }
 
     /** Returns the command without what names its directory, or null for a night, whose date does that. */

@@ -93,7 +93,8 @@ public final class RunFiles {
         for (Directory directory : directories) {
             try {
                 List<Directory> runs = directory.exists() ? runsOf(directory) : List.of();
-                if (runs.isEmpty()) {
+                // The runs of a batch may all have failed before they wrote anything.
+                if (runs.isEmpty() && !(directory.exists() && BatchRun.isIn(directory))) {
                     problems.invalid("run directory", directory, "a directory that a run or a batch has written");
                 }
                 runs.forEach(run -> found.putIfAbsent(run.path(), run));
@@ -115,10 +116,6 @@ public final class RunFiles {
             }
         }
         return runs;
-    }
-
-    static boolean hasRuns(Directory batch) throws IOException {
-        return !runsOf(batch).isEmpty();
     }
 
     /** Null where the batch is of an earlier version. */

@@ -17,6 +17,7 @@ import org.quorumsgd.experiment.Experiment;
 import org.quorumsgd.plan.PlannedRun;
 import org.quorumsgd.plan.Planner;
 import org.quorumsgd.plan.Request;
+import org.quorumsgd.report.GateVerdict;
 import org.quorumsgd.run.RunStatus;
 
 /**
@@ -68,7 +69,7 @@ public record BatchPlan(Batch batch, Map<Batch.Run, PlannedRun> runs, List<Batch
                 if (retraining.isEmpty() || !retraining.get().isDueToReplace(run.label()) || competes(batch, run)) {
                     throw e;
                 }
-                untrainable.add(BatchResult.failed(run, "Not trained: " + String.join("; ", e.problems())));
+                untrainable.add(BatchResult.failed(run, GateVerdict.NOT_TRAINED + String.join("; ", e.problems())));
             }
             return Optional.empty();
         };

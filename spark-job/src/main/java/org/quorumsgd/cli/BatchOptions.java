@@ -107,10 +107,9 @@ final class BatchOptions {
         notifyTarget(problems).ifPresent(target -> BatchNotification.check(target, problems));
     }
 
-    /** Returns the file if it is the only one, has no batch section, and no option asks for a batch. */
+    /** Returns the file if it is the only one, has no batch section, and every option is one that {@code train} has too. */
     Optional<ConfigurationFile> singleRun() {
-        boolean hasOptions =
-                resume || Stream.of(out, name, runId, date, notify, notifyFile).anyMatch(Objects::nonNull);
+        boolean hasOptions = resume || Stream.of(name, date, notify, notifyFile).anyMatch(Objects::nonNull);
         return files.size() > 1 || hasOptions
                 ? Optional.empty()
                 : Optional.of(new ConfigurationFile(files.get(0), overrides)).filter(file -> !file.isBatch());
@@ -267,6 +266,11 @@ final class BatchOptions {
 
     String output(Batch batch) {
         return out != null ? out : first(batch).value(Keys.OUTPUT_DIR);
+    }
+
+    /** Returns the output directory if the command line names one. */
+    Optional<String> out() {
+        return Optional.ofNullable(out);
     }
 
     /** Whether what is there already may be gone on with. */

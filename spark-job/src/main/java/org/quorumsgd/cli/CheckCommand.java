@@ -57,7 +57,11 @@ final class CheckCommand implements Callable<Integer> {
             Planner planner = application.planner(RunConsole.talking(console));
             Optional<ConfigurationFile> single = options.singleRun().filter(file -> execution.areDefault());
             if (single.isPresent()) {
-                describe(planner.preview(single.get().load()));
+                Configuration run = single.get().load();
+                if (options.out().isPresent()) {
+                    requireUsable(options.out().get(), planner);
+                }
+                describe(planner.preview(run));
             } else {
                 checkBatch(planner);
             }
@@ -84,13 +88,17 @@ final class CheckCommand implements Callable<Integer> {
 
     private void checkBatch(Planner planner) throws IOException {
         Batch batch = options.load();
-        OutputPlace output = OutputPlace.of("output directory", options.output(batch), planner.hadoop());
-        output.requireUndeleted();
-        output.requireWritable();
+        requireUsable(options.output(batch), planner);
         Problems problems = execution.problems(options);
         options.assumeNextNight(batch, planner.hadoop());
         new BatchCheck(execution.request(options, batch, options.id(batch, Instant.now())), planner, console)
                 .run(problems);
+    }
+
+    private static void requireUsable(String directory, Planner planner) throws IOException {
+        OutputPlace output = OutputPlace.of("output directory", directory, planner.hadoop());
+        output.requireUndeleted();
+        output.requireWritable();
     }
 
     private void preflight(PlannedRun run) {

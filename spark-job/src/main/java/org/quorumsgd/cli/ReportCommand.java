@@ -112,7 +112,7 @@ final class ReportCommand implements Callable<Integer> {
             return null;
         }
         if (to == null) {
-            return given.named("run directory", runs.get(0))
+            return given.ofRun(runs.get(0))
                     .map(directory -> new Target(directory, Report.FILE))
                     .orElse(null);
         }

@@ -149,9 +149,13 @@ final class ScoreCommand implements Callable<Integer> {
             throw InvalidInputException.of("Invalid --top-contributions: " + top + " (expected at least 1)");
         }
         org.apache.hadoop.conf.Configuration hadoop = RunLauncher.hadoop();
-        SavedRun named = SavedRun.open(run, hadoop, overrides);
+        RunToScore given = data == null
+                ? RunToScore.forTestRows(run, hadoop, overrides)
+                : RunToScore.forNewRows(run, hadoop, overrides);
+        SavedRun named = given.saved();
         // The final model has been trained on the run's test rows.
         SavedRun saved = data == null ? named.firstRun(overrides) : named.finalRun(overrides);
+        given.note().ifPresent(note -> console.println("Note: " + note));
         if (data == null && saved.configuration().value(Keys.SELECTION_REFIT)) {
             console.println("Scoring the test rows with the first model, because the final one was trained on them");
         } else if (!saved.directory().path().equals(named.directory().path())) {

@@ -174,7 +174,7 @@ final class NightlyGateTest {
                 .doesNotContain(",done,");
         assertThat(directory.resolve("cells/batch=n/night=2026-03-03/batch.parquet"))
                 .hasSameBinaryContentAs(run(3).resolveSibling("batch.parquet"));
-        assertThat(score(run(3)).err()).singleElement().asString().contains("was refused");
+        assertThat(score(run(3)).err()).singleElement().asString().contains("was withdrawn");
         assertThat(withdraw(run(1), 0).toString()).contains("There is no last good model");
         assertThat(score(name()).exitCode()).isEqualTo(2);
         assertThat(check().toString()).contains("Planning the night of 2962-03-03", "model starts cold");

@@ -21,6 +21,7 @@ QUORUM = str(Path(__file__).resolve().parents[2] / "bin/quorum")
 SIZES = (9, 500)
 REPETITIONS = 9
 SEEDS = 3
+COUNTS = 5
 WHEN_DRAWN = """new Promise(drawn => {
   const look = () => document.querySelector('#quorum-ranking tbody tr') && document.querySelectorAll('.uplot').length > 2
     ? requestAnimationFrame(() => drawn(performance.now())) : requestAnimationFrame(look);
@@ -54,8 +55,9 @@ def opening_millis(page: Page, urls: list[str]) -> list[float]:
 
 
 def heap_megabytes(pid: int) -> float:
-    histogram = subprocess.check_output(["jcmd", str(pid), "GC.class_histogram"], text=True)
-    return int(histogram.split()[-1]) / 1e6
+    """The least of several counts, because Java skips the collection before one while native code holds an array."""
+    command = ["jcmd", str(pid), "GC.class_histogram"]
+    return min(int(subprocess.check_output(command, text=True).split()[-1]) for _ in range(COUNTS)) / 1e6
 
 
 def start(work: Path, runs: int, port: int) -> subprocess.Popen[bytes]:

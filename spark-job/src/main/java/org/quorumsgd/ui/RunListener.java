@@ -1,6 +1,8 @@
 package org.quorumsgd.ui;
 
+import java.util.ArrayDeque;
 import java.util.Collection;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -32,12 +34,12 @@ import scala.collection.JavaConverters;
 
 /**
  * Writes the events of runs into Spark's store, as they happen or from the event log. A run keeps about {@link #RUN_CAPACITY}
- * rounds, fewer where many runs share an application. Spark calls it from one thread.
+ * rounds, fewer where many runs share an application, and none when {@link #RETAINED_RUNS} others have ended after it. Spark calls it from one thread.
  */
 final class RunListener extends SparkListener {
     static final int RUN_CAPACITY = 2_000;
+    static final int RETAINED_RUNS = 200;
     private static final int APPLICATION_CAPACITY = 40_000;
-    private static final int SMALLEST_CAPACITY = 125;
 
     /** How the engine describes the job of a round, and one that neither is a round nor judges: it saves, is a work on a clock, or does all for some agents. */
     private static final Pattern ROUND_JOB = Pattern.compile("round (\\d+)/\\d+$");
@@ -60,6 +62,9 @@ final class RunListener extends SparkListener {
     private final KVStore store;
     private final RunWatcher watcher;
     private final Map<String, Known> runs = new HashMap<>();
+    /** The runs that have ended and still have their rounds, the oldest first. */
+    private final Deque<Known> retained = new ArrayDeque<>();
+
     private final Map<Integer, Known> jobs = new HashMap<>();
     private final Map<Integer, Integer> jobOfStage = new HashMap<>();
 
@@ -156,6 +161,7 @@ final class RunListener extends SparkListener {
             Known known = runs.get(ended.runId());
             if (known != null) {
                 change(known, known.run.ended(ended));
+                retain(known);
             }
         }
     }
@@ -171,16 +177,36 @@ final class RunListener extends SparkListener {
             return;
         }
         if (before != null) {
+            retained.remove(before);
             delete(before.kept.rows());
             write(new WarningsRow(id, List.of()));
         }
         RunRow run = RunRow.of(started, before == null ? runs.size() : before.run.order());
-        int capacity = Math.min(RUN_CAPACITY, APPLICATION_CAPACITY / (run.order() + 1));
-        int enough = Math.max(SMALLEST_CAPACITY, capacity);
-        Known known = new Known(run, enough);
+        int capacity = Math.min(RUN_CAPACITY, APPLICATION_CAPACITY / Math.min(RETAINED_RUNS, run.order() + 1));
+        Known known = new Known(run, capacity);
         runs.put(id, known);
-        runs.values().forEach(other -> delete(other.kept.shrinkTo(enough)));
+        runs.values().forEach(other -> delete(other.kept.shrinkTo(capacity)));
         change(known, run);
+    }
+
+    /** Of a run that is no longer retained, the line in the list of runs and the warnings are left. */
+    private void retain(Known ended) {
+        if (ended.run.isPaused() || retained.contains(ended)) {
+            return;
+        }
+        retained.add(ended);
+        if (retained.size() > RETAINED_RUNS) {
+            Known oldest = retained.remove();
+            String id = oldest.run.runId();
+            delete(oldest.kept.rows());
+            write(new ResultRow(id, "", ""));
+            Known reduced = new Known(oldest.run, 1);
+            reduced.warnings.addAll(oldest.warnings);
+            reduced.warnings.add("The tab keeps the charts and results of the newest " + RETAINED_RUNS
+                    + " runs. Those of this run are in its report.");
+            write(new WarningsRow(id, List.copyOf(reduced.warnings)));
+            runs.put(id, reduced);
+        }
     }
 
     private void complete(RoundCompleted event, @Nullable Known known) {

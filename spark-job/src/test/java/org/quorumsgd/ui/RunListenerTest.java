@@ -94,6 +94,20 @@ final class RunListenerTest {
     }
 
     @Test
+    void onlyTheNewestRunsKeepTheirRounds() throws Exception {
+        for (int run = 0; run < 500; run++) {
+            play("run" + run, 5, 2);
+        }
+        assertThat(store.count(RoundRow.class)).isEqualTo(5L * RunListener.RETAINED_RUNS);
+        assertThat(reader.runs()).hasSize(500);
+        assertThat(reader.rounds("run300", 0, ALL)).hasSize(5);
+        assertThat(json("run300").path("warnings")).isEmpty();
+        assertThat(reader.rounds("run299", 0, ALL)).isEmpty();
+        assertThat(json("run299").at("/latest/round").asInt()).isEqualTo(5);
+        assertThat(json("run299").at("/warnings/0").asText()).contains("newest 200 runs", "in its report");
+    }
+
+    @Test
     void whatIsNotMeasuredIsNullOrMissingInJson() throws IOException {
         listener.onOtherEvent(Rounds.started("r", 2, 10));
         listener.onOtherEvent(Rounds.round("r", 99, 2));

@@ -28,8 +28,9 @@ final class QuorumTab extends SparkUITab {
     static void install(SparkUI ui, Source source) {
         RunReader reader = new RunReader(
                 ui.store().store(), source == Source.LIVE ? Withdrawals.UNKNOWN : Withdrawals.of(ui.conf()));
-        ui.attachTab(new QuorumTab(ui, source, reader));
+        // This comes first, so that there is no tab if it fails.
         SparkWeb.attachResource(ui, DATA, new TabData(reader));
+        ui.attachTab(new QuorumTab(ui, source, reader));
     }
 
     @Override

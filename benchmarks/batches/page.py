@@ -22,6 +22,7 @@ SIZES = (9, 500)
 REPETITIONS = 9
 SEEDS = 3
 COUNTS = 5
+LARGEST_RATIO = 3
 WHEN_DRAWN = """new Promise(drawn => {
   const look = () => document.querySelector('#quorum-ranking tbody tr') && document.querySelectorAll('.uplot').length > 2
     ? requestAnimationFrame(() => drawn(performance.now())) : requestAnimationFrame(look);
@@ -121,6 +122,7 @@ def main(work: Path) -> None:
         times["report"] = opening_millis(page, [(work / f"of-{runs}/report.html").as_uri() for runs in SIZES])
     for view, (few, many) in times.items():
         print(f"{view}: {few:.0f} ms with {SIZES[0]} runs, {many:.0f} ms with {SIZES[1]}, ratio {many / few:.2f}")
+    sys.exit(any(many > LARGEST_RATIO * few for few, many in times.values()))
 
 
 if __name__ == "__main__":

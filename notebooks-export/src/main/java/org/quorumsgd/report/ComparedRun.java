@@ -36,17 +36,9 @@ public record ComparedRun(
         List<ComparedRun> runs = new ArrayList<>();
         for (BatchRun row : table) {
             RunResult result = rest.remove(row.run());
-            // Only the batch knows of a failure before or after the training, and of an interrupted final training.
-            String own = result == null ? "" : result.status();
-            boolean batchKnowsMore = switch (row.status()) {
-                case WAITING, RUNNING -> true;
-                case "failed" -> !own.equals(RUNNING) && !own.equals(GateVerdict.WITHDRAWN);
-                case "interrupted" -> own.equals("done");
-                default -> false;
-            };
             String group = row.group().isEmpty() ? name : row.group();
             runs.add(
-                    result == null || batchKnowsMore
+                    result == null || knowsMore(row, result.status())
                             ? new ComparedRun(row.run(), group, row.status(), row.reason(), result)
                             : new ComparedRun(row.run(), group, result.status(), result.failure(), result));
         }
@@ -57,6 +49,16 @@ public record ComparedRun(
             runs.add(new ComparedRun(id, group.isEmpty() ? name : group, result.status(), result.failure(), result));
         });
         return runs;
+    }
+
+    /** Only the batch knows of a failure before or after the training, and of an interrupted final training. */
+    static boolean knowsMore(BatchRun row, String ownStatus) {
+        return switch (row.status()) {
+            case WAITING, RUNNING -> true;
+            case "failed" -> !ownStatus.equals(RUNNING) && !ownStatus.equals(GateVerdict.WITHDRAWN);
+            case "interrupted" -> ownStatus.equals("done");
+            default -> false;
+        };
     }
 
     boolean isDone() {

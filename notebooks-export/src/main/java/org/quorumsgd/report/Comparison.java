@@ -59,28 +59,34 @@ public record Comparison(List<ComparedRun> runs, List<Ranking> rankings, Verdict
             return of(ComparedRun.ofBatch(name, BatchRun.readAll(first), byId), RunFiles.commands(first));
         }
         Map<Map<String, String>, String> names = GroupNames.of(facts);
+        Map<String, BatchRun> rows = new LinkedHashMap<>();
+        List<ComparedRun> withoutFiles = new ArrayList<>();
+        for (Directory batch : directories) {
+            boolean isAmbiguous = directories.stream()
+                    .anyMatch(other ->
+                            other.name().equals(batch.name()) && !other.path().equals(batch.path()));
+            String name = isAmbiguous ? batch.toString() : batch.name();
+            for (BatchRun row : BatchRun.isIn(batch) ? BatchRun.readAll(batch) : List.<BatchRun>of()) {
+                if (rows.put(batch.path() + "/" + row.run(), row) == null
+                        && !batch.has(row.run() + "/" + RunFiles.MANIFEST)) {
+                    String group = row.group().isEmpty() ? name : name + "/" + row.group();
+                    withoutFiles.add(new ComparedRun(name + "/" + row.run(), group, row.status(), row.reason(), null));
+                }
+            }
+        }
         List<ComparedRun> runs = new ArrayList<>();
         for (int at = 0; at < facts.size(); at++) {
             RunFacts run = facts.get(at);
-            runs.add(new ComparedRun(
-                    run.id(), names.getOrDefault(run.settings(), ""), run.status(), run.failure(), results.get(at)));
+            RunResult result = results.get(at);
+            String group = names.getOrDefault(run.settings(), "");
+            BatchRun row = rows.get(result.directory().path());
+            runs.add(
+                    row != null && ComparedRun.knowsMore(row, run.status())
+                            ? new ComparedRun(run.id(), group, row.status(), row.reason(), result)
+                            : new ComparedRun(run.id(), group, run.status(), run.failure(), result));
         }
-        for (Directory directory : directories) {
-            withoutFiles(directory).stream().filter(run -> !runs.contains(run)).forEach(runs::add);
-        }
+        runs.addAll(withoutFiles);
         return of(runs, directories.size() == 1 ? RunFiles.commands(first) : null);
-    }
-
-    /** Returns the runs that only the table of a batch has, named after that batch. */
-    private static List<ComparedRun> withoutFiles(Directory batch) throws IOException {
-        List<ComparedRun> runs = new ArrayList<>();
-        for (BatchRun row : BatchRun.isIn(batch) ? BatchRun.readAll(batch) : List.<BatchRun>of()) {
-            if (!batch.has(row.run() + "/" + RunFiles.MANIFEST)) {
-                String group = row.group().isEmpty() ? batch.name() : batch.name() + "/" + row.group();
-                runs.add(new ComparedRun(batch.name() + "/" + row.run(), group, row.status(), row.reason(), null));
-            }
-        }
-        return runs;
     }
 
     /** Returns the groups of all rankings, by their rank within each. */

@@ -18,7 +18,7 @@ public record GateVerdict(String kind, String text) {
     /** Begins the reason of a retraining whose data could not be trained on. */
     public static final String NOT_TRAINED = "Not trained: ";
 
-    static final String PENDING = "pending";
+    private static final String PENDING = "pending";
 
     /** Returns nothing for a run that need not pass the gate. */
     public static Optional<GateVerdict> of(Directory run) throws IOException {
@@ -39,6 +39,10 @@ public record GateVerdict(String kind, String text) {
                 accepted.isEmpty()
                         ? new GateVerdict("passed", "The gate has found no reason to refuse the model.")
                         : new GateVerdict("accepted", String.join("; ", accepted)));
+    }
+
+    public boolean isPending() {
+        return kind.equals(PENDING);
     }
 
     public boolean isWithdrawn() {

@@ -58,8 +58,8 @@ public record RunFacts(
     }
 
     private Optional<GateVerdict> undelivered() {
-        return gate.filter(verdict -> manifest.status() == RunStatus.DONE
-                && (verdict.isWithdrawn() || verdict.kind().equals(GateVerdict.PENDING)));
+        return gate.filter(
+                verdict -> manifest.status() == RunStatus.DONE && (verdict.isWithdrawn() || verdict.isPending()));
     }
 
     public String algorithm() {

@@ -36,9 +36,10 @@ public record LastNight(
         this(hadoop, output, batch, tonight, Set.of());
     }
 
-    /** Returns the day after the newest night in the output directory, or tonight if that is later. */
+    /** Returns the day after the newest night in the output directory whose date has come, or tonight if that is later. */
     public LocalDate next() throws IOException {
         return nightsBefore(LocalDate.MAX).stream()
+                .filter(night -> !isAhead(night, Instant.now()))
                 .findFirst()
                 .map(newest -> newest.plusDays(1))
                 .filter(tonight::isBefore)

@@ -88,7 +88,9 @@ final class CheckCommand implements Callable<Integer> {
 
     private void checkBatch(Planner planner) throws IOException {
         Batch batch = options.load();
-        requireUsable(options.output(batch), planner);
+        if (options.out().isPresent() || options.night().isPresent()) { // a bare check may run without the job's rights
+            requireUsable(options.output(batch), planner);
+        }
         Problems problems = execution.problems(options);
         options.assumeNextNight(batch, planner.hadoop());
         new BatchCheck(execution.request(options, batch, options.id(batch, Instant.now())), planner, console)

@@ -84,7 +84,7 @@ record RunToScore(SavedRun saved, Optional<String> note) {
             }
         }
         return status == RunStatus.DONE
-                ? Optional.empty()
+                ? GateVerdict.of(run).filter(GateVerdict::isPending).map(held -> "the gate has not checked this model")
                 : Optional.of("this run has not finished its training; its status is "
                         + status.name().toLowerCase(Locale.ROOT));
     }

@@ -177,7 +177,7 @@ final class NightlyGateTest {
         assertThat(score(run(3)).err()).singleElement().asString().contains("was withdrawn");
         assertThat(withdraw(run(1), 0).toString()).contains("There is no last good model");
         assertThat(score(name()).exitCode()).isEqualTo(2);
-        assertThat(check().toString()).contains("Planning the night of 2962-03-03", "model starts cold");
+        assertThat(check().toString()).contains("Planning the night of 20", "model starts cold");
         assertThat(check("--date=2026-03-03").toString()).contains("starts again", "model starts cold");
         assertThat(night(3, 0, BRIEF)).contains("starts again", "starts cold");
         assertLastGood(3);

@@ -50,7 +50,18 @@ final class SweepRankingTest {
         assertThat(out)
                 .contains("data.class-weights=balanced is best: validation balanced accuracy "
                         + org.quorumsgd.report.Digits.of(
-                                weighted.validationMeasures().getOrDefault("balanced_accuracy", Double.NaN), 3) + ", one seed.");
+                                weighted.validationMeasures().getOrDefault("balanced_accuracy", Double.NaN), 3)
+                        + ", one seed.");
+    }
+
+    @Test
+    void otherWeightsAreOtherDataAlsoForOtherFeatures() throws IOException {
+        String runs = "data.weight-column = z, batch.runs = [{ label = early, data.features = [x] }";
+        export(1);
+        sweep(runs + "]");
+        export(2);
+        assertThat(sweep(runs + ", { label = late, data.features = [\"*\", \"!z\"] }]"))
+                .contains("The data of these runs differ, so each of their 2 data sets has its own ranking.");
     }
 
     @Test

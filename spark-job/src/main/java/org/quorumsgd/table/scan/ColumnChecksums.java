@@ -13,8 +13,8 @@ import org.quorumsgd.table.select.Role;
 import org.quorumsgd.table.select.SelectedColumns;
 
 /**
- * A checksum of the labels, and one of each feature beside its label. They depend neither on the order of the rows, nor on the split, nor on the other
- * features, so they tell whether runs with different settings have read the same table.
+ * A checksum of the labels with their weights and the split column, and one of each feature beside its label. They depend neither on the order of the rows,
+ * nor on a drawn split, nor on the other features, so they tell whether runs with different settings have read the same table.
  */
 final class ColumnChecksums implements Serializable {
     private static final long serialVersionUID = 1L;
@@ -40,13 +40,26 @@ final class ColumnChecksums implements Serializable {
 
     /** Takes in a row of {@link SelectedColumns#select}, with the hash of its label. */
     void add(InternalRow row, long label, SelectedColumns selected) {
-        labels += label;
+        labels += withRoles(label, row, selected);
         for (int at = 0; at < features.length; at++) {
             int place = Role.placeOfFeature(features[at]);
             if (!row.isNullAt(place)) {
                 sums[at] += selected.features().get(features[at]).kind().hash(label, row, place, true);
             }
         }
+    }
+
+    private static long withRoles(long label, InternalRow row, SelectedColumns selected) {
+        long hash = row.isNullAt(Role.WEIGHT.place())
+                ? label
+                : RandomStreams.absorb(label, Float.hashCode(row.getFloat(Role.WEIGHT.place())));
+        for (int further = 1; further < selected.labels().size(); further++) {
+            hash = RandomStreams.absorb(hash, Float.hashCode((float) selected.number(row, further)));
+        }
+        return row.isNullAt(Role.SPLIT.place())
+                ? hash
+                : RandomStreams.absorb(
+                        hash, row.getUTF8String(Role.SPLIT.place()).hashCode());
     }
 
     void add(ColumnChecksums other) {

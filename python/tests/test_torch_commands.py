@@ -165,6 +165,10 @@ def test_score_reads_a_csv_file_in_the_types_of_training_and_keeps_its_texts(tmp
     assert "error              0.0000" in quorum(tmp_path, "score", "runs/r", "--data", "new.csv", "--to", "out.csv")
     assert "1234567890123456789,0.50,1," in "".join(file.read_text() for file in tmp_path.glob("out.csv/*.csv"))
 
+    (tmp_path / "new.csv").write_text("user,share\n" + "0,0.5\n" * 30)
+    output = quorum(tmp_path, "score", "runs/r", "--data", "new.csv", "--fail-on-warnings", expected=2)
+    assert "Invalid data: all 30 rows have the same prediction" in output
+
 
 def test_a_batch_sweeps_the_learning_rate_of_the_models_optimiser(home, undisturbed):
     (home / "batch.conf").write_text('include "run.conf"\nbatch.grid { learning-rate.initial = [0.01, 0.001] }')

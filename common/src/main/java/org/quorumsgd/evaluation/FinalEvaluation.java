@@ -3,8 +3,11 @@ package org.quorumsgd.evaluation;
 import java.io.Serializable;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.quorumsgd.agent.EvaluationSums;
 import org.quorumsgd.agent.Model;
 import org.quorumsgd.agent.ModelQuestion;
@@ -15,6 +18,7 @@ import org.quorumsgd.ensemble.Agents;
 import org.quorumsgd.features.ColumnValues;
 import org.quorumsgd.random.RandomStreams;
 import org.quorumsgd.run.EvaluationReport;
+import org.quorumsgd.run.HeldOutProfile;
 import org.quorumsgd.run.TimeColumn;
 import org.quorumsgd.task.Classification;
 import org.quorumsgd.task.Regression;
@@ -37,6 +41,9 @@ public record FinalEvaluation(
         int members,
         Optional<TimeColumn> time,
         List<ColumnValues> columns) {
+    private static final int PROFILED_ROWS = 10_000;
+    private static final int PROFILED_VALUES = 500_000;
+
     /** Makes the evaluation of examples that have no time. */
     public FinalEvaluation(Task task, RandomStreams streams, int agents, int members) {
         this(task, streams, agents, members, Optional.empty(), List.of());
@@ -48,6 +55,12 @@ public record FinalEvaluation(
      * @param known the model's evaluation on the same split, with at least one example
      */
     public EvaluationReport of(Agents holders, Model model, Split split, EvaluationSums known) {
+        return of(holders, model, split, known, profile -> {});
+    }
+
+    /** Does the same, and hands over the profile of a table's rows if there are enough. */
+    public EvaluationReport of(
+            Agents holders, Model model, Split split, EvaluationSums known, Consumer<HeldOutProfile> profiles) {
         ReportSums sums = task instanceof Regression regression
                 ? new NumberReport(regression, Calibration.ofConstant(regression, holders, split, model), known)
                 : new ClassReport((Classification) task, known);
@@ -62,9 +75,32 @@ public record FinalEvaluation(
                 .flatMap(new EffectsOfColumns(this, holders, model, split, sums.empty())::of)
                 .map(basic::withEffects)
                 .orElse(basic);
+        profile(holders, model, split, sums.empty(), basic).ifPresent(profiles);
         return time.map(new LossOverTime(holders, model, sums.empty())::of)
                 .map(report::with)
                 .orElse(report);
+    }
+
+    private Optional<HeldOutProfile> profile(
+            Agents holders, Model model, Split split, ReportSums kind, EvaluationReport report) {
+        EvaluationReport.Importance importance = report.importance();
+        if (importance == null || report.examples() < HeldOutProfile.FEWEST_ROWS) {
+            return Optional.empty();
+        }
+        int size = Math.min(PROFILED_ROWS, PROFILED_VALUES / Math.max(1, columns.size())) / agents + 1;
+        List<Integer> indices = columns.stream().map(ColumnValues::index).toList();
+        List<SampledPredictions.Example> examples = holders
+                .ask(
+                        "profile of the " + split.label() + " split",
+                        new SampledPredictions(split, model, kind, streams, size, indices))
+                .stream()
+                .flatMap(Stream::of)
+                .toList();
+        Set<String> important = importance.columns().stream()
+                .filter(EvaluationReport.ColumnImportance::exceedsChance)
+                .map(EvaluationReport.ColumnImportance::name)
+                .collect(Collectors.toSet());
+        return Optional.of(new ProfileOfSample(columns, time, examples).profile(kind.shownOutputs(), important));
     }
 
     /** Evaluates a model under a task that has been calibrated since the agents were given theirs. */

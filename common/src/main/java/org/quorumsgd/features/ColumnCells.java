@@ -48,6 +48,11 @@ public final class ColumnCells {
         return cell;
     }
 
+    /** Returns the first number of that cell. */
+    public float first(float[] record, int from) {
+        return record[from + places[0]];
+    }
+
     /** Returns a copy of a record with the value of a cell. Statistics of pairs are looked up again. */
     public float[] with(float[] record, int from, float[] cell) {
         float[] donor = record.clone();

@@ -91,7 +91,11 @@ public record EvaluationReport(
     public record Importance(String metric, long examples, int members, List<ColumnImportance> columns) {}
 
     /** The increase of the metric for one column, with its standard error over the sampled examples. */
-    public record ColumnImportance(String name, double increase, double standardError) {}
+    public record ColumnImportance(String name, double increase, double standardError) {
+        public boolean exceedsChance() {
+            return increase > 2 * standardError;
+        }
+    }
 
     /**
      * The loss of the held-out examples over time.

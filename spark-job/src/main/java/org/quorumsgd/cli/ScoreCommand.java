@@ -116,8 +116,15 @@ final class ScoreCommand implements Callable<Integer> {
     @Option(
             names = "--fail-on-warnings",
             description =
-                    "Writes no rows and fails if the data report has a warning, such as of a column that is empty or far out of range.")
+                    "Writes no rows and fails if the data report has a warning, such as of a column that is empty, constant or far out of range.")
     private boolean failsOnWarnings;
+
+    @Option(
+            names = "--exempt",
+            split = ",",
+            paramLabel = "COLUMN",
+            description = "Columns whose values cause no warning; prediction stands for the model's output.")
+    private List<String> exempt = new ArrayList<>();
 
     @Option(
             names = "--contributions",
@@ -164,7 +171,7 @@ final class ScoreCommand implements Callable<Integer> {
         }
         // Each reads its model first, so that a damaged run is reported before Spark starts.
         Scoring scoring = TrainedModule.isIn(saved) ? inPython(saved) : inJava(saved);
-        TrainingValues training = TrainingValues.of(saved);
+        TrainingValues training = TrainingValues.of(saved, named, exempt);
         RunRows source = new RunRows(saved);
         Path directory = new Path(named.directory().path());
         String beside = directory.getParent() == null
@@ -246,10 +253,9 @@ final class ScoreCommand implements Callable<Integer> {
             throw InvalidInputException.of(
                     "Invalid model for contributions: a Python model (expected model.preset = table)");
         }
-        if (maxUnseen != null || failsOnWarnings) {
-            throw InvalidInputException.of("Invalid option: "
-                    + (maxUnseen != null ? "--max-unseen" : "--fail-on-warnings")
-                    + " (expected none for a run with model.python, which keeps no statistics of its columns)");
+        if (maxUnseen != null) {
+            throw InvalidInputException.of(
+                    "Invalid option: --max-unseen (expected none for a run with model.python, which keeps no statistics of its columns)");
         }
         return new PythonScoring(saved, overrides)::scored;
     }

@@ -21,6 +21,7 @@ import org.quorumsgd.features.RecordLayout;
 import org.quorumsgd.metric.Metric;
 import org.quorumsgd.model.ModelInput;
 import org.quorumsgd.model.TrainedModel;
+import org.quorumsgd.run.HeldOutProfile;
 import org.quorumsgd.task.Task;
 
 /** How scored rows differ from the training rows, and how the model did on those with a label. */
@@ -41,7 +42,7 @@ public final class DataReport {
      * The shares of all rows, from 0 to 1; NaN where one does not apply to the column or the run has not saved its range.
      *
      * @param unseenOfPresent the share of unseen categories among the values that are not missing
-     * @param novel the same beyond the rare categories that training itself pooled
+     * @param novel the same beyond what is usual in the training and held-out rows; 0 for a column that is exempt, or whose values were mostly new there too
      */
     private record Shares(
             String name, double missing, double unseen, double outOfRange, double unseenOfPresent, double novel) {
@@ -61,14 +62,26 @@ public final class DataReport {
         if (model.isPresent() && model.get().input() instanceof ModelInput.Columns table) {
             RecordLayout layout = table.preparation().layout();
             for (Column column : table.preparation().columns()) {
-                columns.add(shares(columns.size(), column, layout.categories(columns.size())));
+                columns.add(shares(columns.size(), column, layout.categories(columns.size()), training));
             }
             valueWarnings.addAll(new ValueWarnings(tally, training).of(table.preparation()));
         }
+        // A column that has a warning is the cause.
+        if (!training.exempt().contains(TrainingValues.PREDICTION)
+                && valueWarnings.isEmpty()
+                && columns.stream().noneMatch(column -> column.novel > MOSTLY)) {
+            valueWarnings.addAll(new PredictionWarnings(
+                            tally.predictions,
+                            training.heldOut().predictions(),
+                            task.map(Task::classes).orElse(List.of()))
+                    .texts());
+        }
     }
 
-    private Shares shares(int index, Column column, Optional<Column> categories) {
-        double pooled = categories.orElse(column).pooledShare();
+    private Shares shares(int index, Column column, Optional<Column> categories, TrainingValues training) {
+        double heldOut =
+                training.heldOut(column).map(HeldOutProfile.Values::unseen).orElse(0.0);
+        double usual = Math.max(categories.orElse(column).pooledShare(), heldOut);
         double rows = Math.max(1, tally.rows);
         long missing = tally.count(index, Status.MISSING);
         long unseen = tally.count(index, Status.UNSEEN);
@@ -79,7 +92,7 @@ public final class DataReport {
                 categories.isPresent() ? unseen / rows : Double.NaN,
                 column.minimum().length > 0 ? tally.count(index, Status.OUT_OF_RANGE) / rows : Double.NaN,
                 ofPresent,
-                (ofPresent - pooled) / (1 - pooled));
+                heldOut > MOSTLY || training.exempt().contains(column.name()) ? 0 : (ofPresent - usual) / (1 - usual));
     }
 
     private List<Metric> metrics() {

@@ -21,7 +21,8 @@ record PythonPass(Predictions predictions, @Nullable Counter counter) implements
     private static final int CALL_BYTES = 4 << 20;
     private static final int CALL_ROWS = 256;
 
-    record Counter(PartitionTallies tallies, PredictedClasses classes) implements Serializable {}
+    record Counter(PartitionTallies tallies, PredictedClasses classes, PredictedNumbers numbers)
+            implements Serializable {}
 
     @Override
     public Iterator<InternalRow> scored(
@@ -91,6 +92,7 @@ record PythonPass(Predictions predictions, @Nullable Counter counter) implements
             sources.get(next).show();
             if (pass.counter != null) {
                 pass.counter.classes.count(inputs.apply(read.get(next)), predicted.get(next), tally);
+                pass.counter.numbers.count(predicted.get(next), tally.predictions);
             }
             return result.apply(new JoinedRow(read.get(next), predicted.get(next++)));
         }

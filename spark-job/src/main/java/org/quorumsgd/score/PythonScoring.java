@@ -106,7 +106,10 @@ public final class PythonScoring implements Scorer {
         Column input = trained.input(given.table(), Optional.empty());
         List<Column> inputs = new ArrayList<>(List.of(input));
         label(given).ifPresent(label -> inputs.addAll(label.columns()));
-        PythonPass.Counter counter = new PythonPass.Counter(tallies, PredictedClasses.of(trained.model()));
+        PythonPass.Counter counter = new PythonPass.Counter(
+                tallies,
+                PredictedClasses.of(trained.model()),
+                new PredictedNumbers(trained.model().predictions()));
         return RowScoring.append(
                 given.table(),
                 inputs,

@@ -1,17 +1,24 @@
 package org.quorumsgd.score;
 
 import java.io.Serializable;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.EvaluationSums;
 import org.quorumsgd.features.Column;
 import org.quorumsgd.features.Column.Status;
+import org.quorumsgd.features.ColumnCells;
+import org.quorumsgd.features.ColumnValues;
 import org.quorumsgd.features.RecordLayout;
 import org.quorumsgd.model.ModelInput;
 import org.quorumsgd.model.TrainedModel;
+import org.quorumsgd.task.Regression;
+import org.quorumsgd.task.Task;
 
 /** The counts behind the data report and the metrics, of one partition or of several. */
 final class Tally implements Serializable {
@@ -21,7 +28,14 @@ final class Tally implements Serializable {
     /** Of the unseen labels, the first ones in alphabetical order are kept; their counts stay exact when tallies are added. */
     private static final int NAMED_LABELS = 20;
 
+    private static final int MOST_PROFILED_COLUMNS = 300;
+
     final TreeMap<String, Long> unseenLabels = new TreeMap<>();
+    final PredictionSums predictions = new PredictionSums();
+
+    /** By the index of a column of single values, unless the table is too wide to have a profile. */
+    final Map<Integer, ValueCounts> values = new HashMap<>();
+
     EvaluationSums sums = EvaluationSums.ZERO;
     long rows;
     long rowsWithUnseenLabel;
@@ -45,6 +59,9 @@ final class Tally implements Serializable {
     void add(Tally other) {
         statuses = sum(statuses, other.statuses);
         far = sum(far, other.far);
+        predictions.add(other.predictions);
+        other.values.forEach((column, counts) ->
+                values.computeIfAbsent(column, absent -> new ValueCounts()).add(counts));
         rowsWithoutWeight += other.rowsWithoutWeight;
         other.unseenLabels.forEach(this::name);
         sums = sums.plus(other.sums);
@@ -88,17 +105,37 @@ final class Tally implements Serializable {
         private final @Nullable RecordLayout layout;
         private final List<Column> columns;
         private final @Nullable LabelledRows labelled;
+        private final List<Counted> counted = new ArrayList<>();
+        private final Task task;
+
+        /** For each row of the current batch. */
+        private final double[] bases;
+
+        private final boolean[] predictable;
+        private int inBatch;
+
+        private record Counted(ColumnCells cells, ValueCounts counts) {}
 
         private OfTask(Counter counter, TrainedModel model, int partition) {
             this.tallies = counter.tallies();
 
             this.partition = partition;
+            this.task = model.task();
+            this.bases = new double[model.batchSize()];
+            this.predictable = new boolean[model.batchSize()];
             this.labelled = counter.firstLabelColumn() < 0 ? null : new LabelledRows(model, counter, tally);
             if (model.input() instanceof ModelInput.Columns table) {
                 layout = table.preparation().layout();
                 columns = table.preparation().columns();
                 tally.statuses = new long[columns.size() * STATUSES];
                 tally.far = new long[table.preparation().numbers()];
+                for (int at = 0; at < columns.size() && columns.size() <= MOST_PROFILED_COLUMNS; at++) {
+                    if (ColumnValues.of(table.preparation(), at).isPresent()) {
+                        ValueCounts counts = new ValueCounts();
+                        tally.values.put(at, counts);
+                        counted.add(new Counted(new ColumnCells(table.preparation(), layout, at), counts));
+                    }
+                }
             } else {
                 layout = null;
                 columns = List.of();
@@ -115,12 +152,15 @@ final class Tally implements Serializable {
                     countFar(columns.get(column), record, layout.begin(column, record, 0));
                 }
             }
-            if (labelled != null) {
-                labelled.add(
-                        inputs,
-                        base,
-                        layout == null || !layout.hasOffset() || Float.isFinite(layout.offset(record, 0)));
+            for (Counted column : counted) {
+                column.counts.add(column.cells.first(record, 0));
             }
+            bases[inBatch] = base;
+            predictable[inBatch] = layout == null || !layout.hasOffset() || Float.isFinite(layout.offset(record, 0));
+            if (labelled != null) {
+                labelled.add(inputs, base, predictable[inBatch]);
+            }
+            inBatch++;
         }
 
         private void countFar(Column column, float[] record, int begin) {
@@ -129,11 +169,27 @@ final class Tally implements Serializable {
             }
         }
 
-        /** Evaluates the network's outputs for the batch on those of its rows whose label is known. */
+        /** Counts the network's outputs for the batch, and evaluates them on those of its rows whose label is known. */
         void evaluate(float[] outputs) {
+            int each = outputs.length / inBatch;
+            for (int row = 0; row < inBatch; row++) {
+                if (predictable[row]) {
+                    tally.predictions.add(shown(Arrays.copyOfRange(outputs, row * each, (row + 1) * each), bases[row]));
+                }
+            }
+            inBatch = 0;
             if (labelled != null) {
                 labelled.evaluate(outputs);
             }
+        }
+
+        private double[] shown(float[] outputs, double base) {
+            if (task instanceof Regression regression) {
+                return new double[] {regression.predict(outputs, base)[regression.centralOutput()]};
+            }
+            double[] probabilities = new double[outputs.length];
+            Arrays.setAll(probabilities, at -> outputs[at]);
+            return probabilities;
         }
 
         /** Reports the partition, all of whose rows have been counted. */

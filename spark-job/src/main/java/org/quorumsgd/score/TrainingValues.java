@@ -6,7 +6,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.apache.commons.lang3.StringUtils;
+import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
+import org.quorumsgd.config.PlainLine;
 import org.quorumsgd.features.BinnedNumber;
 import org.quorumsgd.features.Column;
 import org.quorumsgd.features.Preprocessing;
@@ -14,6 +19,7 @@ import org.quorumsgd.features.RecordLayout;
 import org.quorumsgd.features.Transform;
 import org.quorumsgd.model.SavedRun;
 import org.quorumsgd.predict.Background;
+import org.quorumsgd.run.HeldOutProfile;
 import org.quorumsgd.run.MissingShares;
 import org.quorumsgd.table.scan.CodeDetection;
 
@@ -22,11 +28,53 @@ import org.quorumsgd.table.scan.CodeDetection;
  *
  * @param missing the share of the training rows without a value, by column; it lacks the columns of which that is not known
  * @param time the run's time column
+ * @param exempt the columns about which nothing is to be said, perhaps with {@link #PREDICTION}
  */
-public record TrainingValues(Map<String, Double> missing, Optional<String> time) {
+public record TrainingValues(
+        Map<String, Double> missing, Optional<String> time, HeldOutProfile heldOut, Set<String> exempt) {
+    static final String PREDICTION = "prediction";
     static final TrainingValues UNKNOWN = new TrainingValues(Map.of(), Optional.empty());
 
-    /** @throws org.quorumsgd.config.InvalidInputException if one of the run's files is damaged */
+    public TrainingValues(Map<String, Double> missing, Optional<String> time) {
+        this(missing, time, HeldOutProfile.UNKNOWN, Set.of());
+    }
+
+    /**
+     * Reads them with the profile of the held-out rows.
+     *
+     * @param evaluated the run that has held rows out, of which {@code run} may be the final training
+     * @throws InvalidInputException if an exempt column is not the model's
+     */
+    public static TrainingValues of(SavedRun run, SavedRun evaluated, List<String> exempt) throws IOException {
+        List<String> names = Stream.concat(
+                        Stream.of(PREDICTION),
+                        Stream.ofNullable(run.preparation())
+                                .flatMap(preprocessing -> preprocessing.columns().stream())
+                                .map(Column::name))
+                .distinct()
+                .toList();
+        for (String name : exempt) {
+            if (!names.contains(name)) {
+                throw InvalidInputException.of(PlainLine.of("Invalid --exempt: " + name + " (expected one of "
+                        + StringUtils.abbreviate(String.join(", ", names), 300) + ")"));
+            }
+        }
+        TrainingValues own = of(run);
+        return new TrainingValues(
+                own.missing,
+                own.time,
+                evaluated.directory().has(HeldOutProfile.FILE)
+                        ? HeldOutProfile.fromJson(
+                                path(evaluated, HeldOutProfile.FILE), bytes(evaluated, HeldOutProfile.FILE))
+                        : HeldOutProfile.UNKNOWN,
+                Set.copyOf(exempt));
+    }
+
+    Optional<HeldOutProfile.Values> heldOut(Column column) {
+        return Optional.ofNullable(heldOut.columns().get(column.name()));
+    }
+
+    /** @throws InvalidInputException if one of the run's files is damaged */
     public static TrainingValues of(SavedRun run) throws IOException {
         Preprocessing preprocessing = run.preparation();
         if (preprocessing == null) {

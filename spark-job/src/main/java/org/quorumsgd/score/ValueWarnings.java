@@ -7,14 +7,18 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.quorumsgd.features.Column;
 import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.features.RecordLayout;
+import org.quorumsgd.run.HeldOutProfile;
 
-/** The warnings about features that are empty or far out of range in the scored rows. */
+/** The warnings about features that are empty, constant or far out of range in the scored rows. */
 record ValueWarnings(Tally tally, TrainingValues training) {
-    /** Fewer rows may well be all of one kind. */
-    private static final int FEWEST_ROWS = 20;
+    private static final int FEWEST_ROWS = HeldOutProfile.FEWEST_ROWS;
+
+    /** A column whose most frequent value had a larger share in some period may be constant. */
+    private static final double NEARLY_CONSTANT = 0.9;
 
     /** A column that was missing more often in training may be empty in any later rows. */
     private static final double MOSTLY = 0.5;
@@ -35,10 +39,15 @@ record ValueWarnings(Tally tally, TrainingValues training) {
         for (int i = 0; tally.rows >= FEWEST_ROWS && i < preprocessing.columns().size(); i++) {
             Column column = preprocessing.columns().get(i);
             long missing = tally.count(i, Column.Status.MISSING);
-            empty(column, missing).ifPresent(warnings::add);
+            Optional<String> empty = empty(column, missing);
             // The new values of a code are unseen categories.
-            if (!training.movesOn(column) && layout.categories(i).isEmpty()) {
-                far(column, firstNumber, tally.rows - missing).ifPresent(warnings::add);
+            Optional<String> far =
+                    training.movesOn(column) || layout.categories(i).isPresent()
+                            ? Optional.empty()
+                            : far(column, firstNumber, tally.rows - missing);
+            Optional<String> constant = far.isPresent() ? Optional.empty() : constant(column, i);
+            if (!training.exempt().contains(column.name())) {
+                Stream.of(empty, far, constant).flatMap(Optional::stream).forEach(warnings::add);
             }
             firstNumber += column.numbers();
         }
@@ -48,13 +57,40 @@ record ValueWarnings(Tally tally, TrainingValues training) {
     private Optional<String> empty(Column column, long missing) {
         double before = training.missing().getOrDefault(column.name(), 1.0);
         double share = (double) missing / tally.rows;
-        double margin = Math.sqrt(-Math.log(CHANCE) / (2.0 * tally.rows));
-        boolean isEmptied = missing == tally.rows && Math.pow(before, (double) tally.rows) < CHANCE;
-        return before <= MOSTLY && (isEmptied || share > before + RISE + margin)
+        double usual = Math.max(
+                before,
+                training.heldOut(column).map(HeldOutProfile.Values::missing).orElse(0.0));
+        boolean isEmptied = missing == tally.rows && Math.pow(usual, (double) tally.rows) < CHANCE;
+        return usual <= MOSTLY && (isEmptied || share > usual + RISE + margin(tally.rows))
                 ? Optional.of("column " + column.name() + " is missing in " + DataReport.percent(share)
                         + " of the rows, but in training "
                         + (before == 0 ? "it had no gaps" : "in at most " + DataReport.percent(before)))
                 : Optional.empty();
+    }
+
+    private static double margin(long rows) {
+        return Math.sqrt(-Math.log(CHANCE) / (2.0 * rows));
+    }
+
+    /** All unseen categories count as one value, and have their own warning. */
+    private Optional<String> constant(Column column, int index) {
+        ValueCounts counts = tally.values.get(index);
+        if (counts == null
+                || counts.count() < FEWEST_ROWS
+                || column.isDate()
+                || training.time().equals(Optional.of(column.name()))
+                || tally.count(index, Column.Status.UNSEEN) > MOSTLY * counts.count()) {
+            return Optional.empty();
+        }
+        double share = counts.largestShare();
+        return training.heldOut(column)
+                .filter(heldOut -> heldOut.important() && heldOut.mostAlike() < NEARLY_CONSTANT)
+                .map(HeldOutProfile.Values::mostAlike)
+                .filter(usual -> share == 1
+                        ? Math.pow(usual, (double) counts.count()) < CHANCE
+                        : share > (1 + usual) / 2 + margin(counts.count()))
+                .map(usual -> DataReport.percent(share) + " of the values in column " + column.name()
+                        + " are equal, but in the held-out rows at most " + DataReport.percent(usual) + " were");
     }
 
     /** Names the element of an array that is far out most often. */

@@ -1,6 +1,7 @@
 package org.quorumsgd.session;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,6 +32,7 @@ import org.quorumsgd.preflight.MemoryPreflight;
 import org.quorumsgd.random.RandomStreams;
 import org.quorumsgd.run.EvaluationReport;
 import org.quorumsgd.run.Forecast;
+import org.quorumsgd.run.HeldOutProfile;
 import org.quorumsgd.run.Row;
 import org.quorumsgd.run.RunStatus;
 import org.quorumsgd.run.SplitRule;
@@ -207,6 +209,7 @@ final class TrainingSession {
         Optional<Task> task = outcome.task();
         if (task.isPresent() && known.count() > 0) {
             RandomStreams streams = new RandomStreams(configuration.value(Keys.SEED));
+            List<HeldOutProfile> profiles = new ArrayList<>();
             EvaluationReport report = new FinalEvaluation(
                             task.get(),
                             streams,
@@ -214,7 +217,10 @@ final class TrainingSession {
                             outcome.delivery().members(),
                             experiment.workload().time(),
                             ShownColumns.of(directory.files()))
-                    .of(exchange.agents(), outcome.model(), split, known);
+                    .of(exchange.agents(), outcome.model(), split, known, profiles::add);
+            for (HeldOutProfile profile : profiles) {
+                directory.write(HeldOutProfile.FILE, out -> out.write(profile.toJson()));
+            }
             record.evaluated(report);
             report.warning().ifPresent(warnings::keep);
         }

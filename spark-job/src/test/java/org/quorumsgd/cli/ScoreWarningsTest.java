@@ -26,6 +26,13 @@ final class ScoreWarningsTest {
     private static final String EMPTY_PRICE =
             "column price is missing in 100.0% of the rows, but in training it had no gaps";
 
+    /** Fifty rows a day, of orders with five rows each. Every third day is a holiday. */
+    private static final Map<String, IntFunction<Object>> ORDERS = Map.of(
+            "day", i -> LocalDate.of(2025, 11, 1).plusDays(i / 50),
+            "invoice", i -> "A" + i / 5,
+            "holiday", i -> i / 50 % 3 == 0 ? 1 : 0,
+            "sold", i -> 30 - i * 37 % 101 / 5.0 + i % 7 + (i / 50 % 3 == 0 ? 4 : 0));
+
     @TempDir
     private static Path runs;
 
@@ -39,6 +46,12 @@ final class ScoreWarningsTest {
                 + "\", label-column = sold, test-fraction = 0 }, model.loss = squared\n";
         train("table", data + "model { preset = table, hidden = [4] }");
         train("mlp", data + "model { preset = mlp, hidden = [4] }, data.features = [price, weight, coupon]");
+        Path orders = write(runs.resolve("orders.csv"), 0, 3000, ORDERS);
+        train(
+                "timed",
+                "agents = 2, epochs = 15, selection.refit = true, model { preset = table, hidden = [16], loss = squared }, data { path = \""
+                        + orders
+                        + "\", label-column = sold, time-column = day, features = [invoice, shop, price, weight, holiday] }");
     }
 
     private static void train(String id, String configuration) throws IOException {
@@ -135,8 +148,8 @@ final class ScoreWarningsTest {
 
     @Test
     void laterDatesGrowingIdsAFewOutliersAndAHandfulOfRowsAreOrdinary() throws IOException {
-        Path muchLater =
-                write(directory.resolve("later.csv"), 4270, 400, Map.of("price", i -> i % 20 == 0 ? 9999 : 17.5));
+        Path muchLater = write(
+                directory.resolve("later.csv"), 4270, 400, Map.of("price", i -> i % 20 == 0 ? 9999 : 17.5 - i % 13));
         Path handful = write(directory.resolve("few.csv"), 600, 12, Map.of("price", i -> "", "weight", i -> 1e6));
 
         assertThat(warnings(runs.resolve("table"), muchLater)).isEmpty();
@@ -175,6 +188,45 @@ final class ScoreWarningsTest {
         assertThat(empty.exitCode()).as("%s", empty).isEqualTo(2);
         assertThat(empty.err()).singleElement().asString().contains("no rows to score");
         assertThat(files(scores)).isEqualTo(before);
+    }
+
+    private Path newOrders(int rows, Map<String, IntFunction<Object>> changed) throws IOException {
+        Map<String, IntFunction<Object>> columns = new LinkedHashMap<>(ORDERS);
+        columns.putAll(changed);
+        return write(directory.resolve("new.csv"), 3000, rows, columns);
+    }
+
+    @Test
+    void idsThatWereAlwaysNewAndWhatIsConstantWithinEveryDayAreOrdinary() throws IOException {
+        assertThat(warnings(runs.resolve("timed"), newOrders(50, Map.of()))).isEmpty();
+    }
+
+    @Test
+    void anImportantColumnThatHasBecomeConstantFailsUnlessItIsExempt() throws IOException {
+        Path run = runs.resolve("timed");
+        Path data = newOrders(300, Map.of("price", i -> i % 10 == 0 ? 5.25 + i % 11 : 10.25, "weight", i -> 120.5));
+        assertThat(warnings(run, data))
+                .singleElement()
+                .asString()
+                .matches(
+                        "9\\d\\.\\d% of the values in column price are equal, but in the held-out rows at most 2.0% were");
+        assertThat(score(run, data, STRICT, "--exempt=price").exitCode()).isZero();
+        assertThat(score(run, data, "--exempt=prize").err())
+                .singleElement()
+                .asString()
+                .startsWith("Invalid --exempt: prize (expected one of prediction, ");
+    }
+
+    @Test
+    void predictionsAtAnotherLevelFailAlthoughEveryValueIsOrdinary() throws IOException {
+        Path run = runs.resolve("timed");
+        Path data = newOrders(
+                300, Map.of("price", i -> 14.25 + i % 10 / 10.0, "holiday", i -> 0, "shop", i -> "s" + i % 4));
+        assertThat(warnings(run, data))
+                .singleElement()
+                .asString()
+                .matches("the mean prediction of sold is 1\\d\\.\\d, but on the held-out rows it was 2\\d\\.\\d");
+        assertThat(score(run, data, STRICT, "--exempt=prediction").exitCode()).isZero();
     }
 
     private static Map<Path, Long> files(Path folder) throws IOException {

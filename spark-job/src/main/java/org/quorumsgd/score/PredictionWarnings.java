@@ -1,0 +1,60 @@
+package org.quorumsgd.score;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import org.quorumsgd.report.Digits;
+import org.quorumsgd.run.HeldOutProfile;
+import org.quorumsgd.run.HeldOutProfile.Level;
+
+/**
+ * The warnings about predictions that are no numbers, all equal, or at another level than on the held-out rows.
+ *
+ * @param classes those of the model, or none
+ */
+record PredictionWarnings(PredictionSums scored, List<Level> heldOut, List<String> classes) {
+    /** The mean must move by this many standard deviations between rows, and by this many between periods of the same size. */
+    private static final double OF_ROWS = 0.75;
+
+    private static final double OF_PERIODS = 5;
+
+    List<String> texts() {
+        List<String> texts = new ArrayList<>();
+        if (scored.notNumbers() > 0) {
+            texts.add(String.format(
+                    Locale.ROOT,
+                    "the prediction is NaN or infinite in %,d of %,d rows",
+                    scored.notNumbers(),
+                    scored.notNumbers() + scored.rows()));
+        }
+        if (scored.rows() < HeldOutProfile.FEWEST_ROWS) {
+            return texts;
+        }
+        boolean wereEqual =
+                !heldOut.isEmpty() && heldOut.stream().allMatch(level -> level.deviation() <= level.drift());
+        if (scored.areAllEqual() && !wereEqual) {
+            texts.add(String.format(Locale.ROOT, "all %,d rows have the same prediction", scored.rows()));
+        } else {
+            heldOut.stream().flatMap(level -> moved(level).stream()).limit(1).forEach(texts::add);
+        }
+        return texts;
+    }
+
+    /** The scored rows may be like the table's, or like those that its weights stand for. */
+    private Optional<String> moved(Level level) {
+        int output = classes.isEmpty() ? 0 : classes.indexOf(level.name());
+        if (output < 0 || output >= HeldOutProfile.MOST_CLASSES || level.deviation() == 0) {
+            return Optional.empty();
+        }
+        double mean = scored.mean(output);
+        double low = Math.min(level.mean(), level.weightedMean());
+        double high = Math.max(level.mean(), level.weightedMean());
+        double usual = Math.hypot(level.drift(), level.deviation() / Math.sqrt((double) scored.rows()));
+        return Math.max(low - mean, mean - high) > Math.max(OF_ROWS * level.deviation(), OF_PERIODS * usual)
+                ? Optional.of("the mean " + (classes.isEmpty() ? "prediction" : "probability") + " of " + level.name()
+                        + " is " + Digits.of(mean, 3) + ", but on the held-out rows it was "
+                        + Digits.of(mean < low ? low : high, 3))
+                : Optional.empty();
+    }
+}

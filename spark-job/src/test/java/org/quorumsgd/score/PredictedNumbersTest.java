@@ -1,0 +1,40 @@
+package org.quorumsgd.score;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.function.IntFunction;
+import org.apache.spark.sql.catalyst.expressions.GenericInternalRow;
+import org.apache.spark.sql.catalyst.expressions.UnsafeArrayData;
+import org.apache.spark.sql.types.StructType;
+import org.apache.spark.unsafe.types.UTF8String;
+import org.junit.jupiter.api.Test;
+
+final class PredictedNumbersTest {
+    private static List<String> warnings(IntFunction<float[]> scores) {
+        PredictedNumbers numbers = new PredictedNumbers(StructType.fromDDL("name string, prediction array<float>"));
+        PredictionSums all = new PredictionSums();
+        for (int row = 0; row < 30; row++) {
+            PredictionSums partition = new PredictionSums();
+            Object[] values = {UTF8String.fromString("a"), UnsafeArrayData.fromPrimitiveArray(scores.apply(row))};
+            numbers.count(new GenericInternalRow(values), partition);
+            all.add(partition);
+        }
+        return new PredictionWarnings(all, List.of(), List.of()).texts();
+    }
+
+    @Test
+    void scoresThatVaryAreOrdinaryEvenIfAClassIsRuledOut() {
+        assertThat(warnings(row -> new float[] {Float.NEGATIVE_INFINITY, 1, row}))
+                .isEmpty();
+        assertThat(warnings(row -> new float[0])).isEmpty();
+    }
+
+    @Test
+    void equalScoresAndNanAreNamed() {
+        assertThat(warnings(row -> new float[] {-2, row % 2 == 0 ? 1 : Math.nextUp(1f)}))
+                .containsExactly("all 30 rows have the same prediction");
+        assertThat(warnings(row -> new float[] {row, row < 3 ? Float.NaN : 0}))
+                .containsExactly("the prediction is NaN or infinite in 3 of 30 rows");
+    }
+}

@@ -1,15 +1,17 @@
-"""Counts the good nights that the gate refuses, and the spoilt ones that it delivers without naming their cause.
+"""Counts the good nights and days that Quorum rejects, and the spoilt nights that it delivers without their cause.
 
 DATA holds sales.csv and bookings.csv as industrial.py writes them, and as bike.csv the hourly table of UCI's Bike
 Sharing (Fanaee-T and Gama). Each is retrained on a growing and on a rolling window, for a first night and ten more.
-Two of these are first tried with a spoilt export, which is withdrawn if it was delivered.
+Two of these are first tried with a spoilt export, which is withdrawn if it was delivered. Every night has a final
+training, and after each good one, `score --fail-on-warnings` gets the rows of the next day.
 """
 
 import argparse
+import json
 import subprocess
 import sys
 from collections.abc import Callable, Iterator, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 
 import numpy as np
@@ -17,6 +19,7 @@ import pandas as pd
 
 NIGHTS = 10
 SPOILT_NIGHTS = (4, 8)
+OF_THE_GATE = ("last good night", "After the final training")
 UNUSED = ["split", "instant", "casual", "registered"]
 
 
@@ -110,24 +113,26 @@ class Night:
     accident: Accident | None
     is_delivered: bool
     said: list[str]
+    score_warnings: Sequence[str] = ()
 
     @property
     def is_right(self) -> bool:
         if self.accident is None:
-            return self.is_delivered
+            return self.is_delivered and not self.score_warnings
         return any(self.accident.cause in line for line in self.said)
 
     def __str__(self) -> str:
         export = self.accident.name if self.accident else "good"
+        said = " ".join(self.said)
         verdict = "delivered" if self.is_delivered else "refused"
-        return f"| {self.series} | {self.date} | {export} | {verdict} | {' '.join(self.said)} |"
+        return f"| {self.series} | {self.date} | {export} | {verdict} | {said} | {' '.join(self.score_warnings)} |"
 
 
 def retrain(series: Series, table: pd.DataFrame, work: Path, quorum: Path, earlier_days: int) -> Iterator[Night]:
     export, batch = work / f"{series.name}.csv", work / f"{series.name}.conf"
     batch.write_text(f"""
         name = {series.name}, agents = 2, effort = fast, start.from = last-night, batch.runs = [{{ label = model }}]
-        model {{ preset = table, loss = {series.loss} }}
+        model {{ preset = table, loss = {series.loss} }}, selection.refit = true
         data {{ path = "{export}", label-column = {series.label}, time-column = {series.time} }}
     """)
 
@@ -141,10 +146,19 @@ def retrain(series: Series, table: pd.DataFrame, work: Path, quorum: Path, earli
         model = work / f"{series.name}-{date}/model"
         file = model / ("warnings.txt" if is_delivered else "refused.txt")
         lines = file.read_text().splitlines() if file.exists() else []
-        said = [line.strip() for line in lines if not is_delivered or "last good night" in line]
+        said = [line.strip() for line in lines if not is_delivered or any(words in line for words in OF_THE_GATE)]
         if is_delivered and accident and run("withdraw", model):
             sys.exit(f"{model} could not be withdrawn")
         return Night(series.name, date, accident, is_delivered, said)
+
+    def score(rows: pd.DataFrame) -> list[str]:
+        new, report = work / "new.csv", work / "report.json"
+        rows.drop(columns=series.label).to_csv(new, index=False)
+        report.unlink(missing_ok=True)
+        model = work / f"{series.name}-last-good/model"
+        if run("score", model, "--data", new, "--report", report, "--fail-on-warnings") == 0:
+            return []
+        return list(json.loads(report.read_text())["warnings"]) or ["score has failed"]
 
     times = pd.to_datetime(table[series.time])
     for number in range(NIGHTS + 1):
@@ -156,7 +170,7 @@ def retrain(series: Series, table: pd.DataFrame, work: Path, quorum: Path, earli
             yield night(str(end.date()), accident.spoil(rows, age[rows.index] < series.days_between), accident)
         good = night(str(end.date()), rows, None)
         if number > 0:
-            yield good
+            yield replace(good, score_warnings=score(table[times == times[times > end].min()]))
         elif not good.is_delivered:
             sys.exit(f"The first night has failed: {good}")
 
@@ -171,7 +185,7 @@ def main() -> None:
     options = parser.parse_args()
     options.work.mkdir(parents=True)
     nights = []
-    print("| Table | Night | Export | Verdict | The gate says |\n|---|---|---|---|---|")
+    print("| Table | Night | Export | Verdict | The gate says | `score` says |\n|---|---|---|---|---|---|")
     for series in SERIES:
         if series.name in (options.only or [series.name]):
             table = pd.read_csv(options.data / f"{series.table}.csv").drop(columns=UNUSED, errors="ignore")
@@ -183,6 +197,7 @@ def main() -> None:
     print(
         f"\nOf {len(good)} good nights, {sum(not night.is_delivered for night in good)} were refused",
         f"and {sum(night.is_delivered and bool(night.said) for night in good)} delivered with a warning.",
+        f"{sum(bool(night.score_warnings) for night in good)} of the next days failed score --fail-on-warnings.",
         f"Of {len(spoilt)} spoilt nights, {sum(not night.is_delivered for night in spoilt)} were refused,",
         f"and the gate named the cause of {sum(night.is_right for night in spoilt)}.",
     )

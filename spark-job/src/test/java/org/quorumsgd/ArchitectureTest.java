@@ -72,6 +72,7 @@ final class ArchitectureTest {
                     "..quorumsgd.table..",
                     "..quorumsgd.split..",
                     "..quorumsgd.gate..",
+                    "..quorumsgd.delivery..",
                     "..quorumsgd.arrow..",
                     "..quorumsgd.python..",
                     "..quorumsgd.reading..",

@@ -72,6 +72,14 @@ public final class BatchSession {
             if (retraining.isPresent()) {
                 Registration.staleAlias(retraining.get()).ifPresent(warnings::add);
             }
+            Optional<LastNight> nights = request.nights(hadoop);
+            if (nights.isPresent()) {
+                warnings.addAll(new LastGoodNames(nights.get())
+                        .stale(report.results().stream()
+                                .filter(result -> !result.is(RunStatus.STOPPED))
+                                .map(result -> result.run().label())
+                                .toList()));
+            }
             warnings.forEach(warning -> console.println(Notice.warning(warning)));
             comparison.map(Comparison::warnings).ifPresent(warnings::addAll);
             return new BatchNotification.End(

@@ -11,11 +11,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
-import org.apache.spark.sql.SparkSession;
 import org.quorumsgd.config.Batch;
 import org.quorumsgd.config.Behaviour;
-import org.quorumsgd.config.Secrets;
+import org.quorumsgd.config.Configuration;
+import org.quorumsgd.config.Keys;
 import org.quorumsgd.driver.ExitCode;
 import org.quorumsgd.files.BatchLock;
 import org.quorumsgd.files.HeldRun;
@@ -26,7 +25,6 @@ import org.quorumsgd.report.ShellText;
 import org.quorumsgd.run.RunIds;
 import org.quorumsgd.run.RunStatus;
 import org.quorumsgd.session.RunLauncher;
-import org.slf4j.LoggerFactory;
 
 /** The runs of a night that replace a model: each must pass the {@link Gate}, and the newest that has is the last good one. */
 public final class Retraining {
@@ -105,53 +103,44 @@ public final class Retraining {
     /** Does a run of the batch, with the gate if it is one of these. A resumed final training reads the table anew, so it is checked again. */
     ExitCode launch(RunLauncher launcher, PlannedRun plan) throws IOException {
         HeldRun run = nights.held(plan.id());
-        if (labels.contains(plan.id())
-                && plan.experiment().configuration().behaviour().isAtLeast(Behaviour.V4)) {
+        Configuration configuration = plan.experiment().configuration();
+        if (labels.contains(plan.id()) && configuration.behaviour().isAtLeast(Behaviour.V4)) {
             run.hold();
         }
-        return launcher.launch(plan, Instant.now(), () -> !run.isHeld() || passes(launcher, plan));
+        if (!run.isHeld()) {
+            ExitCode end = launcher.launch(plan, Instant.now());
+            if (end == ExitCode.DONE && labels.contains(plan.id())) {
+                launcher.warn(
+                        plan,
+                        List.of("The gate has not checked this model, because it needs " + Keys.BEHAVIOUR.name()
+                                + " 4 or later"));
+            }
+            return end;
+        }
+        LastGoodNames names = new LastGoodNames(nights);
+        Optional<RunDirectory> reference = names.reference(plan.id(), configuration);
+        List<String> notes = new ArrayList<>(doubtOfDate(plan.id()).stream().toList());
+        newName(plan.id(), reference, names).ifPresent(notes::add);
+        return launcher.launch(plan, Instant.now(), new GateApproval(launcher, plan, reference, onChange, notes));
     }
 
-    private boolean passes(RunLauncher launcher, PlannedRun plan) throws IOException {
-        launcher.context().setJobDescription("quorum · comparing " + plan.id() + " with the last good night");
-        SparkSession session =
-                SparkSession.builder().sparkContext(launcher.context().sc()).getOrCreate();
-        Gate.Result result;
-        try {
-            result = Gate.check(session, plan, nights.deliveredBefore(nights.tonight(), plan.id()));
-        } catch (Exception e) { // Spark's exceptions are checked but not declared
-            LoggerFactory.getLogger(Retraining.class).error("The gate failed for {}", plan.id(), e);
-            String cause = Secrets.masked(e.toString().lines().findFirst().orElse(""));
-            String failure =
-                    "the gate itself has failed, which says nothing about the data or the model (" + cause + ")";
-            if (onChange == OnChange.REFUSE) {
-                launcher.refuse(
-                        plan,
-                        "Not delivered: " + failure + ". Repeat the command, or add " + ACCEPT
-                                + " to deliver the model unchecked.");
-                return false;
+    /** Says with what a run is compared that has no last good model, in a batch whose other runs have one. */
+    private Optional<String> newName(String label, Optional<RunDirectory> reference, LastGoodNames names)
+            throws IOException {
+        if (reference.isPresent()) {
+            return reference
+                    .map(run -> run.path().getName())
+                    .filter(other -> !other.equals(label))
+                    .map(other -> "The run " + label
+                            + " is new, so the gate has compared it with the last good model of " + other);
+        }
+        for (String other : names.labels()) {
+            if (nights.deliveredBefore(nights.tonight(), other).isPresent()) {
+                return Optional.of("The run " + label
+                        + " is new, and the gate has found no earlier model of its table and label to compare it with");
             }
-            result = new Gate.Result(List.of(failure), List.of());
         }
-        if (!result.reasons().isEmpty() && onChange == OnChange.REFUSE) {
-            launcher.refuse(
-                    plan,
-                    "Not delivered: " + String.join("; ", result.reasons()) + ". "
-                            + (result.warnings().isEmpty()
-                                    ? ""
-                                    : "Also, " + String.join("; ", result.warnings()) + ". ")
-                            + "Correct the data and repeat the command, or add " + ACCEPT + " if the change is real.");
-            return false;
-        }
-        launcher.release(
-                plan,
-                Stream.of(
-                                result.reasons().stream().map(reason -> "Accepted by " + ACCEPT + ": " + reason),
-                                result.warnings().stream().map(warning -> "Since the last good night: " + warning),
-                                doubtOfDate(plan.id()).stream())
-                        .flatMap(lines -> lines)
-                        .toList());
-        return true;
+        return Optional.empty();
     }
 
     private Optional<String> doubtOfDate(String label) throws IOException {

@@ -3,14 +3,11 @@ package org.quorumsgd.gate;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
-import java.util.function.ToDoubleFunction;
-import java.util.stream.IntStream;
 import org.apache.commons.lang3.StringUtils;
-import org.apache.commons.math3.stat.StatUtils;
+import org.quorumsgd.delivery.LevelShift;
+import org.quorumsgd.delivery.LossComparison;
 import org.quorumsgd.gate.Sample.Example;
 import org.quorumsgd.init.Leaks;
 import org.quorumsgd.init.SampledColumn;
@@ -18,7 +15,16 @@ import org.quorumsgd.report.Digits;
 
 /** Compares tonight's model with the last good one on the same rows. A great loss is a failed training, and a great gain may be a leak. */
 final class GainChecks {
-    private static final double LOSS_FACTOR = 1.5;
+    /** The factors on the last good model's loss from which a model gets a warning, and is refused. */
+    private static final double WARNED = 1.3;
+
+    private static final double REFUSED = 3;
+
+    /** The same for the share by which another level of the predictions would raise the loss. */
+    private static final double WARNED_LEVEL = 0.05;
+
+    private static final double REFUSED_LEVEL = 0.2;
+
     /** The share of the loss that is left after a gain which needs an explanation. */
     private static final double GAIN = 0.8;
     /** The same for a gain that no honest column gives. */
@@ -31,23 +37,6 @@ final class GainChecks {
     private final boolean isTimed;
     private final List<String> added;
     private final List<String> suspects;
-
-    /** The mean losses on the same rows. */
-    private record Losses(int rows, double tonight, double last, double constant, boolean differ) {
-        boolean areBelow(double share) {
-            return differ && tonight < share * last;
-        }
-
-        String text(String label) {
-            return String.format(
-                    Locale.ROOT,
-                    "on %,d held-out rows, the loss of %s is %s, and that of the last good model %s",
-                    rows,
-                    label,
-                    Digits.of(tonight, 3),
-                    Digits.of(last, 3));
-        }
-    }
 
     /** @param changes those of the rows that both nights have */
     GainChecks(Night night, LastGood last, List<Change> changes) {
@@ -70,10 +59,16 @@ final class GainChecks {
     List<Finding> findings() {
         List<Finding> findings = new ArrayList<>();
         for (Predictions label : night.predictions(Example::tonight)) {
-            Losses losses = losses(label);
+            Sample heldOut =
+                    night.sample().where(row -> row.heldOut() && !(isTimed && row.time() < last.heldOutFrom()));
+            Optional<LossComparison> losses = LossComparison.of(label.task(), label.name(), label.besideLast(heldOut));
             findings.addAll(leaks(label, losses));
-            if (isTimed || last.heldOutTonightsRows()) {
-                loss(label.name(), losses).ifPresent(findings::add);
+            losses.flatMap(this::loss).ifPresent(findings::add);
+            losses.flatMap(known -> level(label, known)).ifPresent(findings::add);
+            if (night.sample().where(row -> row.last().length > 0).size() == 0) {
+                findings.add(Finding.warning(
+                        "the predictions of %s are not compared, because the model has another loss, label or type of column",
+                        label.name()));
             }
         }
         if (findings.isEmpty() && !added.isEmpty()) {
@@ -82,11 +77,11 @@ final class GainChecks {
         return findings;
     }
 
-    private List<Finding> leaks(Predictions tonight, Losses losses) {
+    private List<Finding> leaks(Predictions tonight, Optional<LossComparison> losses) {
         String label = tonight.name();
         // A changed column may only have spoilt the last good model, so tonight's must then beat that one's record too.
         Moments record = last.record().heldOut().getOrDefault(label, Fit.NONE).error();
-        boolean gains = losses.areBelow(GAIN)
+        boolean gains = losses.filter(known -> known.isCertainlyBelow(GAIN)).isPresent()
                 && (!added.isEmpty()
                         || tonight.fit(night.sample().where(Example::heldOut))
                                         .error()
@@ -110,8 +105,8 @@ final class GainChecks {
         return findings.isEmpty() && gains && !suspects.isEmpty()
                 ? List.of(Finding.warning(
                                 "%s, so the new or changed %s may be a leak",
-                                losses.text(label), Changes.listed(suspects))
-                        .refusingIf(losses.areBelow(TOTAL_GAIN)))
+                                text(losses.orElseThrow()), Changes.listed(suspects))
+                        .refusingIf(losses.orElseThrow().isCertainlyBelow(TOTAL_GAIN)))
                 : findings;
     }
 
@@ -120,50 +115,34 @@ final class GainChecks {
                 name, rows.layout().fields().get(rows.layout().indexOf(name)).type(), rows.column(name));
     }
 
-    private Optional<Finding> loss(String label, Losses losses) {
-        // Where labels are mostly noise, even a useless model stays below the factor.
-        boolean losesAllGain =
-                losses.last < losses.constant && losses.tonight > losses.constant && losses.tonight > 1.1 * losses.last;
-        return losses.differ && (losesAllGain || losses.tonight > LOSS_FACTOR * losses.last)
-                ? Optional.of(Finding.warning("%s", losses.text(label)).refusingIf(losses.tonight > losses.constant))
+    /** After a change of the split, the last good model may have been trained on these rows, and so it can only cause a warning. */
+    private Optional<Finding> loss(LossComparison losses) {
+        // Where labels are mostly noise, even a useless model stays below the factors.
+        boolean isUseless = losses.candidate() > losses.constant()
+                && losses.isCertainlyAbove(losses.reference() < losses.constant() ? 1.1 : 1.5);
+        boolean isFair = isTimed || last.heldOutTonightsRows();
+        return isUseless || losses.isLikelyAbove(WARNED)
+                ? Optional.of(Finding.warning("%s", text(losses))
+                        .refusingIf(isFair && (isUseless || losses.isCertainlyAbove(REFUSED))))
                 : Optional.empty();
     }
 
-    private Losses losses(Predictions tonight) {
-        Predictions earlier = tonight.by(Example::last);
-        List<Example> rows = night.sample()
-                .where(row -> row.heldOut() && !(isTimed && row.time() < last.heldOutFrom()))
-                .where(row -> tonight.covers(row) && earlier.covers(row))
-                .rows();
-        if (rows.size() < Moments.FEWEST) {
-            return new Losses(rows.size(), 0, 0, 0, false);
-        }
-        double[] constant = IntStream.range(0, earlier.outputs(rows.get(0)).length)
-                .mapToDouble(output -> Moments.of(rows.stream().mapToDouble(row -> earlier.outputs(row)[output]))
-                        .mean())
-                .toArray();
-        double[] now = losses(rows, tonight, tonight::outputs);
-        double[] then = losses(rows, tonight, earlier::outputs);
-        double constantLoss = StatUtils.mean(losses(rows, tonight, row -> constant));
-        Moments excess = Moments.of(IntStream.range(0, now.length).mapToDouble(row -> now[row] - then[row]));
-        return new Losses(
-                rows.size(),
-                StatUtils.mean(now),
-                StatUtils.mean(then),
-                constantLoss,
-                Math.abs(excess.mean())
-                        > Math.max(
-                                ModelChecks.NEGLIGIBLE * constantLoss,
-                                Moments.CERTAIN * Math.sqrt(excess.uncertainty())));
+    /** Other weights move the predictions for the rows that both models have learnt, and then favour tonight's model in every loss. */
+    private Optional<Finding> level(Predictions label, LossComparison losses) {
+        String weight = label.task().weightColumn();
+        Sample learnt = night.sample().where(row -> !row.heldOut() && !(isTimed && row.time() >= last.heldOutFrom()));
+        return LevelShift.of(label.task(), label.besideLast(learnt), Math.min(losses.candidate(), losses.reference()))
+                .filter(shift -> shift.cost() > WARNED_LEVEL && (!weight.isEmpty() || last.wasWeighted()))
+                .map(shift -> Finding.warning(
+                                "for the same rows, the mean prediction of %s went from %s to %s, as it does if the weights%s have changed",
+                                label.name(),
+                                Digits.of(shift.from(), 3),
+                                Digits.of(shift.to(), 3),
+                                weight.isEmpty() ? "" : " in " + weight)
+                        .refusingIf(shift.cost() > REFUSED_LEVEL));
     }
 
-    /** Returns each row's loss, scaled so that their plain mean is the weighted one. */
-    private static double[] losses(List<Example> rows, Predictions label, Function<Example, double[]> outputs) {
-        ToDoubleFunction<Example> weight = row -> row.weight() * label.task().weightOf(label.target(row));
-        double meanWeight = Moments.of(rows.stream().mapToDouble(weight)).mean();
-        return rows.stream()
-                .mapToDouble(row ->
-                        weight.applyAsDouble(row) / meanWeight * label.loss(outputs.apply(row), label.target(row)))
-                .toArray();
+    private static String text(LossComparison losses) {
+        return losses.text("tonight's model", "the last good one");
     }
 }

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.spark.sql.SparkSession;
+import org.quorumsgd.delivery.Objections;
 import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.model.SavedRun;
 import org.quorumsgd.plan.PlannedRun;
@@ -18,11 +19,8 @@ import org.quorumsgd.workload.Workload;
 public final class Gate {
     private Gate() {}
 
-    /** @param reasons why the model must not be delivered; empty if it may */
-    public record Result(List<String> reasons, List<String> warnings) {}
-
     /** Checks a run, and stores with it what later nights will compare with. */
-    public static Result check(SparkSession session, PlannedRun plan, Optional<RunDirectory> lastGood)
+    public static Objections check(SparkSession session, PlannedRun plan, Optional<RunDirectory> lastGood)
             throws IOException {
         RunDirectory run = plan.existingDirectory();
         Workload workload = plan.experiment().workload();
@@ -39,7 +37,12 @@ public final class Gate {
             boolean hasClasses = tonight.preparation() == null
                     ? summary.validationError() != null || summary.testError() != null
                     : !tonight.preparation().classes().isEmpty();
-            Night night = new SamplePass(table.get(), tonight, last).night(earlier, hasClasses);
+            Night night = new SamplePass(table.get(), tonight, last)
+                    .night(
+                            earlier.isEmpty()
+                                    ? earlier
+                                    : Optional.of(earlier.get().firstRun(List.of())),
+                            hasClasses);
             findings.addAll(findings(night, last));
             NightRecord.of(night, findings).write(run);
         } else {
@@ -53,7 +56,7 @@ public final class Gate {
                     .flatMap(before -> SummaryChecks.muchWorse(summary, before))
                     .ifPresent(findings::add);
         }
-        return new Result(texts(findings, Finding::refuses), texts(findings, finding -> !finding.refuses()));
+        return new Objections(texts(findings, Finding::refuses), texts(findings, finding -> !finding.refuses()));
     }
 
     static List<Finding> findings(Night night, Optional<LastGood> lastGood) {

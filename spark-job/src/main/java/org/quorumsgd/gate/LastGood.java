@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.SplitBy;
 import org.quorumsgd.model.SavedRun;
 import org.quorumsgd.run.EvaluationReport;
@@ -18,7 +19,12 @@ import org.quorumsgd.run.TimeColumn;
  * @param unimportant the columns whose permutation importance is within chance
  * @param heldOutTonightsRows whether its model has not been trained on the rows that tonight holds out at random
  */
-record LastGood(NightRecord record, Optional<SplitRule> split, Set<String> unimportant, boolean heldOutTonightsRows) {
+record LastGood(
+        NightRecord record,
+        Optional<SplitRule> split,
+        Set<String> unimportant,
+        boolean heldOutTonightsRows,
+        boolean wasWeighted) {
     private static final double MOST_CHANGED_ROWS = 0.25;
 
     /** @param tonight the run whose model has not seen tonight's held-out rows */
@@ -29,7 +35,7 @@ record LastGood(NightRecord record, Optional<SplitRule> split, Set<String> unimp
                 : Optional.empty();
         Set<String> unimportant = evaluation.map(EvaluationReport::importance).stream()
                 .flatMap(importance -> importance.columns().stream())
-                .filter(column -> column.increase() <= 2 * column.standardError())
+                .filter(column -> !column.exceedsChance())
                 .map(EvaluationReport.ColumnImportance::name)
                 .collect(Collectors.toSet());
         SavedRun first = run.firstRun(List.of());
@@ -38,7 +44,12 @@ record LastGood(NightRecord record, Optional<SplitRule> split, Set<String> unimp
         boolean heldOut = split.flatMap(earlier -> tonight.split().filter(later -> covers(earlier, later)))
                         .isPresent()
                 && !(first.seenRows().shareMissingIn(tonight.seenRows()) > MOST_CHANGED_ROWS);
-        return new LastGood(NightRecord.of(run, evaluation), split, unimportant, heldOut);
+        return new LastGood(
+                NightRecord.of(run, evaluation),
+                split,
+                unimportant,
+                heldOut,
+                first.configuration().value(Keys.DATA_WEIGHT_COLUMN).isPresent());
     }
 
     static boolean covers(SplitRule earlier, SplitRule later) {

@@ -1,6 +1,5 @@
 package org.quorumsgd.gate;
 
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -9,9 +8,8 @@ import java.util.function.Predicate;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 import org.apache.commons.math3.stat.StatUtils;
-import org.quorumsgd.agent.EvaluationSums;
+import org.quorumsgd.delivery.PredictedRow;
 import org.quorumsgd.gate.Sample.Example;
-import org.quorumsgd.metric.Metric;
 import org.quorumsgd.task.Regression;
 import org.quorumsgd.task.Task;
 
@@ -36,9 +34,12 @@ record Predictions(Task task, int label, Function<Example, double[]> model) {
         return task.labels().get(label).name();
     }
 
-    /** Returns those of another model. */
-    Predictions by(Function<Example, double[]> other) {
-        return new Predictions(task, label, other);
+    /** Returns some rows with these predictions and those of the last good model. */
+    List<PredictedRow> besideLast(Sample sample) {
+        return sample.rows().stream()
+                .map(row -> new PredictedRow(
+                        row.weight(), target(row), outputs(row), PredictedRow.ofLabel(task, label, row.last())))
+                .toList();
     }
 
     /** Returns whether the model knows a row's label and has a prediction for it. */
@@ -52,9 +53,7 @@ record Predictions(Task task, int label, Function<Example, double[]> model) {
 
     /** Returns the probabilities of the classes, the quantiles, or one number. */
     double[] outputs(Example row) {
-        double[] all = model.apply(row);
-        int each = all.length / task.labels().size();
-        return each == all.length ? all : Arrays.copyOfRange(all, label * each, (label + 1) * each);
+        return PredictedRow.ofLabel(task, label, model.apply(row));
     }
 
     /** Returns the predicted number, or the probability of a group's class. */
@@ -68,17 +67,9 @@ record Predictions(Task task, int label, Function<Example, double[]> model) {
     }
 
     private double error(Example row) {
-        return task instanceof Regression ? Math.abs(residual(row, 0)) : loss(outputs(row), target(row));
-    }
-
-    /** Returns the loss that the model was trained for, in the label's unit. */
-    double loss(double[] outputs, double target) {
-        if (task instanceof Regression regression) {
-            return task.criterion().equals(Metric.MAE)
-                    ? Math.abs(outputs[0] - target)
-                    : regression.ofLabel().deviance(outputs, target);
-        }
-        return -StrictMath.log(Math.max(outputs[(int) target], EvaluationSums.SMALLEST_PROBABILITY));
+        return task instanceof Regression
+                ? Math.abs(residual(row, 0))
+                : PredictedRow.loss(task, outputs(row), target(row));
     }
 
     /** Returns the label's spread in the unit of a fit's error: its mean distance from the median, or the entropy of the classes. */

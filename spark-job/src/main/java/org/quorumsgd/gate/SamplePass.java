@@ -23,17 +23,17 @@ import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.Key;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.data.ComposedText;
+import org.quorumsgd.delivery.ModelPredictions;
+import org.quorumsgd.delivery.SampledRows;
 import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.gate.Sample.Example;
 import org.quorumsgd.model.SavedRun;
 import org.quorumsgd.reading.SparkColumn;
 import org.quorumsgd.reading.TableReading;
-import org.quorumsgd.run.Part;
 import org.quorumsgd.run.TimeColumn;
 import org.quorumsgd.score.Labels;
 import org.quorumsgd.split.TableSplit;
 import org.quorumsgd.table.scan.LabelName;
-import org.quorumsgd.task.Regression;
 import org.quorumsgd.task.Task;
 import org.quorumsgd.values.ColumnType;
 import org.quorumsgd.workload.AssignedRows;
@@ -44,6 +44,8 @@ final class SamplePass {
     private static final int MOST_CELLS = 2_000_000;
 
     private static final String VALUE = "_quorum_value_";
+    private static final String TONIGHT = "_quorum_tonight";
+    private static final String LAST = "_quorum_last";
     private static final String COPY = "_quorum_copy";
     private static final String DRAW = "_quorum_draw";
     private static final String IDENTITY = "_quorum_identity";
@@ -96,12 +98,9 @@ final class SamplePass {
         return tonight.configuration().value(key).map(ComposedText::of).flatMap(this::field);
     }
 
-    /** @param last the last good run */
+    /** @param last the first model of the last good run */
     Night night(Optional<SavedRun> last, boolean hasClasses) throws IOException {
-        Column weight = task.map(Task::weightColumn)
-                .filter(name -> !name.isEmpty())
-                .map(name -> functions.coalesce(TableReading.quoted(name).cast("double"), functions.lit(1.0)))
-                .orElse(functions.lit(1.0));
+        Column weight = SampledRows.weight(task);
         // A PyTorch model also gets the rows without a label.
         Dataset<Row> rows = table.rows()
                 .filter(table.labels().stream()
@@ -128,17 +127,18 @@ final class SamplePass {
         List<Column> columns = new ArrayList<>(List.of(
                 functions.col(DRAW),
                 time,
-                isHeldOut(rows),
+                SampledRows.isHeldOut(rows),
                 functions.col(COPY).gt(1),
                 weight,
-                functions.col(SampleModels.TONIGHT),
-                functions.col(SampleModels.LAST),
+                functions.col(TONIGHT),
+                functions.col(LAST),
                 named(Keys.DATA_ID_COLUMN).isPresent() ? functions.col(IDENTITY) : functions.lit(0L)));
         IntStream.range(0, types.size()).forEach(index -> columns.add(functions.col(VALUE + index)));
         table.labels().stream()
                 .filter(label -> task.isPresent())
                 .forEach(label -> columns.addAll(Labels.columns(field(label).orElseThrow(), functions.lit(null))));
-        InternalRow[] found = SampleModels.appended(drawn, tonight, last)
+        Dataset<Row> scored = ModelPredictions.appended(drawn, Optional.of(tonight), tonight.preparation(), TONIGHT);
+        InternalRow[] found = ModelPredictions.appended(scored, last, tonight.preparation(), LAST)
                 .select(columns.toArray(Column[]::new))
                 .queryExecution()
                 .executedPlan()
@@ -163,16 +163,6 @@ final class SamplePass {
                 all.where(row -> row.time() >= newFrom));
     }
 
-    private static Column isHeldOut(Dataset<Row> rows) {
-        return functions.coalesce(
-                functions
-                        .lower(functions.trim(TableSplit.part(rows)))
-                        .isInCollection(Stream.of(Part.VALIDATION, Part.TEST)
-                                .flatMap(part -> part.names().stream())
-                                .toList()),
-                functions.lit(false));
-    }
-
     /**
      * Adds each row's values, and a uniform number. Copies of a row are numbered, so that they are drawn independently. A column that is new
      * tonight does not make rows distinct, because the join that brought it may have repeated them.
@@ -182,7 +172,7 @@ final class SamplePass {
         types.keySet()
                 .forEach(name -> added.put(
                         VALUE + added.size(), field(name).map(SampleValues::of).orElse(functions.lit(null))));
-        Column values = SampleValues.hash(own.stream()
+        Column values = SampledRows.hash(own.stream()
                 .filter(name ->
                         earlier.columns().isEmpty() || earlier.column(name).isPresent())
                 .sorted()
@@ -192,9 +182,9 @@ final class SamplePass {
                 named(Keys.DATA_ID_COLUMN)
                         .map(id -> functions
                                 .when(SampleValues.of(id).isNull(), values)
-                                .otherwise(SampleValues.hash(Stream.of(id))))
+                                .otherwise(SampledRows.hash(Stream.of(id))))
                         .orElse(values));
-        added.put(WHOLE, SampleValues.hash(Stream.of(rows.schema().fields())));
+        added.put(WHOLE, SampledRows.hash(Stream.of(rows.schema().fields())));
         return rows.withColumns(added)
                 .withColumn(
                         COPY,
@@ -232,22 +222,12 @@ final class SamplePass {
                     row.getBoolean(3),
                     row.getDouble(4),
                     values,
-                    labels.stream().mapToDouble(label -> target(label, row)).toArray(),
-                    predictions(row, 5),
-                    predictions(row, 6)));
+                    labels.stream()
+                            .mapToDouble(label -> ModelPredictions.target(task.orElseThrow(), label, row))
+                            .toArray(),
+                    ModelPredictions.read(row, 5),
+                    ModelPredictions.read(row, 6)));
         }
         return examples;
-    }
-
-    private double target(Labels label, InternalRow row) {
-        if (task.orElseThrow() instanceof Regression) {
-            return label.number(row);
-        }
-        int index = label.index(row);
-        return index < 0 ? Double.NaN : index;
-    }
-
-    private static double[] predictions(InternalRow row, int column) {
-        return row.isNullAt(column) ? new double[0] : row.getArray(column).toDoubleArray();
     }
 }

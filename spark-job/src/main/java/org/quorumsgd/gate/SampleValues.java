@@ -8,6 +8,7 @@ import org.apache.spark.sql.types.ArrayType;
 import org.apache.spark.sql.types.MapType;
 import org.apache.spark.sql.types.StructField;
 import org.jspecify.annotations.Nullable;
+import org.quorumsgd.delivery.SampledRows;
 import org.quorumsgd.reading.SparkColumn;
 import org.quorumsgd.reading.TableReading;
 import org.quorumsgd.values.ColumnType;
@@ -35,19 +36,8 @@ final class SampleValues {
                         field.dataType() instanceof ArrayType || field.dataType() instanceof MapType
                                 ? functions.size(column).gt(0)
                                 : column.isNotNull(),
-                        hash(Stream.of(field)).cast("string"));
+                        SampledRows.hash(Stream.of(field)).cast("string"));
         };
-    }
-
-    /** Hashes the values of some columns, and which of them are null. */
-    static Column hash(Stream<StructField> fields) {
-        return functions.xxhash64(Stream.concat(Stream.of(functions.lit(0)), fields.map(field -> {
-                    Column column = TableReading.quoted(field.name());
-                    // Spark cannot hash maps.
-                    return functions.xxhash64(
-                            field.dataType().catalogString().contains("map<") ? functions.to_json(column) : column);
-                }))
-                .toArray(Column[]::new));
     }
 
     static @Nullable Object read(InternalRow row, int index, ColumnType type) {

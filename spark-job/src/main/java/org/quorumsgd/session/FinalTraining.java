@@ -87,7 +87,7 @@ final class FinalTraining {
     }
 
     /** Does what is missing. */
-    ExitCode complete(Launch launch, RunConsole console) throws IOException {
+    ExitCode complete(Launch launch, RunLauncher.Approval approval, RunConsole console) throws IOException {
         if (needsTuning() && !isDone(DeliveredModel.TUNING)) {
             console.println(
                     "Tuning on a random split of all rows, for the length and calibration of the final training.");
@@ -103,6 +103,9 @@ final class FinalTraining {
             if (end != ExitCode.DONE) {
                 return end;
             }
+        }
+        if (!approval.isGivenToFinalModel()) {
+            return ExitCode.FAILED;
         }
         if (deliversOneModel()) {
             FinalModelFiles.deliver(directory.files());

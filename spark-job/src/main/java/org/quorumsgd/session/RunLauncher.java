@@ -9,13 +9,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.apache.spark.SparkConf;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.deploy.SparkHadoopUtil;
+import org.apache.spark.sql.SparkSession;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
+import org.quorumsgd.delivery.FinalCheck;
+import org.quorumsgd.delivery.Objections;
 import org.quorumsgd.disk.TemporaryFile;
 import org.quorumsgd.driver.EventLogs;
 import org.quorumsgd.driver.ExitCode;
@@ -124,7 +128,8 @@ public record RunLauncher(JavaSparkContext context, Interruption interruption, R
         tell(directory);
     }
 
-    private void warn(PlannedRun plan, List<String> warnings) throws IOException {
+    /** Adds warnings to a run that has ended. */
+    public void warn(PlannedRun plan, List<String> warnings) throws IOException {
         RunWarnings added = new RunWarnings(
                 plan, plan.existingDirectory(), console, new RunEvents(new DriverHome(context), plan.id()));
         warnings.forEach(added::add);
@@ -174,16 +179,51 @@ public record RunLauncher(JavaSparkContext context, Interruption interruption, R
 
     /** Does one run, from a look at its data to its last file, and then its final training on all rows if it has one. */
     public ExitCode launch(PlannedRun run, Instant start) throws IOException {
-        return launch(run, start, () -> true);
+        return launch(run, start, new Approval() {
+            @Override
+            public boolean isGiven() {
+                return true;
+            }
+
+            @Override
+            public boolean isGivenToFinalModel() throws IOException {
+                warnOfFinalModel(run);
+                return true;
+            }
+        });
     }
 
-    /** Decides whether a run that has been trained and evaluated goes on to its delivery. */
-    @FunctionalInterface
+    /** Decides whether a run goes on to its delivery. */
     public interface Approval {
+        /** Is asked when the run has been trained and evaluated. */
         boolean isGiven() throws IOException;
+
+        /** Is asked after its final training, before that model takes the place of the first. */
+        boolean isGivenToFinalModel() throws IOException;
     }
 
-    /** Does the same, but fails before the final training unless the run is approved. */
+    /** Outside a nightly retraining no earlier model could stay in use, so a ruined one is delivered with a warning. */
+    private void warnOfFinalModel(PlannedRun run) throws IOException {
+        List<String> warnings;
+        try {
+            context.setJobDescription("quorum · checking the final model of " + run.id());
+            Objections found = FinalCheck.of(session(), run, Optional.empty());
+            warnings = Stream.concat(found.reasons().stream(), found.warnings().stream())
+                    .map(text -> "The final training has made the model worse: " + text + ". Correct the data, or set "
+                            + Keys.SELECTION_REFIT.name() + " = false")
+                    .toList();
+        } catch (Exception e) { // Spark's exceptions are checked but not declared
+            warnings = List.of("The final model could not be checked: "
+                    + e.toString().lines().findFirst().orElse(""));
+        }
+        warn(run, warnings);
+    }
+
+    public SparkSession session() {
+        return SparkSession.builder().sparkContext(context.sc()).getOrCreate();
+    }
+
+    /** Does the same, but fails unless the run is approved before and after its final training. */
     public ExitCode launch(PlannedRun run, Instant start, Approval approval) throws IOException {
         ExitCode end = run.isDone() && FinalTraining.isDue(run) ? ExitCode.DONE : launchOne(run, start);
         if (end == ExitCode.DONE && !approval.isGiven()) {
@@ -192,7 +232,7 @@ public record RunLauncher(JavaSparkContext context, Interruption interruption, R
         if (end != ExitCode.DONE || !FinalTraining.isDue(run)) {
             return end;
         }
-        return new FinalTraining(run).complete(inner -> launchInner(inner, run), console);
+        return new FinalTraining(run).complete(inner -> launchInner(inner, run), approval, console);
     }
 
     /** The figures of an inner run say nothing about new rows, so it shows only its size and the warnings that are new. */

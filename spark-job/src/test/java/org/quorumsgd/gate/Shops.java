@@ -120,7 +120,7 @@ final class Shops {
         }
         Night night = night(now, tonightsModel, record);
         List<Finding> findings =
-                Gate.findings(night, Optional.of(new LastGood(record, Optional.of(split()), unimportant, true)));
+                Gate.findings(night, Optional.of(new LastGood(record, Optional.of(split()), unimportant, true, false)));
         delivered = NightRecord.of(night, findings);
         return findings.stream()
                 .map(finding -> (finding.refuses() ? "!" : "") + finding.text())

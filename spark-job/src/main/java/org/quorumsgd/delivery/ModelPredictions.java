@@ -1,4 +1,4 @@
-package org.quorumsgd.gate;
+package org.quorumsgd.delivery;
 
 import java.io.IOException;
 import java.util.LinkedHashMap;
@@ -10,42 +10,56 @@ import java.util.stream.IntStream;
 import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
+import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.expressions.UnsafeArrayData;
 import org.apache.spark.sql.functions;
 import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructType;
+import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.model.SavedRun;
 import org.quorumsgd.reading.SparkColumn;
 import org.quorumsgd.reading.TableReading;
+import org.quorumsgd.score.Labels;
 import org.quorumsgd.score.ModelColumns;
 import org.quorumsgd.score.RowScoring;
 import org.quorumsgd.task.Regression;
 import org.quorumsgd.task.Task;
 
-/** Adds the predictions of tonight's model and of the last good one to sampled rows. */
-final class SampleModels {
-    static final String TONIGHT = "_quorum_tonight";
-    static final String LAST = "_quorum_last";
+/** Adds the predictions of saved models to sampled rows, in a form in which they can be compared. */
+public final class ModelPredictions {
+    private ModelPredictions() {}
 
-    private SampleModels() {}
-
-    /** The predictions are arrays with the classes in tonight's order, or null if a model cannot be applied. */
-    static Dataset<Row> appended(Dataset<Row> rows, SavedRun tonight, Optional<SavedRun> last) throws IOException {
-        Preprocessing own = tonight.preparation();
-        if (own == null) {
-            return rows.withColumn(TONIGHT, functions.lit(null)).withColumn(LAST, functions.lit(null));
-        }
-        Dataset<Row> scored = scored(rows, tonight, own.task(), TONIGHT);
-        if (last.isPresent()) {
-            SavedRun first = last.get().firstRun(List.of());
-            Dataset<Row> complete = withAbsentColumns(scored, first);
-            if (isComparable(first, own, complete.schema())) {
-                return scored(complete, first, own.task(), LAST);
+    /**
+     * Appends a model's predictions as an array, or null if there is no model that can be applied to these rows for this task.
+     *
+     * @param tonight gives the task, and with it the order of the classes; one that the model does not know gets NaN
+     */
+    public static Dataset<Row> appended(
+            Dataset<Row> rows, Optional<SavedRun> model, @Nullable Preprocessing tonight, String name)
+            throws IOException {
+        if (model.isPresent() && tonight != null) {
+            Dataset<Row> complete = withAbsentColumns(rows, model.get());
+            if (isComparable(model.get(), tonight, complete.schema())) {
+                return scored(complete, model.get(), tonight.task(), name);
             }
         }
-        return scored.withColumn(LAST, functions.lit(null));
+        return rows.withColumn(name, functions.lit(null));
+    }
+
+    /** Reads such a column. The array is empty if there was no model. */
+    public static double[] read(InternalRow row, int column) {
+        return row.isNullAt(column) ? new double[0] : row.getArray(column).toDoubleArray();
+    }
+
+    /** Returns a row's label as a number or as the index of its class; NaN if the task does not know it. */
+    public static double target(Task task, Labels label, InternalRow row) {
+        if (task instanceof Regression) {
+            return label.number(row);
+        }
+        int index = label.index(row);
+        return index < 0 ? Double.NaN : index;
     }
 
     /** A column that has left the table is missing in every row, and so is one that was empty and may now have any type. */

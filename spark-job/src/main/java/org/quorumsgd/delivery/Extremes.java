@@ -1,0 +1,51 @@
+package org.quorumsgd.delivery;
+
+import java.util.Arrays;
+import java.util.List;
+import org.apache.commons.math3.stat.StatUtils;
+import org.quorumsgd.task.Regression;
+import org.quorumsgd.task.Task;
+
+/**
+ * The limits beyond which a label or a weight is extreme. A few such rows would outweigh all others, and so vouch for a model that they have ruined.
+ * The limits hold while less than a tenth of the rows are spoilt.
+ */
+record Extremes(double median, double reach, double largestWeight) {
+    /** A value is extreme if it is so many times as far out as nine tenths of the others. */
+    private static final double FACTOR = 10;
+
+    static Extremes of(Task task, List<PredictedRow> rows) {
+        double[] targets = rows.stream().mapToDouble(PredictedRow::target).toArray();
+        double median = StatUtils.percentile(targets, 50);
+        // Most labels may be equal, as claims of 0 are.
+        double[] distances = Arrays.stream(targets)
+                .map(target -> Math.abs(target - median))
+                .filter(distance -> distance > 0)
+                .toArray();
+        return new Extremes(
+                median,
+                task instanceof Regression && distances.length > 0
+                        ? FACTOR * upperDecile(distances)
+                        : Double.POSITIVE_INFINITY,
+                upperDecile(rows.stream().mapToDouble(PredictedRow::weight).toArray()));
+    }
+
+    /** It is one of the values, because an interpolated one could be pulled up by the next. */
+    private static double upperDecile(double[] values) {
+        Arrays.sort(values);
+        return values[(values.length - 1) * 9 / 10];
+    }
+
+    boolean has(PredictedRow row) {
+        return Math.abs(row.target() - median) > reach;
+    }
+
+    boolean isExtremeWeight(double weight) {
+        return weight > FACTOR * largestWeight;
+    }
+
+    /** Limits it to what nine tenths of the rows have. */
+    double weight(PredictedRow row) {
+        return Math.min(row.weight(), largestWeight);
+    }
+}

@@ -39,7 +39,8 @@ public enum Behaviour {
     /**
      * A large PyTorch model has no probes, is exchanged in pieces, and on a CPU sums its norms in single precision. The traits of PyTorch's unmodified
      * Adam, AdamW and SGD are known instead of measured. A deep network that states a part of its coupling has the rest chosen, and a
-     * small PyTorch model gets steered QSGD.
+     * small PyTorch model gets steered QSGD. Whole numbers keep their digits if Parquet files differ in their type, and GeoJSON in one line is read by
+     * its features.
      */
     V6;
 

@@ -17,10 +17,12 @@ import org.apache.spark.sql.functions;
 import org.apache.spark.sql.types.ArrayType;
 import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.DataTypes;
+import org.apache.spark.sql.types.DecimalType;
 import org.apache.spark.sql.types.IntegralType;
 import org.apache.spark.sql.types.MapType;
 import org.apache.spark.sql.types.StringType;
 import org.apache.spark.sql.types.StructType;
+import org.quorumsgd.config.Behaviour;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.values.ColumnType;
 
@@ -28,17 +30,30 @@ import org.quorumsgd.values.ColumnType;
 final class CommonType {
     private static final String VALUE = "value";
 
+    /** Doubles hold all whole numbers up to this one. */
+    private static final long LARGEST_EXACT = 1L << 53;
+
+    /** The digits of 2^64. */
+    private static final int DIGITS_OF_A_LONG = 20;
+
     private final String path;
     private final List<String> notes = new ArrayList<>();
+    private final boolean keepsDigits;
+    private boolean hasMadeTexts;
 
     /** @param path of the table, for messages */
-    CommonType(String path) {
+    CommonType(String path, Behaviour behaviour) {
         this.path = path;
+        keepsDigits = behaviour.isAtLeast(Behaviour.V6);
     }
 
-    /** Returns a line for each column or field that has become text. */
+    /** Returns a line for each column or field that has become text, or has lost digits. */
     List<String> notes() {
         return notes;
+    }
+
+    boolean hasMadeTexts() {
+        return hasMadeTexts;
     }
 
     /** Returns the values of a column alone, as {@link #of} takes them. */
@@ -52,13 +67,38 @@ final class CommonType {
 
     /** A file in which it has no value has no say, because its writer could not know the type. */
     DataType of(String name, List<Dataset<Row>> files) {
-        return united(name, files).orElseGet(() -> {
-            List<Dataset<Row>> present = files.stream()
-                    .filter(each ->
-                            !each.filter(functions.col(VALUE).isNotNull()).isEmpty())
-                    .toList();
-            return united(name, present).orElseGet(() -> asText(name, types(present)));
-        });
+        Optional<DataType> ofAll = united(name, files).filter(type -> !rounds(type, files));
+        if (ofAll.isPresent()) {
+            return ofAll.get();
+        }
+        List<Dataset<Row>> present = files.stream()
+                .filter(each -> !each.filter(functions.col(VALUE).isNotNull()).isEmpty())
+                .toList();
+        DataType type = united(name, present).orElseGet(() -> asText(name, types(present)));
+        if (rounds(type, present)) {
+            notes.add(
+                    "Column " + name + " has the types " + listed(types(present))
+                            + " in different files, so its whole numbers beyond 2^53 are rounded; write ids as integers in all files");
+        }
+        return type;
+    }
+
+    private boolean rounds(DataType common, List<Dataset<Row>> files) {
+        Column isLong = functions.not(functions.col(VALUE).between(-LARGEST_EXACT, LARGEST_EXACT));
+        return keepsDigits
+                && common.equals(DataTypes.DoubleType)
+                && files.stream()
+                        .filter(each -> isWhole(typeOf(each)) && typeOf(each).defaultSize() >= Long.BYTES)
+                        .anyMatch(each -> !each.filter(isLong).isEmpty());
+    }
+
+    /** Spark reads unsigned 64-bit integers as decimals. */
+    private static boolean isWhole(DataType type) {
+        return type instanceof IntegralType || (type instanceof DecimalType decimal && decimal.scale() == 0);
+    }
+
+    private static String listed(List<DataType> types) {
+        return types.stream().map(DataType::catalogString).collect(Collectors.joining(" and "));
     }
 
     private static List<DataType> types(List<Dataset<Row>> files) {
@@ -77,6 +117,16 @@ final class CommonType {
             return Optional.of(DataTypes.createMapType(
                     of(name, inner.apply(functions.explode(functions.map_keys(value)))),
                     of(name, inner.apply(functions.explode(functions.map_values(value))))));
+        }
+        if (keepsDigits
+                && types.size() > 1
+                && types.stream().allMatch(CommonType::isWhole)
+                && types.stream().anyMatch(DecimalType.class::isInstance)) {
+            int digits = types.stream()
+                    .mapToInt(type -> type instanceof DecimalType decimal ? decimal.precision() : DIGITS_OF_A_LONG)
+                    .max()
+                    .orElseThrow();
+            return Optional.of(DataTypes.createDecimalType(digits, 0));
         }
         return types.size() > 1 && types.stream().allMatch(StructType.class::isInstance)
                 ? Optional.of(ofStructs(name, files))
@@ -118,13 +168,14 @@ final class CommonType {
     }
 
     private DataType asText(String name, List<DataType> types) {
-        String listed = types.stream().map(DataType::catalogString).collect(Collectors.joining(" and "));
+        String listed = listed(types);
         if (types.stream().anyMatch(type -> SparkColumn.typeOf(type) == ColumnType.OTHER)) {
             throw InvalidInputException.of("Invalid type of column " + name + ": " + listed
                     + " (expected one type in all files of " + path + ")");
         }
         notes.add("Column " + name + " has the types " + listed
                 + " in different files, so its type is detected from its text");
+        hasMadeTexts = true;
         return DataTypes.StringType;
     }
 

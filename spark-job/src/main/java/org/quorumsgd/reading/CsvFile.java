@@ -24,10 +24,15 @@ import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.data.text.CsvDialect;
 import org.quorumsgd.data.text.ReaderOptions;
+import org.quorumsgd.data.text.RowNames;
 import org.quorumsgd.data.text.TableLayout;
 
-/** What the first and last lines of a CSV file show, and how Spark reads files of that kind as text. */
-record CsvFile(String name, CsvDialect dialect, TableLayout layout) implements Serializable {
+/**
+ * What the first and last lines of a CSV file show, and how Spark reads files of that kind as text.
+ *
+ * @param hasShortHeader whether the rows have one value more than the layout has names
+ */
+record CsvFile(String name, CsvDialect dialect, TableLayout layout, boolean hasShortHeader) implements Serializable {
     static final String MALFORMED = "Invalid row of ";
 
     private static final String CORRUPT = "_quorum_corrupt_row";
@@ -106,13 +111,17 @@ record CsvFile(String name, CsvDialect dialect, TableLayout layout) implements S
     private Column malformed(ReaderOptions options, String path) {
         String mode = options.get("mode").orElse("FAILFAST").toUpperCase(Locale.ROOT);
         int width = layout.names().size();
+        String advice = hasShortHeader
+                ? "the header is one name short of the rows, so add the name, or \"" + RowNames.OPTION
+                        + "=true\" to data.options if each row begins with its own name"
+                : "\"mode=DROPMALFORMED\" in data.options leaves such rows out";
         UDF2<String, @Nullable String, Boolean> keeps = (line, unused) -> {
             if (mode.equals("PERMISSIVE") || mode.equals("DROPMALFORMED")) {
                 return mode.equals("PERMISSIVE");
             }
             throw InvalidInputException.of(
                     MALFORMED + path + ": " + String.valueOf(line).strip() + " (expected " + width
-                            + " values, one for each column; \"mode=DROPMALFORMED\" in data.options leaves such rows out)");
+                            + " values, one for each column; " + advice + ")");
         };
         // Spark neither merges later filters with a nondeterministic one nor moves them below it. Their parsers would
         // otherwise get the header.

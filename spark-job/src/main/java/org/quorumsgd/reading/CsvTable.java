@@ -26,6 +26,7 @@ import org.quorumsgd.data.io.HadoopFiles;
 import org.quorumsgd.data.text.CsvDialect;
 import org.quorumsgd.data.text.CsvDialect.Quoting;
 import org.quorumsgd.data.text.ReaderOptions;
+import org.quorumsgd.data.text.RowNames;
 import org.quorumsgd.data.text.TableLayout;
 import org.quorumsgd.data.text.TextSample;
 
@@ -97,7 +98,7 @@ final class CsvTable {
         CsvFile first = found.get(0);
         if (request.basic() || !first.layout().header()) {
             return found.stream()
-                    .map(file -> new CsvFile(file.name(), first.dialect(), first.layout()))
+                    .map(file -> new CsvFile(file.name(), first.dialect(), first.layout(), first.hasShortHeader()))
                     .toList();
         }
         for (CsvFile file : found) {
@@ -134,7 +135,8 @@ final class CsvTable {
                             .isPresent();
             TextSample sample = TextSample.of(
                     hadoop, file, named.filter(encoding -> !isHint), named.orElse(Charset.forName(ofAscii)));
-            CsvDialect dialect = CsvDialect.of(sample, options, quoting, basic, trainedSeparator, known.size());
+            CsvDialect usual = CsvDialect.of(sample, options, quoting, basic, trainedSeparator, known.size());
+            CsvDialect dialect = basic ? usual : usual.orSpaces(sample.head(), options, known);
             List<List<String>> head = dialect.rows(sample.head(), options);
             if (head.isEmpty()) {
                 return new CsvFile[0];
@@ -142,8 +144,11 @@ final class CsvTable {
             List<List<String>> tail = sample.isWhole() ? head : dialect.rows(sample.tail(), options);
             TableLayout layout = basic
                     ? TableLayout.plain(head.get(0), Optional.ofNullable(header))
-                    : TableLayout.of(head, tail, Optional.ofNullable(header), known);
-            return new CsvFile[] {new CsvFile(file.toString(), dialect, layout)};
+                    : new RowNames(dialect, sample.head(), options)
+                            .in(TableLayout.of(head, tail, Optional.ofNullable(header), known), head);
+            return new CsvFile[] {
+                new CsvFile(file.toString(), dialect, layout, !basic && RowNames.isShort(layout, head))
+            };
         }
     }
 

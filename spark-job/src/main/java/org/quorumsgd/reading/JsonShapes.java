@@ -32,7 +32,7 @@ import org.quorumsgd.values.ColumnType;
  */
 final class JsonShapes implements Serializable {
     private static final long serialVersionUID = 1L;
-    private static final ObjectMapper JSON = JsonMapper.builder()
+    static final ObjectMapper JSON = JsonMapper.builder()
             .enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS, JsonReadFeature.ALLOW_SINGLE_QUOTES)
             .disable(JsonWriteFeature.WRITE_NAN_AS_STRINGS)
             .build();

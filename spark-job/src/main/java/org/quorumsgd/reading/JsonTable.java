@@ -15,12 +15,13 @@ import org.apache.spark.sql.Encoders;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.api.java.UDF1;
+import org.apache.spark.sql.api.java.UDF2;
 import org.apache.spark.sql.functions;
 import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructType;
 import org.quorumsgd.config.InvalidInputException;
 
-/** Opens JSON files that have one row per line, or one array of rows. */
+/** Opens JSON files that have one row per line, one array of rows, or the features of GeoJSON. */
 final class JsonTable {
     private JsonTable() {}
 
@@ -29,16 +30,19 @@ final class JsonTable {
         boolean isArray =
                 files.load(session.read().format("text")).filter(col("value").rlike("\\S")).takeAsList(1).stream()
                         .anyMatch(line -> line.getString(0).strip().startsWith("["));
+        boolean isGeoJson = !isArray && JsonDocuments.areCollections(request, files);
         Map<String, String> options = request.options().forSpark();
         options.putIfAbsent("mode", "FAILFAST");
         options.putIfAbsent("multiLine", String.valueOf(isArray));
+        Function<SparkSession, Dataset<Row>> texts =
+                any -> isGeoJson ? features(any, files, options) : texts(any, files, options);
         Optional<String> former = request.options().get(TableFormats.FORMER_NESTING);
         boolean isPlain = request.basic()
                 || former.filter(value -> !value.equals(TableFormats.OF_TEXTS)).isPresent()
                 || request.options().get("encoding").isPresent()
                 || request.options().get("lineSep").isPresent();
-        if (!isPlain) {
-            JsonShapes shapes = TaskErrors.unwrapped(() -> texts(session, files, options)
+        if (isGeoJson || !isPlain) {
+            JsonShapes shapes = TaskErrors.unwrapped(() -> texts.apply(session)
                     .select(col("value"), functions.input_file_name())
                     .javaRDD()
                     .treeAggregate(
@@ -46,8 +50,8 @@ final class JsonTable {
                             (sum, row) -> sum.add(row.getString(0), row.getString(1)),
                             JsonShapes::plus));
             List<String> notes = new ArrayList<>();
-            if (shapes.decide("", request.trained(), former.isPresent(), notes)) {
-                return rewritten(session, files, options, shapes, notes);
+            if (shapes.decide("", request.trained(), former.isPresent(), notes) || isGeoJson) {
+                return rewritten(request, files, texts, options, shapes, notes);
             }
             return asWritten(request, files, options, notes);
         }
@@ -58,13 +62,30 @@ final class JsonTable {
         return files.load(session.read().format("text").options(options).option("wholetext", options.get("multiLine")));
     }
 
+    private static Dataset<Row> features(SparkSession session, SourceFiles files, Map<String, String> options) {
+        UDF2<String, String, String[]> split = JsonDocuments::features;
+        return files.load(session.read().format("text").options(options).option("wholetext", true))
+                .withColumn(
+                        "value",
+                        functions
+                                .udf(split, DataTypes.createArrayType(DataTypes.StringType))
+                                .apply(col("value"), functions.input_file_name()))
+                .withColumn("value", functions.explode(col("value")));
+    }
+
     private static RawTable rewritten(
-            SparkSession session, SourceFiles files, Map<String, String> given, JsonShapes shapes, List<String> notes) {
+            ReadRequest request,
+            SourceFiles files,
+            Function<SparkSession, Dataset<Row>> texts,
+            Map<String, String> given,
+            JsonShapes shapes,
+            List<String> notes) {
+        SparkSession session = request.session();
         Map<String, String> options = new TreeMap<>(given);
         options.put("multiLine", "false");
         boolean drops = "DROPMALFORMED".equalsIgnoreCase(options.get("mode"));
         UDF1<String, String[]> rewrite = text -> shapes.rewritten(text).toArray(String[]::new);
-        Function<SparkSession, Dataset<Row>> lines = any -> texts(any, files, given)
+        Function<SparkSession, Dataset<Row>> lines = any -> texts.apply(any)
                 .withColumn(
                         "value",
                         functions.explode(functions
@@ -75,6 +96,7 @@ final class JsonTable {
                 .options(options)
                 .json(lines.apply(session).select("value").as(Encoders.STRING()))
                 .schema());
+        requireRows(request, schema);
         options.replace("mode", drops ? "PERMISSIVE" : options.get("mode")); // from_json cannot drop rows
         Column[] columns = Stream.concat(
                         Stream.of(col("value.*")),
@@ -98,9 +120,13 @@ final class JsonTable {
         SparkSession session = request.session();
         StructType schema = TaskErrors.unwrapped(
                 () -> files.load(session.read().format("json").options(options)).schema());
+        requireRows(request, schema);
+        return table(any -> files.load(any.read().format("json").schema(schema).options(options)), notes);
+    }
+
+    private static void requireRows(ReadRequest request, StructType schema) {
         if (schema.isEmpty()) {
             throw InvalidInputException.of("Invalid table " + request.path() + ": no row (expected JSON objects)");
         }
-        return table(any -> files.load(any.read().format("json").schema(schema).options(options)), notes);
     }
 }

@@ -38,6 +38,7 @@ import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.IntegralType;
 import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
+import org.quorumsgd.config.Behaviour;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.data.io.HadoopFiles;
 import org.quorumsgd.data.text.ReaderOptions;
@@ -216,7 +217,8 @@ final class ParquetTable {
                 columns.computeIfAbsent(name, first -> new ArrayList<>()).add(CommonType.values(part, quoted(name)));
             }
         }
-        CommonType common = new CommonType(request.path());
+        CommonType common = new CommonType(
+                request.path(), options.get(TableFormats.BEFORE_V6).isPresent() ? Behaviour.V5 : Behaviour.LATEST);
         Map<String, DataType> united = new LinkedHashMap<>();
         columns.forEach((name, files) -> united.put(name, common.of(name, files)));
         return RawTable.of(
@@ -224,7 +226,7 @@ final class ParquetTable {
                         .map(group -> cast(read(session, group, options), united))
                         .reduce(Dataset::union)
                         .orElseThrow(),
-                common.notes().isEmpty() ? RawTable.Typing.TYPED : RawTable.Typing.LOOSE,
+                common.hasMadeTexts() ? RawTable.Typing.LOOSE : RawTable.Typing.TYPED,
                 common.notes());
     }
 

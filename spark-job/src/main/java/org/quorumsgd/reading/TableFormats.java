@@ -1,9 +1,11 @@
 package org.quorumsgd.reading;
 
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -20,6 +22,9 @@ public final class TableFormats {
     /** Its value for the new JSON rows of such a run's model, in which only the fields that were trained as text stay as they are. */
     static final String OF_TEXTS = "texts";
 
+    /** The option with which a run before behaviour 6 unites whole numbers as doubles, and takes GeoJSON in one line for one row. */
+    static final String BEFORE_V6 = "quorum.beforeBehaviour6";
+
     static final String CSV = "csv";
     static final String XLSX = "xlsx";
 
@@ -35,7 +40,7 @@ public final class TableFormats {
         String name = path.toLowerCase(Locale.ROOT).replaceAll("/+$", "").replaceAll("\\.(gz|bz2|zst|snappy|lz4)$", "");
         return switch (name.substring(name.lastIndexOf('.') + 1)) {
             case "csv", "tsv", "txt", "text" -> Optional.of(CSV);
-            case "json", "jsonl", "ndjson" -> Optional.of("json");
+            case "json", "jsonl", "ndjson", "geojson" -> Optional.of("json");
             case "parquet" -> Optional.of("parquet");
             case "orc" -> Optional.of("orc");
             case "avro" -> Optional.of("avro");
@@ -62,17 +67,17 @@ public final class TableFormats {
             return lake.get();
         }
         SourceFiles files = SourceFiles.of(request);
-        String found = format.equals(DEFAULT) ? ofFolder(files.names()) : format;
+        Set<String> tables = withoutMaps(files.names());
+        String found = format.equals(DEFAULT) ? ofFolder(tables) : format;
         if (found.equals(format)) {
             return open(request, files, format);
         }
         RawTable table = open(
                 request,
-                files.only(
-                        files.names().stream().filter(name -> isOf(name, found)).toList()),
+                files.only(tables.stream().filter(name -> isOf(name, found)).toList()),
                 found);
         List<String> others = files.names().stream()
-                .filter(name -> !isOf(name, found) && isData(name))
+                .filter(name -> !(isOf(name, found) && tables.contains(name)) && isData(name))
                 .map(TableFormats::fileName)
                 .toList();
         if (others.isEmpty()) {
@@ -100,8 +105,17 @@ public final class TableFormats {
         };
     }
 
+    /** GeoJSON beside other tables is a map that goes with them. */
+    private static Set<String> withoutMaps(List<String> names) {
+        List<String> others = names.stream()
+                .filter(name -> !name.matches("(?i).*\\.geojson(\\.\\w+)?"))
+                .toList();
+        return new LinkedHashSet<>(
+                others.stream().anyMatch(name -> byName(name).isPresent() && isData(name)) ? others : names);
+    }
+
     /** A folder has the format of most of its files. */
-    private static String ofFolder(List<String> names) {
+    private static String ofFolder(Set<String> names) {
         if (names.stream().anyMatch(name -> isOf(name, DEFAULT))) {
             return DEFAULT;
         }

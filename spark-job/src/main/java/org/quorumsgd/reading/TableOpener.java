@@ -335,6 +335,10 @@ public final class TableOpener {
                 && List.of("json", TableFormats.DEFAULT).contains(format)) {
             options.put(TableFormats.FORMER_NESTING, "true");
         }
+        if (!configuration.behaviour().isAtLeast(Behaviour.V6)
+                && List.of("json", TableFormats.DEFAULT).contains(format)) {
+            options.put(TableFormats.BEFORE_V6, "true");
+        }
         return options;
     }
 

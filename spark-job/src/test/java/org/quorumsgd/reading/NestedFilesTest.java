@@ -22,6 +22,14 @@ import org.quorumsgd.config.InvalidInputException;
 
 /** Structs, lists and maps whose rows or files disagree. */
 final class NestedFilesTest {
+    private static final String GEO_JSON = """
+            {"features": [
+              {"type": "Feature", "properties": {"rent": 1.5},
+               "geometry": {"type": "Point", "coordinates": [4.8, 45.7]}},
+              {"type": "Feature", "properties": {"rent": 2.5}, "geometry": null}
+            ], "type": "FeatureCollection"}
+            """;
+
     private static SparkSession session;
 
     @TempDir
@@ -90,6 +98,43 @@ final class NestedFilesTest {
                 .containsExactly("{\"c\":{\"a\":1},\"day\":7,\"c.a\":1}", "{\"day\":7}");
         assertThatThrownBy(() -> rows(broken, "")).isInstanceOf(InvalidInputException.class);
         assertThat(rows(broken, "data.options = [\"mode=DROPMALFORMED\"]")).containsExactly("[1]", "[2]");
+    }
+
+    @Test
+    void theFeaturesOfGeoJsonAreRows() throws IOException {
+        Path maps = Files.createDirectories(directory.resolve("maps"));
+        Path line = Files.writeString(directory.resolve("line.json"), GEO_JSON.replace("\n", ""));
+        Files.writeString(maps.resolve("lines.geojson"), GEO_JSON);
+
+        for (Path path : List.of(maps, line)) {
+            assertThat(Sources.json(new TableOpener(Sources.configuration(path, ""))
+                            .open(session)
+                            .select("`properties.rent`", "`geometry.coordinates`")))
+                    .containsExactly(
+                            "{\"properties.rent\":1.5,\"geometry.coordinates\":[4.8,45.7]}",
+                            "{\"properties.rent\":2.5}");
+        }
+        assertThat(Sources.rows(session, line, "behaviour = 5")).hasSize(1);
+        Files.writeString(maps.resolve("rows.jsonl"), "{\"c\": 1}");
+        assertThat(Sources.rows(session, maps, "")).containsExactly("{\"c\":1}");
+    }
+
+    @Test
+    void otherJsonThatSpansLinesIsRefusedForItsCause() throws IOException {
+        Path object = Files.writeString(directory.resolve("object.json"), "{\n \"c\": 1\n}\n");
+        Path twice = Files.writeString(directory.resolve("twice.geojson"), GEO_JSON + GEO_JSON);
+
+        assertThatThrownBy(() -> rows(object, ""))
+                .isInstanceOf(InvalidInputException.class)
+                .hasMessageContaining("object.json: a JSON object that spans lines (");
+        assertThat(rows(object, "data.options = [\"multiLine=true\"]")).containsExactly("1");
+        Path mixed = Files.createDirectories(directory.resolve("mixed"));
+        Files.writeString(mixed.resolve("a.json"), "[{\"c\": 2},\n {\"c\": 3}]");
+        Files.copy(object, mixed.resolve("b.json"));
+        assertThat(rows(mixed, "")).containsExactlyInAnyOrder("1", "2", "3");
+        assertThatThrownBy(() -> rows(twice, ""))
+                .isInstanceOf(InvalidInputException.class)
+                .hasMessageContaining("twice.geojson: malformed or further JSON in line 6 (");
     }
 
     @Test

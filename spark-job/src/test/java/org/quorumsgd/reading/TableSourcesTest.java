@@ -143,6 +143,24 @@ final class TableSourcesTest {
     }
 
     @Test
+    void longIdsKeepTheirDigitsInSignedAndUnsignedFiles() throws IOException {
+        parquet("ids/a.parquet", "optional int64 id;", row -> row.append("id", (1L << 62) + 1));
+        parquet("ids/b.parquet", "optional int64 id (INTEGER(64,false));", row -> row.append("id", -1L));
+        List<String> exact = List.of("{\"id\":4611686018427387905}", "{\"id\":18446744073709551615}");
+        assertThat(rows("ids")).containsExactlyInAnyOrderElementsOf(exact);
+        assertThat(Sources.rows(session, directory.resolve("ids"), "behaviour = 5"))
+                .containsExactlyInAnyOrder("{\"id\":" + 0x1p62 + "}", "{\"id\":" + 0x1p64 + "}");
+
+        parquet("ids/c.parquet", "optional double id;", row -> {});
+        assertThat(rows("ids")).containsAll(exact);
+        parquet("ids/d.parquet", "optional double id;", row -> row.append("id", 2.5));
+        assertThat(Sources.notes(session, directory.resolve("ids"), ""))
+                .singleElement()
+                .asString()
+                .contains("Column id has the types bigint and decimal(20,0) and double", "beyond 2^53 are rounded");
+    }
+
+    @Test
     void parquetFilesMayDifferInTheirTypes() throws IOException {
         parquet("parts/a.parquet", "optional int32 x; optional double city;", row -> row.append("x", 1));
         parquet(

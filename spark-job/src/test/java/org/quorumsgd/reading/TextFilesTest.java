@@ -16,6 +16,7 @@ import java.util.stream.IntStream;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -90,6 +91,54 @@ final class TextFilesTest {
                 .contains("\"since\":\"2021-03-14T00:00:00"); // a time, not text
         assertThat(rows("array.json", "[" + String.join(",\n", ROWS) + "]", utf8))
                 .isEqualTo(rows("again.jsonl", String.join("\n", ROWS), utf8));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "'city' 'rooms' 'rent'$'1' 'Paris, Texas' 3 1.5$'2' 'Le \\'Mans\\'' 4 2.5",
+                "'city' 'rooms' 'rent'$'Paris, Texas' 3 1,5$'Le \\'Mans\\'' 4 2,5",
+                "'city'\t'rooms'\t'rent'$'Mazda RX4'\t'Paris, Texas'\t3\t1.5$'Fiat 128'\t'Le \\'Mans\\''\t4\t2.5",
+                "'city';'rooms';'rent'$'7';'Paris, Texas';3;1,5$'2';'Le ''Mans''';4;2,5",
+                "city,rooms,rent$0,'Paris, Texas',3,1.5$1,'Le ''Mans''',4,2.5"
+            })
+    void theFilesOfRsWriteTableAreReadWithoutTheirRowNames(String text) throws IOException {
+        assertThat(rows("r.txt", text.replace('$', '\n').replace('\'', '"') + "\n", StandardCharsets.UTF_8))
+                .containsExactly(
+                        "{\"city\":\"Paris, Texas\",\"rooms\":3,\"rent\":1.5}",
+                        "{\"city\":\"Le \\\"Mans\\\"\",\"rooms\":4,\"rent\":2.5}");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            value = {
+                "a b$x 1 5$y 2 6               |                 | {'a':1,'b':5}",
+                "'a','b'$'x',1,5$'y',2,6       |                 | {'a':1,'b':5}",
+                "'a'$'1' 5$'2' 6               |                 | {'a':5}",
+                "a,b$x,1,5$x,2,6               | rowNames=true   | {'a':1,'b':5}",
+                "a,b$x,1,$y,2,                 | rowNames=true   | {'a':1}",
+                "a,b$x,1,$y,2,                 |                 | {'a':'x','b':1}",
+                "a,b$x,1.5,5$y,2.5,6           | mode=PERMISSIVE | {'a':'x','b':1.5}",
+                "full name$Ann Lee$Bo Ek       |                 | {'full name':'Ann Lee'}"
+            })
+    void rowNamesAndSpacesNeedEvidenceOrAnOption(String text, @Nullable String option, String first)
+            throws IOException {
+        Path file = Files.writeString(
+                directory.resolve("r.txt"), text.replace('$', '\n').replace('\'', '"') + "\n");
+
+        assertThat(Sources.rows(session, file, option == null ? "" : "data.options = [\"" + option + "\"]"))
+                .hasSize(2)
+                .startsWith(first.replace('\'', '"'));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"city,rent$Lyon,1,5$Paris,2,5", "a;b$x;1;5$x;2;6", "a;b$0.5;1;5$1.5;2;6"})
+    void aShortHeaderAboveRowsThatMayHaveNoNamesIsNamed(String text) {
+        assertThatThrownBy(() -> rows("short.csv", text.replace('$', '\n'), StandardCharsets.UTF_8))
+                .hasMessageContaining("the header is one name short of the rows, so add the name, or \"rowNames=true\"")
+                .hasMessageNotContaining("DROPMALFORMED");
     }
 
     @Test

@@ -1,17 +1,21 @@
 package org.quorumsgd.data.text;
 
+import com.univocity.parsers.common.TextParsingException;
 import com.univocity.parsers.csv.CsvParser;
 import com.univocity.parsers.csv.CsvParserSettings;
 import com.univocity.parsers.csv.UnescapedQuoteHandling;
 import java.io.Serializable;
 import java.io.StringReader;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.quorumsgd.values.WrittenNumbers;
 
 /**
  * How a CSV file separates and quotes its values.
@@ -28,6 +32,10 @@ public record CsvDialect(String encoding, String separator, String escape, boole
     private static final Pattern DOUBLED = quoted("[^\"]++|\"\"");
     private static final Pattern ESCAPED = quoted("[^\"\\\\]++|\\\\.");
     private static final Pattern DOUBLED_QUOTE = Pattern.compile("(?<!\\\\)\"\"");
+    /** Names in quotes with spaces between them, or one such name above a row that begins with its own. */
+    private static final Pattern QUOTED_NAMES =
+            Pattern.compile("\"[^\"\n]*+\"(?:(?: \"[^\"\n]*+\")++\n|\n\"[^\"\n]*+\" \\S)");
+
     private static final int MOST_COLUMNS = 20_480;
 
     /** Matches a whole value in quotes. */
@@ -66,6 +74,41 @@ public record CsvDialect(String encoding, String separator, String escape, boole
                 .or(() -> Optional.of(trained)
                         .filter(known -> !known.isEmpty() && commas.with(known).splits(head, options, columns)))
                 .orElseGet(() -> commas.separator(head, options, basic)));
+    }
+
+    /**
+     * Returns the dialect with a space as its separator, as R's write.table has it, if the names are quoted in that way. Spaces also occur in
+     * texts, so without quotes the first line must have no other separator, all rows one length, and some of them numbers.
+     *
+     * @param known the names, in lower case, that the header is expected to have
+     */
+    public CsvDialect orSpaces(String head, ReaderOptions options, Set<String> known) {
+        List<List<String>> own = rows(head.substring(0, head.indexOf('\n') + 1), options);
+        if (options.get(ReaderOptions.SEPARATOR).filter(head::contains).isPresent() || own.isEmpty()) {
+            return this;
+        }
+        boolean isQuoted = QUOTED_NAMES.matcher(head).lookingAt();
+        boolean isOneColumn = known.contains(own.get(0).get(0).toLowerCase(Locale.ROOT))
+                || options.flag("header").equals(Optional.of(false))
+                || known.contains("_c0");
+        if (!isQuoted && (own.get(0).size() > 1 || isOneColumn)) {
+            return this;
+        }
+        List<List<String>> rows;
+        try {
+            rows = with(" ").rows(head, options);
+        } catch (TextParsingException tooManyWords) {
+            return this;
+        }
+        List<List<String>> below = rows.stream().skip(1).toList();
+        int width = TableLayout.usualWidth(below);
+        if (width < 2 || !List.of(0, 1).contains(width - rows.get(0).size())) {
+            return this;
+        }
+        boolean isEven = rows.get(0).size() > 1
+                && below.stream().allMatch(row -> row.size() == width)
+                && below.stream().flatMap(List::stream).anyMatch(WrittenNumbers::isPlain);
+        return isQuoted || isEven ? with(" ") : this;
     }
 
     /** What only the rows in the middle of a file may show. */

@@ -36,6 +36,10 @@ public final class ReaderOptions implements Serializable {
         if (!get("decimal").orElse(".").matches("[.,]")) {
             throw InvalidInputException.of("Invalid option decimal: " + given.get("decimal") + " (expected . or ,)");
         }
+        if (!get(RowNames.OPTION).orElse("true").matches("(?i)true|false")) {
+            throw InvalidInputException.of("Invalid option " + RowNames.OPTION + ": " + given.get(RowNames.OPTION)
+                    + " (expected true or false)");
+        }
     }
 
     public Optional<String> get(String name) {

@@ -22,9 +22,15 @@ import org.quorumsgd.values.WrittenNumbers;
  * @param skipped the rows that are not data: titles, the header, units, totals and footnotes
  * @param notes one line for each skipped row other than the header
  * @param hasEmptyRows whether rows without any value belong to the layout, because they are found around the table
+ * @param endsWithSeparator whether the last name was added, because every row has an empty value after those of the header
  */
 public record TableLayout(
-        List<String> names, boolean header, List<List<String>> skipped, List<String> notes, boolean hasEmptyRows)
+        List<String> names,
+        boolean header,
+        List<List<String>> skipped,
+        List<String> notes,
+        boolean hasEmptyRows,
+        boolean endsWithSeparator)
         implements Serializable {
     private static final int MOST_TITLE_ROWS = 30;
     private static final int LONGEST_QUOTATION = 60;
@@ -69,11 +75,12 @@ public record TableLayout(
         if (isNamed && isUnits(rows)) {
             skip(rows.get(0), "as a row of units", skipped, notes);
         }
-        if (width == names.size() + 1
+        boolean endsWithSeparator = width == names.size() + 1
                 && rows.stream()
                         .allMatch(
-                                row -> row.size() == width && row.get(width - 1).isEmpty())) {
-            names.add(""); // every row ends with a separator
+                                row -> row.size() == width && row.get(width - 1).isEmpty());
+        if (endsWithSeparator) {
+            names.add("");
         }
         for (int last = tail.size() - 1; last > 1 && !tail.get(last).equals(first); last--) {
             List<String> row = tail.get(last);
@@ -93,14 +100,37 @@ public record TableLayout(
                 && Stream.concat(rows.stream(), tail.stream().skip(at)).anyMatch(row -> filled(row) == 0)) {
             notes.add("rows without any value are left out"); // in new data, each row is expected to get a prediction
         }
-        return new TableLayout(unique(names), isNamed, skipped, notes, hasEmptyRows);
+        return new TableLayout(unique(names), isNamed, skipped, notes, hasEmptyRows, endsWithSeparator);
     }
 
     /** Returns the layout of a table that has only rows of data below its first line. */
     public static TableLayout plain(List<String> first, Optional<Boolean> header) {
         boolean isNamed = header.orElseGet(() -> !isData(first));
         return new TableLayout(
-                unique(isNamed ? first : Collections.nCopies(first.size(), "")), isNamed, List.of(), List.of(), false);
+                unique(isNamed ? first : Collections.nCopies(first.size(), "")),
+                isNamed,
+                List.of(),
+                List.of(),
+                false,
+                false);
+    }
+
+    /** Returns the layout in which each row begins with its name. That column is called as the index of a data frame is, and so is no feature. */
+    TableLayout withRowNames() {
+        List<String> all = new ArrayList<>(names.subList(0, names.size() - (endsWithSeparator ? 1 : 0)));
+        int level = 0;
+        while (all.contains("__index_level_" + level + "__")) {
+            level++;
+        }
+        all.add(0, "__index_level_" + level + "__");
+        return new TableLayout(all, header, skipped, notes, hasEmptyRows, false)
+                .withNote("the header is one name short, so the first value of each row is read as its name, "
+                        + all.get(0));
+    }
+
+    TableLayout withNote(String note) {
+        List<String> all = Stream.concat(notes.stream(), Stream.of(note)).toList();
+        return new TableLayout(names, header, skipped, all, hasEmptyRows, endsWithSeparator);
     }
 
     /** Returns the most frequent number of values in a row; of equally frequent ones the largest. */

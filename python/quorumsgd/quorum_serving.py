@@ -91,6 +91,26 @@ def _fnv1a(word: str) -> int:
     return hashed
 
 
+def _refuse_unknown_fields(name: str, paths: list[str], values: Iterable[Any]) -> None:
+    """Raises if a struct, at any depth, has fields but in no row a known one. All its features would be missing."""
+    given = (each.asDict() if hasattr(each, "asDict") else each for each in values)
+    structs = [each for each in given if isinstance(each, dict) and each]
+    inner: dict[str, list[str]] = {}
+    for path in paths:
+        for point in re.finditer(r"\.", path):
+            inner.setdefault(path[: point.start()], []).append(path[point.end() :])
+    known = {each.lower() for each in (*paths, *inner)}
+    if structs and not any(str(key).lower() in known for each in structs for key in each):
+        raise ValueError(
+            f"Invalid value of column {name}: a struct with only unknown fields, such as {next(iter(structs[0]))} "
+            f"(expected a field of training, such as {paths[0]}, with null for a missing value)"
+        )
+    for outer, rest in inner.items():
+        if outer not in paths:
+            fields = (value for each in structs for key, value in each.items() if str(key).lower() == outer.lower())
+            _refuse_unknown_fields(f"{name}.{outer}", rest, fields)
+
+
 @dataclass(frozen=True)
 class _Column:
     """One column as the metadata of the ONNX file describe it."""
@@ -348,6 +368,9 @@ class Model:
     def predict(self, data: pd.DataFrame, params: dict[str, Any] | None = None) -> pd.DataFrame:
         """Returns the prediction and each class's probability, with the index of the given rows."""
         given = self._given(data)
+        for struct in dict.fromkeys(each.struct for each in self._columns if each.struct and each.name not in data):
+            paths = [each.name[len(struct) + 1 :] for each in self._columns if each.struct == struct]
+            _refuse_unknown_fields(struct, paths, data.get(struct, ()))
         for column in self._columns:
             if column.struct and column.name not in data and column.struct in data:
                 fields = [column.field_of(each, column.name[len(column.struct) + 1 :]) for each in data[column.struct]]

@@ -8,6 +8,7 @@ import pandas as pd
 import pyarrow as pa
 import pyarrow.parquet as pq
 import pytest
+from pyspark.sql import functions as F
 from test_torch_commands import quorum
 
 from quorumsgd import InvalidInputError, QuorumRegressor
@@ -60,6 +61,13 @@ def test_pandas_and_mlflow_agree_with_spark(spark, model, tmp_path, monkeypatch)
     for frame in (new.toPandas(), pd.read_parquet(tmp_path / "rows"), flat.toPandas()):
         np.testing.assert_allclose(served.predict(frame).prediction, expected, atol=1e-4)
         np.testing.assert_allclose(model.predict(frame[:2]).prediction, expected[:2], atol=1e-4)
+
+    wrapped = new.withColumn("user", F.struct(F.col("user").alias("data")))
+    with pytest.raises(InvalidInputError, match=r"user\.home\.x"):
+        model.transform(wrapped)
+    for predict, error in ((model.predict, InvalidInputError), (served.predict, ValueError)):
+        with pytest.raises(error, match="column user: a struct with only unknown fields, such as data"):
+            predict(wrapped.toPandas())
 
     frame.at[0, "tags"] = ["t0"] * 10_000
     np.testing.assert_allclose(model.predict(frame).prediction[1:], expected[1:], atol=1e-4)

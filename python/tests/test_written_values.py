@@ -3,13 +3,15 @@
 import csv
 import json
 import math
+import re
+from contextlib import nullcontext
 from datetime import timedelta, timezone
 
 import pandas as pd
 import pytest
 from conftest import ROOT
 
-from quorumsgd.quorum_serving import _Column
+from quorumsgd.quorum_serving import _Column, _refuse_unknown_fields
 
 LINES = (ROOT / "common/src/test/resources/written-values.csv").read_text().splitlines()
 CASES = list(csv.reader((line for line in LINES if not line.startswith("#")), delimiter="|"))
@@ -36,6 +38,16 @@ def test_a_field_has_the_value_that_java_gives_it(user, expected):
     found = _Column(timezone.utc, "user.home.x", "x", "number", 1).field_of(json.loads(user), "home.x")
 
     assert found == (None if expected == "missing" else float(expected))
+
+
+UNKNOWN = (ROOT / "common/src/test/resources/unknown-fields.csv").read_text().splitlines()[1:]
+
+
+@pytest.mark.parametrize(("users", "expected"), [line.split("|") for line in UNKNOWN])
+def test_a_struct_needs_a_known_field_in_some_row(users: str, expected: str) -> None:
+    refusal = pytest.raises(ValueError, match=re.escape(f"Invalid value of {expected}"))
+    with nullcontext() if expected == "accepted" else refusal:
+        _refuse_unknown_fields("user", ["home.x", "age"], json.loads(users))
 
 
 def test_long_ids_that_pandas_has_rounded_are_refused():

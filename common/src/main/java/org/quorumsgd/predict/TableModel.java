@@ -36,11 +36,13 @@ public final class TableModel {
     private final RowModel model;
     private final List<JavaColumn> columns;
     private final RecordWriter writer;
+    private final KnownFields fields;
 
     private TableModel(RowModel model, List<JavaColumn> columns) {
         this.model = model;
         this.columns = columns;
         this.writer = new RecordWriter(model.preprocessing());
+        this.fields = new KnownFields(columns.stream().map(JavaColumn::name).toList());
     }
 
     /**
@@ -135,9 +137,10 @@ public final class TableModel {
     /**
      * Predicts for the raw values of one row, with null for a missing value.
      *
-     * @throws InvalidInputException if a column is absent, or has a value of the wrong type
+     * @throws InvalidInputException if a column is absent, has a value of the wrong type, or is a struct with only unknown fields
      */
     public Prediction predict(Map<String, ?> row) {
+        fields.check(List.of(row));
         float[] record = record(row);
         float[] outputs = model.outputs(List.of(record));
         Task task = model.preprocessing().task();
@@ -146,6 +149,7 @@ public final class TableModel {
 
     /** Explains the prediction for one row. The list has one element, unless there are several labels or more than two classes. */
     public List<Contributions> explain(Map<String, ?> row) {
+        fields.check(List.of(row));
         return model.explain(record(row));
     }
 
@@ -154,6 +158,7 @@ public final class TableModel {
         if (rows.isEmpty()) {
             throw InvalidInputException.of("Invalid background: no rows (expected at least one)");
         }
+        fields.check(rows);
         return new TableModel(model.with(rows.stream().map(this::record).toList()), columns);
     }
 

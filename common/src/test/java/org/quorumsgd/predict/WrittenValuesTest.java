@@ -2,6 +2,7 @@ package org.quorumsgd.predict;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
@@ -50,6 +51,25 @@ final class WrittenValuesTest {
 
         assertThat(JavaRow.find(Collections.singletonMap("user", user), "user.home.x", false))
                 .isEqualTo(expected.equals("missing") ? null : Double.valueOf(expected));
+    }
+
+    @ParameterizedTest
+    @CsvFileSource(resources = "/unknown-fields.csv", delimiter = '|')
+    void aStructNeedsAKnownFieldInSomeRow(String json, String expected) throws IOException {
+        List<?> users = new ObjectMapper().readValue(json, List.class);
+        KnownFields fields = new KnownFields(List.of("user.home.x", "user.age"));
+
+        Throwable thrown = catchThrowable(() -> fields.check(users.stream()
+                .map(user -> Collections.<String, Object>singletonMap("user", user))
+                .toList()));
+
+        if (expected.equals("accepted")) {
+            assertThat(thrown).isNull();
+        } else {
+            assertThat(thrown)
+                    .isInstanceOf(InvalidInputException.class)
+                    .hasMessageStartingWith("Invalid value of " + expected);
+        }
     }
 
     @Test

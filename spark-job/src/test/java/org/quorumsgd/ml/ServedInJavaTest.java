@@ -37,7 +37,7 @@ final class ServedInJavaTest {
             SELECT *, if(nvl(amount, 0) * sizes[0] + pmod(hash(shop, item), 3) - 1 + id % 2 > 0.5, 'yes', 'no') churn FROM (
               SELECT id, if(id % 9 = 0, null, sin(id)) amount, 4611686018427387904 + pmod(hash(id, 1), 20) shop, concat('i', pmod(hash(id, 2), 20)) item,
                 timestamp_seconds(1700000000 + 7001 * id) moment, array(cos(3 * id), id % 3) sizes, sequence(id % 7, 4) basket, map(id % 5, cos(id)) counts,
-                concat(if(id % 2 = 0, 'good ', 'bad '), id, repeat(' and so on', 9)) note
+                concat(if(id % 2 = 0, 'good ', 'bad '), id, repeat(' and so on', 9)) note, named_struct('age', id % 11) user
               FROM range(2000))""";
 
     @TempDir
@@ -79,6 +79,7 @@ final class ServedInJavaTest {
                         switch (name) {
                             case "sizes", "basket" -> row.getList(row.fieldIndex(name));
                             case "counts" -> row.getJavaMap(row.fieldIndex(name));
+                            case "user.age" -> row.<Row>getAs("user").get(0);
                             default -> row.getAs(name);
                         }));
         return values;
@@ -104,6 +105,21 @@ final class ServedInJavaTest {
                     .endsWith(why.baseValue());
             assertThat(why.total()).isCloseTo(raw.apply(1) - raw.apply(0), within(1e-9));
         });
+    }
+
+    @Test
+    void aStructWithOnlyUnknownFieldsIsRejectedUnlessTheRowHasItsFieldsAsColumns() {
+        Map<String, Object> row = values(rows.first());
+        double expected = model.predict(row).value("yes");
+        row.put("user", Map.of("data", Map.of("age", 0)));
+        assertThat(model.predict(row).value("yes")).isEqualTo(expected);
+
+        row.remove("user.age");
+        for (Runnable call : List.<Runnable>of(
+                () -> model.predict(row), () -> model.explain(row), () -> model.withBackground(List.of(row)))) {
+            assertThatThrownBy(call::run)
+                    .hasMessageStartingWith("Invalid value of column user: a struct with only unknown fields");
+        }
     }
 
     @Test

@@ -16,6 +16,11 @@ spec:
     spec:
       # A retry does only what failed or is missing. The lock of a pod that was killed is taken over 5 minutes later: the fifth retry comes after that.
       backoffLimit: 6
+      # The script below ends with 10 if a model was refused or has diverged. A retry would train it anew on the same data.
+      podFailurePolicy:
+        rules:
+          - action: FailJob
+            onExitCodes: {containerName: batch, operator: In, values: [10]}
       # 22 hours for all attempts, because a night that hangs would keep every later one from starting.
       activeDeadlineSeconds: 79200
       template:
@@ -47,11 +52,27 @@ spec:
                   valueFrom: {fieldRef: {fieldPath: status.podIP}}
                 - name: POD_NAME
                   valueFrom: {fieldRef: {fieldPath: metadata.name}}
+                - name: JOB_NAME
+                  valueFrom: {fieldRef: {fieldPath: "metadata.labels['job-name']"}}
+                - name: JOB_UID
+                  valueFrom: {fieldRef: {fieldPath: "metadata.labels['controller-uid']"}}
               command: ["/bin/sh", "-c"]
               args:
                 - |
                   set -e
-                  own=/etc/quorum-nightly NIGHT=${NIGHT:-$(date -u +%F)}
+                  own=/etc/quorum-nightly runs=/data/quorum/runs
+                  # All attempts have one date. A scheduled Job's name ends with its minute since 1970, and any other Job leaves its date on the volume.
+                  noted=$runs/.job-$JOB_UID.date
+                  if [ -z "$NIGHT" ]; then
+                    minute=$(echo "$JOB_NAME" | sed -nE 's/.*-([1-9][0-9]{7})$/\1/p')
+                    age=$(($(date +%s) / 60 - ${minute:-0}))
+                    if [ $age -gt -60 ] && [ $age -lt 43200 ]; then
+                      NIGHT=$(date -u -d "@$((minute * 60))" +%F)
+                    else
+                      if [ ! -s "$noted" ]; then date -u +%F >"$noted"; fi
+                      NIGHT=$(cat "$noted")
+                    fi
+                  fi
                   { cat /opt/quorum/conf/k8s/nightly.properties; echo "spark.kubernetes.container.image $IMAGE"; } >spark.properties
                   if [ -f $own/spark.properties ]; then cat $own/spark.properties >>spark.properties; fi
                   quorum() {
@@ -60,10 +81,22 @@ spec:
                     trap 'kill $!; wait $!; exit 4' TERM
                     wait $!
                   }
+                  would_fail_again() {
+                    for run in "$runs/nightly-$NIGHT"/*; do
+                      if [ -f "$run/refused.txt" ] && ! grep -q 'the gate itself has failed' "$run/refused.txt"; then return 0; fi
+                      if [ -f "${run%/*}/.${run##*/}.held" ] && grep -qs '^  "status" : "diverged"' "$run/manifest.json"; then return 0; fi
+                    done
+                    return 1
+                  }
                   set -- $own/*.conf
                   if [ ! -f "$1" ]; then set -- /opt/quorum/conf/nightly/*.conf; fi
-                  quorum batch "$@" --name nightly --date "$NIGHT" --out /data/quorum/runs
+                  quorum batch "$@" --name nightly --date "$NIGHT" --out $runs || {
+                    code=$?
+                    if [ $code = 1 ] && would_fail_again; then exit 10; fi
+                    exit $code
+                  }
                   if [ -f $own/after.sh ]; then . $own/after.sh; fi
+                  rm -f "$noted"
               resources:
                 requests: {cpu: "1", memory: 6Gi, ephemeral-storage: 2Gi}
                 limits: {memory: 6Gi}

@@ -6,6 +6,7 @@ import com.google.gson.Gson;
 import com.google.gson.JsonObject;
 import io.kubernetes.client.openapi.models.V1Affinity;
 import io.kubernetes.client.openapi.models.V1CronJob;
+import io.kubernetes.client.openapi.models.V1Job;
 import io.kubernetes.client.openapi.models.V1Namespace;
 import io.kubernetes.client.openapi.models.V1PersistentVolumeClaim;
 import io.kubernetes.client.openapi.models.V1Pod;
@@ -92,6 +93,7 @@ final class KubernetesFilesTest {
         "driver.yaml",
         "executor.yaml",
         "cronjob.yaml",
+        "upload.yaml",
         "spark-application.yaml",
         "scheduled-spark-application.yaml",
         "Dockerfile",
@@ -131,7 +133,7 @@ final class KubernetesFilesTest {
     @Test
     void everyFileIsLookedAt() throws IOException {
         try (Stream<Path> files = Files.list(FILES)) {
-            assertThat(files).hasSize(11); // KubernetesIT applies kustomization.yaml
+            assertThat(files).hasSize(12); // KubernetesIT applies kustomization.yaml
         }
     }
 
@@ -207,6 +209,7 @@ final class KubernetesFilesTest {
             case "v1 Pod" -> V1Pod.validateJsonObject(object);
             case "rbac.authorization.k8s.io/v1 Role" -> V1Role.validateJsonObject(object);
             case "rbac.authorization.k8s.io/v1 RoleBinding" -> V1RoleBinding.validateJsonObject(object);
+            case "batch/v1 Job" -> V1Job.validateJsonObject(object);
             case "batch/v1 CronJob" -> {
                 V1CronJob.validateJsonObject(object);
                 complaints.addAll(schedule(object));

@@ -164,6 +164,10 @@ final class Kubelet implements AutoCloseable {
                     case "" -> variable.path("value").asText();
                     case "status.podIP" -> addresses.get(name(pod));
                     case "metadata.name" -> name(pod);
+                    case "metadata.labels['job-name']" ->
+                        pod.at("/metadata/labels/job-name").asText();
+                    case "metadata.labels['controller-uid']" ->
+                        pod.at("/metadata/labels/controller-uid").asText();
                     default -> throw new IllegalArgumentException(variable.toString());
                 });
     }

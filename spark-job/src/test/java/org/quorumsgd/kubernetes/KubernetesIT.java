@@ -15,6 +15,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -222,32 +224,75 @@ final class KubernetesIT {
         assertThat(notified).content().contains("no executor has started within spark.quorum.executors.timeout = 3s");
     }
 
+    @Tag("long")
+    @Test
+    void aNightOnAnUploadedTableHasItsScheduledDateAndIsNotRetriedAfterARefusal() throws IOException {
+        Path home = directory.resolve("quorum");
+        Files.createDirectories(home.resolve("examples"));
+        Files.createSymbolicLink(home.resolve("conf"), FILES.getParent());
+        Path table = Files.write(
+                home.resolve("examples/penguins.csv"),
+                IntStream.range(0, 300)
+                        .mapToObj(row -> row == 0 ? "x,y" : row + ",1.5")
+                        .toList());
+        Files.writeString(home.resolve("night.conf"), """
+                agents = 2, effort = fast, model { preset = table, loss = squared }
+                data { path = /data/quorum/runs/penguins.csv, label-column = y }
+                start.from = last-night, batch.runs = [{ label = model }]
+                """);
+        Files.write(
+                home.resolve("spark.properties"),
+                Stream.concat(sparkOptions().stream(), Stream.of("spark.executor.instances=1"))
+                        .filter(word -> !word.equals("--conf"))
+                        .toList());
+        LocalDate yesterday = LocalDate.now(ZoneOffset.UTC).minusDays(1);
+        String job = "quorum-nightly-" + yesterday.atTime(23, 50).toEpochSecond(ZoneOffset.UTC) / 60;
+
+        follow(
+                home,
+                "kubectl apply -f conf/k8s/cronjob.yaml\n" + blocksOfTheManual().get(2));
+        assertThat(kubelet.volume().resolve("penguins.csv")).hasSameBinaryContentAs(table);
+        follow(
+                home,
+                "kubectl create configmap quorum-nightly --from-file=night.conf --from-file=spark.properties\n"
+                        + "kubectl create job --from=cronjob/quorum-nightly " + job);
+        try (JobProcess waiting = start(home, "kubectl wait job/" + job + " --for=condition=Failed --timeout=280s")) {
+            waiting.await(
+                    "the end of the Job, or a retry",
+                    () -> kubelet.pods("job-name", job).size() > 1
+                            || !waiting.out().isEmpty());
+        }
+
+        assertThat(kubelet.pods("job-name", job)).as(kubelet.logs()).hasSize(1);
+        assertThat(cluster.get("job/" + job).at("/status/conditions").findValuesAsText("reason"))
+                .contains("PodFailurePolicy");
+        assertThat(kubelet.volume().resolve("nightly-" + yesterday + "/model/refused.txt"))
+                .exists();
+    }
+
     /** Runs every block of the manual's section as it is written, in a directory like the unpacked tarball. */
     @Tag("long")
     @Test
     @Timeout(value = 20, unit = TimeUnit.MINUTES)
     void theManualBuildsTheImageRetrainsOnTwoNightsAndScores() throws IOException {
-        String section = Files.readString(JobProcess.REPOSITORY.resolve("docs/clusters.md"))
-                .replaceAll("(?s).*\n## Kubernetes\n(.*?)\n## .*", "$1");
-        List<String> blocks = Pattern.compile("(?s)```\n(.*?)```")
-                .matcher(section)
-                .results()
-                .map(block -> block.group(1))
-                .toList();
+        List<String> blocks = blocksOfTheManual();
         Path home = unpacked();
-        assertThat(blocks).hasSize(4);
+        assertThat(blocks).hasSize(6);
 
         follow(home, blocks.get(0));
         kubelet.pull("registry.example.org/quorum:" + version(), Image.pushedTo(directory.resolve("registry")));
-        Path table = Files.createDirectories(kubelet.volume()).resolve("penguins.csv");
+        Path table = Files.createDirectories(home.resolve("examples")).resolve("penguins.csv");
         List<String> rows = Files.readAllLines(JobProcess.REPOSITORY.resolve("examples/penguins.csv"));
         Files.write(table, rows.subList(0, rows.size() - 10));
-        follow(home, blocks.get(1) + "kubectl wait job/first-night --for=condition=Complete --timeout=290s");
+        follow(
+                home,
+                String.join("", blocks.subList(1, 4))
+                        + "kubectl wait job/first-night --for=condition=Complete --timeout=290s");
         assertThat(executors("Running")).isEmpty();
 
         Files.write(table, rows);
         String night = LocalDate.now(ZoneOffset.UTC).plusDays(1).toString();
-        follow(home, blocks.get(2).replaceAll("\\d{4}-\\d\\d-\\d\\d", night));
+        follow(home, blocks.get(2) + blocks.get(4).replaceAll("\\d{4}-\\d\\d-\\d\\d", night));
         RunFiles second = run("nightly-" + night + "/model");
         try (JobProcess waiting = start(home, "kubectl wait job/again --for=condition=Complete --timeout=600s")) {
             waiting.await("round 2 of the second night", () -> second.roundsSoFar() >= 2);
@@ -261,11 +306,21 @@ final class KubernetesIT {
         assertThat(kubelet.volume().resolve("scores-" + night + "/_SUCCESS")).exists();
 
         Files.writeString(home.resolve("my.conf"), TRAINING + "rounds = 4");
-        follow(home, blocks.get(3));
+        follow(home, blocks.get(5));
         assertThat(run("first").summary().quorumSha256()).isEqualTo(Oracle.sha256(home.resolve("my.conf")));
         follow(
                 home,
                 "kubectl auth can-i create pods --subresource=portforward; kubectl auth can-i get pods --subresource=log");
+    }
+
+    private static List<String> blocksOfTheManual() throws IOException {
+        String section = Files.readString(JobProcess.REPOSITORY.resolve("docs/clusters.md"))
+                .replaceAll("(?s).*\n## Kubernetes\n(.*?)\n## .*", "$1");
+        return Pattern.compile("(?s)```\n(.*?)```")
+                .matcher(section)
+                .results()
+                .map(block -> block.group(1))
+                .toList();
     }
 
     /** Also builds the stand-in for Spark's image, and edits the overlay as a user with a small machine would. */

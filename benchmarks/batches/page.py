@@ -24,7 +24,8 @@ SEEDS = 3
 COUNTS = 5
 LARGEST_RATIO = 3
 WHEN_DRAWN = """new Promise(drawn => {
-  const look = () => document.querySelector('#quorum-ranking tbody tr') && document.querySelectorAll('.uplot').length > 2
+  const look = () => document.querySelector('#quorum-ranking tbody tr')
+    && document.querySelectorAll('.uplot').length > 2
     ? requestAnimationFrame(() => drawn(performance.now())) : requestAnimationFrame(look);
   look();
 })"""

@@ -65,7 +65,7 @@ record GateApproval(
         } catch (Exception e) { // Spark's exceptions are checked but not declared
             LoggerFactory.getLogger(GateApproval.class).error("The gate failed for {}", plan.id(), e);
             String cause = Secrets.masked(e.toString().lines().findFirst().orElse(""));
-            found = Objections.of(
+            found = Objections.of( // conf/k8s/cronjob.yaml knows these words, and retries
                     "the gate itself has failed, which says nothing about the data or the model (" + cause + ")", true);
             remedy = "Repeat the command, or add " + Retraining.ACCEPT + " to deliver the model unchecked.";
         }

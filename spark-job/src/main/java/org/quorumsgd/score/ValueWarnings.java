@@ -30,6 +30,10 @@ record ValueWarnings(Tally tally, TrainingValues training) {
     private static final double CHANCE = 1e-4;
 
     private static final double FAR_SHARE = 0.1;
+
+    /** In a column that the model hardly uses, a peak does no harm. Another unit still moves nearly all values. */
+    private static final double FAR_SHARE_IF_UNIMPORTANT = 0.9;
+
     private static final int FEWEST_FAR_VALUES = 10;
 
     List<String> of(Preprocessing preprocessing) {
@@ -95,10 +99,13 @@ record ValueWarnings(Tally tally, TrainingValues training) {
 
     /** Names the element of an array that is far out most often. */
     private Optional<String> far(Column column, int firstNumber, long present) {
+        boolean isImportant =
+                training.heldOut(column).map(HeldOutProfile.Values::important).orElse(true);
+        double share = isImportant ? FAR_SHARE : FAR_SHARE_IF_UNIMPORTANT;
         return IntStream.range(0, column.numbers())
                 .boxed()
                 .max(Comparator.comparingLong(element -> tally.far(firstNumber + element)))
-                .filter(element -> tally.far(firstNumber + element) >= Math.max(FEWEST_FAR_VALUES, FAR_SHARE * present))
+                .filter(element -> tally.far(firstNumber + element) >= Math.max(FEWEST_FAR_VALUES, share * present))
                 .map(element -> DataReport.percent((double) tally.far(firstNumber + element) / present)
                         + " of the values in column " + column.nameOf(element)
                         + " are far outside the training range from "

@@ -202,6 +202,15 @@ final class ScoreWarningsTest {
     }
 
     @Test
+    void aPeakIsFarOutOfRangeOnlyInAColumnThatMatters() throws IOException {
+        IntFunction<Object> peak = i -> i % 2 == 0 ? 10.25 + i % 5 : 5000.5 + i;
+        assertThat(warnings(runs.resolve("timed"), newOrders(300, Map.of("price", peak, "weight", peak))))
+                .singleElement()
+                .asString()
+                .startsWith("50.0% of the values in column price are far outside");
+    }
+
+    @Test
     void anImportantColumnThatHasBecomeConstantFailsUnlessItIsExempt() throws IOException {
         Path run = runs.resolve("timed");
         Path data = newOrders(300, Map.of("price", i -> i % 10 == 0 ? 5.25 + i % 11 : 10.25, "weight", i -> 120.5));

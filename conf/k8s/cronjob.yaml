@@ -85,6 +85,7 @@ spec:
                     for run in "$runs/nightly-$NIGHT"/*; do
                       if [ -f "$run/refused.txt" ] && ! grep -q 'the gate itself has failed' "$run/refused.txt"; then return 0; fi
                       if [ -f "${run%/*}/.${run##*/}.held" ] && grep -qs '^  "status" : "diverged"' "$run/manifest.json"; then return 0; fi
+                      if grep -qs '^  "status" : "diverged"' "$run/tuning/manifest.json" "$run/final/manifest.json"; then return 0; fi
                     done
                     return 1
                   }

@@ -88,6 +88,7 @@ final class CronJobScriptTest {
             value = {
                 "1 | model/refused.txt   | Not delivered: the label is constant      | 10",
                 "1 | model/manifest.json | '  \"status\" : \"diverged\",'            | 10",
+                "1 | other/final/manifest.json | '  \"status\" : \"diverged\",'      | 10",
                 "1 | other/manifest.json | '  \"status\" : \"diverged\",'            | 1",
                 "1 | model/manifest.json | '  \"status\" : \"failed\",'              | 1",
                 "1 | model/refused.txt   | Not delivered: the gate itself has failed | 1",

@@ -32,6 +32,9 @@ public record GateVerdict(String kind, String text) {
         if (!run.has("gate.json")) {
             return Optional.empty();
         }
+        if (run.has("final/summary.json") && !run.has("final/delivered")) {
+            return Optional.of(new GateVerdict(PENDING, "The gate has not checked the final model."));
+        }
         List<String> accepted = WarningsFile.read(run).stream()
                 .filter(warning -> warning.startsWith("Accepted by "))
                 .toList();

@@ -37,13 +37,17 @@ record LastGoodNames(LastNight nights) {
     /**
      * Returns the run that tonight's is compared with: its own last good one, or else that of another label which predicts the same from the same
      * source. Of several, the label that begins most like this one is taken.
+     *
+     * @param siblings tonight's labels. They are other models, such as a baseline, unless only their seed differs.
      */
-    Optional<RunDirectory> reference(String label, Configuration tonight) throws IOException {
+    Optional<RunDirectory> reference(String label, Configuration tonight, Collection<String> siblings)
+            throws IOException {
         Optional<RunDirectory> own = nights.deliveredBefore(nights.tonight(), label);
         if (own.isPresent()) {
             return own;
         }
         List<String> others = new ArrayList<>(labels());
+        others.removeIf(other -> siblings.contains(other) && !withoutSeed(other).equals(withoutSeed(label)));
         others.sort(Comparator.comparingInt(
                 other -> -StringUtils.getCommonPrefix(other, label).length()));
         for (String other : others) {
@@ -54,6 +58,10 @@ record LastGoodNames(LastNight nights) {
             }
         }
         return Optional.empty();
+    }
+
+    private static String withoutSeed(String label) {
+        return label.replaceAll("(^|,)seed=-?\\d+(?=,|$)", "");
     }
 
     private static boolean predictsTheSame(Configuration earlier, Configuration tonight) {

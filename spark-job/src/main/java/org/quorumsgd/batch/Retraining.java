@@ -118,7 +118,7 @@ public final class Retraining {
             return end;
         }
         LastGoodNames names = new LastGoodNames(nights);
-        Optional<RunDirectory> reference = names.reference(plan.id(), configuration);
+        Optional<RunDirectory> reference = names.reference(plan.id(), configuration, labels);
         List<String> notes = new ArrayList<>(doubtOfDate(plan.id()).stream().toList());
         newName(plan.id(), reference, names).ifPresent(notes::add);
         return launcher.launch(plan, Instant.now(), new GateApproval(launcher, plan, reference, onChange, notes));
@@ -136,8 +136,8 @@ public final class Retraining {
         }
         for (String other : names.labels()) {
             if (nights.deliveredBefore(nights.tonight(), other).isPresent()) {
-                return Optional.of("The run " + label
-                        + " is new, and the gate has found no earlier model of its table and label to compare it with");
+                return Optional.of(
+                        "The run " + label + " is new, and the gate has no earlier model to compare it with");
             }
         }
         return Optional.empty();

@@ -8,11 +8,14 @@ import org.quorumsgd.task.Task;
 
 /**
  * The limits beyond which a label or a weight is extreme. A few such rows would outweigh all others, and so vouch for a model that they have ruined.
- * The limits hold while less than a tenth of the rows are spoilt.
+ * The limits hold while less than a tenth of the rows are spoilt, or less than half by gross values.
  */
 record Extremes(double median, double reach, double largestWeight) {
     /** A value is extreme if it is so many times as far out as nine tenths of the others. */
     private static final double FACTOR = 10;
+
+    /** Or so many times as far as half of them. */
+    private static final double GROSS_FACTOR = 1000;
 
     static Extremes of(Task task, List<PredictedRow> rows) {
         double[] targets = rows.stream().mapToDouble(PredictedRow::target).toArray();
@@ -21,11 +24,13 @@ record Extremes(double median, double reach, double largestWeight) {
         double[] distances = Arrays.stream(targets)
                 .map(target -> Math.abs(target - median))
                 .filter(distance -> distance > 0)
+                .sorted()
                 .toArray();
         return new Extremes(
                 median,
                 task instanceof Regression && distances.length > 0
-                        ? FACTOR * upperDecile(distances)
+                        ? Math.min(
+                                FACTOR * upperDecile(distances), GROSS_FACTOR * distances[(distances.length - 1) / 2])
                         : Double.POSITIVE_INFINITY,
                 upperDecile(rows.stream().mapToDouble(PredictedRow::weight).toArray()));
     }

@@ -9,15 +9,18 @@ import org.quorumsgd.task.Regression;
 import org.quorumsgd.task.Task;
 
 /**
- * How far the mean prediction of one model is from that of another on the same rows. It needs neither labels nor weights.
+ * How far the mean prediction of one model is from that of another on the same rows. It needs no weights.
  *
- * @param cost the share by which the shift would raise the loss if the reference were right
+ * @param cost the share by which the shift would raise the squared error or log loss if the reference were right
  * @param from the reference's mean prediction, of the class that has gained most if there are classes
  */
 public record LevelShift(double cost, double from, double to) {
 
-    /** @param loss that of a good model, for a regression; a classifier's is at most the entropy of its classes */
-    public static Optional<LevelShift> of(Task task, List<PredictedRow> all, double loss) {
+    /** Of the variance of the predictions. A nearly perfect fit is not judged by less. */
+    private static final double SMALLEST_ERROR = 0.02;
+
+    /** @param logLoss that of a good classifier; it counts as at most the entropy of its classes */
+    public static Optional<LevelShift> of(Task task, List<PredictedRow> all, double logLoss) {
         List<PredictedRow> rows = all.stream().filter(row -> row.isKnown(task)).toList();
         if (rows.isEmpty()) {
             return Optional.empty();
@@ -25,24 +28,36 @@ public record LevelShift(double cost, double from, double to) {
         double[] before = mean(rows, PredictedRow::reference);
         double[] after = mean(rows, PredictedRow::candidate);
         if (task instanceof Regression regression) {
-            int central = regression.centralOutput();
-            double rise =
-                    PredictedRow.loss(task, after, before[central]) - PredictedRow.loss(task, before, before[central]);
-            return Optional.of(new LevelShift(rise / loss, before[central], after[central]));
+            int at = regression.centralOutput();
+            Extremes extremes = Extremes.of(task, rows);
+            double[] squares =
+                    mean(rows.stream().filter(row -> !extremes.has(row)).toList(), row -> new double[] {
+                        square(row.reference()[at] - row.target()), square(row.reference()[at] - before[at])
+                    });
+            double error = Math.max(squares[0], SMALLEST_ERROR * squares[1]);
+            return Optional.of(new LevelShift(square(after[at] - before[at]) / error, before[at], after[at]));
         }
         double entropy = crossEntropy(task, before, before);
-        int gainer = IntStream.range(0, before.length)
+        return known(before)
                 .boxed()
                 .max(Comparator.comparingDouble(index -> after[index] - before[index]))
-                .orElseThrow();
-        return Optional.of(new LevelShift(
-                (crossEntropy(task, before, after) - entropy) / Math.min(loss, entropy),
-                before[gainer],
-                after[gainer]));
+                .map(gainer -> new LevelShift(
+                        (crossEntropy(task, before, after) - entropy) / Math.min(logLoss, entropy),
+                        before[gainer],
+                        after[gainer]));
+    }
+
+    private static double square(double x) {
+        return x * x;
+    }
+
+    /** The reference has no probability for a class that is new. */
+    private static IntStream known(double[] reference) {
+        return IntStream.range(0, reference.length).filter(index -> Double.isFinite(reference[index]));
     }
 
     private static double crossEntropy(Task task, double[] truth, double[] predicted) {
-        return IntStream.range(0, truth.length)
+        return known(truth)
                 .mapToDouble(index -> truth[index] * PredictedRow.loss(task, predicted, index))
                 .sum();
     }

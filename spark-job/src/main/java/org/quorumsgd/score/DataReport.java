@@ -66,16 +66,17 @@ public final class DataReport {
             }
             valueWarnings.addAll(new ValueWarnings(tally, training).of(table.preparation()));
         }
+        PredictionWarnings predictions = new PredictionWarnings(
+                tally.predictions,
+                training.heldOut().predictions(),
+                task.map(Task::classes).orElse(List.of()));
         // A column that has a warning is the cause.
         if (!training.exempt().contains(TrainingValues.PREDICTION)
                 && valueWarnings.isEmpty()
                 && columns.stream().noneMatch(column -> column.novel > MOSTLY)) {
-            valueWarnings.addAll(new PredictionWarnings(
-                            tally.predictions,
-                            training.heldOut().predictions(),
-                            task.map(Task::classes).orElse(List.of()))
-                    .texts());
+            predictions.unusual().ifPresent(valueWarnings::add);
         }
+        predictions.notNumbers().ifPresent(valueWarnings::add);
     }
 
     private Shares shares(int index, Column column, Optional<Column> categories, TrainingValues training) {

@@ -1,6 +1,5 @@
 package org.quorumsgd.score;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -19,26 +18,25 @@ record PredictionWarnings(PredictionSums scored, List<Level> heldOut, List<Strin
 
     private static final double OF_PERIODS = 5;
 
-    List<String> texts() {
-        List<String> texts = new ArrayList<>();
-        if (scored.notNumbers() > 0) {
-            texts.add(String.format(
-                    Locale.ROOT,
-                    "the prediction is NaN or infinite in %,d of %,d rows",
-                    scored.notNumbers(),
-                    scored.notNumbers() + scored.rows()));
-        }
+    Optional<String> notNumbers() {
+        return scored.notNumbers() == 0
+                ? Optional.empty()
+                : Optional.of(String.format(
+                        Locale.ROOT,
+                        "the prediction is NaN or infinite in %,d of %,d rows",
+                        scored.notNumbers(),
+                        scored.notNumbers() + scored.rows()));
+    }
+
+    Optional<String> unusual() {
         if (scored.rows() < HeldOutProfile.FEWEST_ROWS) {
-            return texts;
+            return Optional.empty();
         }
         boolean wereEqual =
                 !heldOut.isEmpty() && heldOut.stream().allMatch(level -> level.deviation() <= level.drift());
-        if (scored.areAllEqual() && !wereEqual) {
-            texts.add(String.format(Locale.ROOT, "all %,d rows have the same prediction", scored.rows()));
-        } else {
-            heldOut.stream().flatMap(level -> moved(level).stream()).limit(1).forEach(texts::add);
-        }
-        return texts;
+        return scored.areAllEqual() && !wereEqual
+                ? Optional.of(String.format(Locale.ROOT, "all %,d rows have the same prediction", scored.rows()))
+                : heldOut.stream().flatMap(level -> moved(level).stream()).findFirst();
     }
 
     /** The scored rows may be like the table's, or like those that its weights stand for. */

@@ -213,6 +213,9 @@ public record RunLauncher(JavaSparkContext context, Interruption interruption, R
                             + Keys.SELECTION_REFIT.name() + " = false")
                     .toList();
         } catch (Exception e) { // Spark's exceptions are checked but not declared
+            if (interruption.requested() || CancelledJobs.isCancellation(e)) {
+                throw e;
+            }
             warnings = List.of("The final model could not be checked: "
                     + e.toString().lines().findFirst().orElse(""));
         }

@@ -105,6 +105,22 @@ final class DeliveredModelTest {
 
     @Test
     @Tag("long")
+    void aBaselineThatJoinsTheBatchIsNotJudgedByTheOtherModel() throws IOException {
+        SpoiltSales table = afterAGoodNight(true);
+        InProcess both = night(2, table, "batch.runs += { label = baseline, data.features = [shop] }");
+        assertThat(both.exitCode()).as("%s", both).isZero();
+        assertThat(both.toString()).contains("The run baseline is new, and the gate has no earlier model");
+
+        // As if the night had been killed before the check of its final model.
+        Path run = directory.resolve("n-2026-03-02/model");
+        Files.delete(run.resolve("final/delivered"));
+        assertThat(InProcess.run("score", run.toString(), "--data=" + directory.resolve("rows.csv"))
+                        .toString())
+                .contains("the gate has not checked this model");
+    }
+
+    @Test
+    @Tag("long")
     void changedWeightsAreNamed() throws IOException {
         SpoiltSales table = afterAGoodNight(false);
         String cause = "as it does if the weights in weight have changed";

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -44,6 +45,13 @@ final class LossComparisonTest {
         assertThat(spoilt.isCertainlyAbove(3)).isTrue();
         assertThat(spoilt.text("this", "that"))
                 .contains("on 300 held-out rows, without 1 extreme label such as 999999");
+    }
+
+    @Test
+    void norDoesADayOfPlaceholdersAmongFive() {
+        List<PredictedRow> rows = sales(80, mean -> mean + 800);
+        rows.addAll(Collections.nCopies(20, new PredictedRow(1, 999_999, new double[] {999_000}, new double[] {40})));
+        assertThat(compared(rows).orElseThrow().isCertainlyAbove(3)).isTrue();
     }
 
     @Test
@@ -93,12 +101,22 @@ final class LossComparisonTest {
     }
 
     @Test
-    void aShiftOfTheLevelNeedsNoLabels() {
+    void aShiftOfTheLevelHasItsCostInTheLoss() {
         List<PredictedRow> rows = List.of(new PredictedRow(1, 0, new double[] {0.6, 0.4}, new double[] {0.96, 0.04}));
         LevelShift shift = LevelShift.of(CLICKS, rows, 1).orElseThrow();
         assertThat(shift.from()).isEqualTo(0.04);
         assertThat(shift.to()).isEqualTo(0.4);
         // The cross-entropy is 0.527, and the entropy 0.168.
         assertThat(shift.cost()).isCloseTo(2.138, within(0.001));
+
+        Task more = Classification.of("click", List.of("no", "yes", "new"));
+        PredictedRow row = new PredictedRow(1, 0, new double[] {0.6, 0.4, 0}, new double[] {0.96, 0.04, Double.NaN});
+        assertThat(LevelShift.of(more, List.of(row), 1)).contains(shift);
+
+        // The errors have a variance of 40.
+        assertThat(LevelShift.of(SALES, sales(3000, mean -> mean + 2), 1)
+                        .orElseThrow()
+                        .cost())
+                .isCloseTo(0.1, within(0.01));
     }
 }

@@ -3,7 +3,9 @@ package org.quorumsgd.score;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.function.IntFunction;
+import java.util.stream.Stream;
 import org.apache.spark.sql.catalyst.expressions.GenericInternalRow;
 import org.apache.spark.sql.catalyst.expressions.UnsafeArrayData;
 import org.apache.spark.sql.types.StructType;
@@ -20,7 +22,10 @@ final class PredictedNumbersTest {
             numbers.count(new GenericInternalRow(values), partition);
             all.add(partition);
         }
-        return new PredictionWarnings(all, List.of(), List.of()).texts();
+        PredictionWarnings warnings = new PredictionWarnings(all, List.of(), List.of());
+        return Stream.of(warnings.notNumbers(), warnings.unusual())
+                .flatMap(Optional::stream)
+                .toList();
     }
 
     @Test

@@ -18,6 +18,9 @@ public record GateVerdict(String kind, String text) {
     /** Begins the reason of a retraining whose data could not be trained on. */
     public static final String NOT_TRAINED = "Not trained: ";
 
+    /** Marks a refusal that is not the data's fault. conf/k8s/cronjob.yaml knows these words, and retries. */
+    public static final String BROKEN = "the gate itself has failed";
+
     private static final String PENDING = "pending";
 
     /** Returns nothing for a run that need not pass the gate. */

@@ -48,7 +48,10 @@ public record NextStep(String text, @Nullable String command) {
         if (run.result() == null) {
             return String.valueOf(run.reason()).startsWith(GateVerdict.NOT_TRAINED);
         }
-        return run.begun().gate().filter(gate -> gate.kind().equals("refused")).isPresent();
+        return run.begun()
+                .gate()
+                .filter(gate -> gate.kind().equals("refused") && !gate.text().contains(GateVerdict.BROKEN))
+                .isPresent();
     }
 
     /** Returns the command without what names its directory, or null for a night, whose date does that. */

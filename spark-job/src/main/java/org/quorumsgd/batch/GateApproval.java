@@ -11,6 +11,7 @@ import org.quorumsgd.files.HeldRun;
 import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.gate.Gate;
 import org.quorumsgd.plan.PlannedRun;
+import org.quorumsgd.report.GateVerdict;
 import org.quorumsgd.session.RunLauncher;
 import org.slf4j.LoggerFactory;
 
@@ -65,8 +66,8 @@ record GateApproval(
         } catch (Exception e) { // Spark's exceptions are checked but not declared
             LoggerFactory.getLogger(GateApproval.class).error("The gate failed for {}", plan.id(), e);
             String cause = Secrets.masked(e.toString().lines().findFirst().orElse(""));
-            found = Objections.of( // conf/k8s/cronjob.yaml knows these words, and retries
-                    "the gate itself has failed, which says nothing about the data or the model (" + cause + ")", true);
+            found = Objections.of(
+                    GateVerdict.BROKEN + ", which says nothing about the data or the model (" + cause + ")", true);
             remedy = "Repeat the command, or add " + Retraining.ACCEPT + " to deliver the model unchecked.";
         }
         if (!found.reasons().isEmpty() && onChange == Retraining.OnChange.REFUSE) {

@@ -43,12 +43,15 @@ public record ComparedRun(
                             : new ComparedRun(row.run(), group, result.status(), result.failure(), result));
         }
         rest.forEach((id, result) -> {
-            String group = id.replaceFirst("(^|,)seed=-?\\d+(?=,|$)", "")
-                    .replaceFirst("^,", "")
-                    .replace(",", ", ");
+            String group = withoutSeed(id).replaceFirst("^,", "").replace(",", ", ");
             runs.add(new ComparedRun(id, group.isEmpty() ? name : group, result.status(), result.failure(), result));
         });
         return runs;
+    }
+
+    /** Returns what the labels of runs that differ only in their seed have in common. */
+    public static String withoutSeed(String label) {
+        return label.replaceFirst("(^|,)seed=-?\\d+(?=,|$)", "");
     }
 
     /** Only the batch knows of a failure before or after the training, and of an interrupted final training. */

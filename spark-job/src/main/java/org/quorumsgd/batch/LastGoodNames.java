@@ -17,6 +17,7 @@ import org.quorumsgd.files.HadoopDirectory;
 import org.quorumsgd.files.LastGoodLink;
 import org.quorumsgd.files.RunDirectory;
 import org.quorumsgd.plan.RecordedRun;
+import org.quorumsgd.report.ComparedRun;
 import org.quorumsgd.report.Directory;
 
 /** The names under {@code NAME-last-good}, seen from a night whose runs may have been renamed, added or removed. */
@@ -47,7 +48,8 @@ record LastGoodNames(LastNight nights) {
             return own;
         }
         List<String> others = new ArrayList<>(labels());
-        others.removeIf(other -> siblings.contains(other) && !withoutSeed(other).equals(withoutSeed(label)));
+        others.removeIf(other ->
+                siblings.contains(other) && !ComparedRun.withoutSeed(other).equals(ComparedRun.withoutSeed(label)));
         others.sort(Comparator.comparingInt(
                 other -> -StringUtils.getCommonPrefix(other, label).length()));
         for (String other : others) {
@@ -58,10 +60,6 @@ record LastGoodNames(LastNight nights) {
             }
         }
         return Optional.empty();
-    }
-
-    private static String withoutSeed(String label) {
-        return label.replaceAll("(^|,)seed=-?\\d+(?=,|$)", "");
     }
 
     private static boolean predictsTheSame(Configuration earlier, Configuration tonight) {

@@ -26,7 +26,7 @@ _VARIABLES = ("MLFLOW_TRACKING_URI", "MLFLOW_EXPERIMENT_NAME", "MLFLOW_EXPERIMEN
 _MODEL = ("model.json", "preparation.json", "conda.yaml", "python_env.yaml", "requirements.txt", "MLmodel")
 # The files of each kind of model. The first one tells the kind.
 _KINDS = (
-    ("serving.onnx", "quorum_serving.py", "quorum_serving_2.py", "quorum_serving_3.py", "quorum_serving_4.py"),
+    ("serving.onnx", "quorum_serving.py", *(f"quorum_serving_{version}.py" for version in (2, 3, 4, 5))),
     (
         "python.json",
         "model.safetensors",

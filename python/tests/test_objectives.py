@@ -169,8 +169,11 @@ def test_mlflow_loads_a_model_after_that_of_an_earlier_release(rows, tmp_path, m
     sized = rows.selectExpr("if(x > 0, '2.50', 'large') size", "x label")
     assert_served_alike(QuorumRegressor(features_col=["size"], **SMALL).fit(sized), sized, tmp_path, monkeypatch)
 
-    loader = (tmp_path / "run/quorum_serving_4.py").read_bytes()
-    assert hashlib.sha256(loader).hexdigest().startswith("5e512913f8fe"), "a new format needs a new name"
+    assert "loader_module: quorum_serving_5\n" in (tmp_path / "run/MLmodel").read_text()
+    loader = (tmp_path / "run/quorum_serving_5.py").read_bytes()
+    assert hashlib.sha256(loader).hexdigest().startswith("be7479c776e9"), "a new format needs a new name"
+    for released in ("quorum_serving.py", "quorum_serving_2.py", "quorum_serving_4.py"):
+        assert (tmp_path / "run" / released).read_bytes() == loader
 
 
 def test_mlflow_serves_python_models_of_two_releases_side_by_side(

@@ -34,7 +34,7 @@ public final class MlflowModel {
     private static final String LOADER = "quorum_serving.py";
 
     /** Python imports a module once, so MLflow loads a copy whose name has a version. Every change of the loader needs the next one. */
-    private static final String VERSIONED_LOADER = "quorum_serving_4";
+    private static final String VERSIONED_LOADER = "quorum_serving_5";
 
     private static final String PYTHON = "3.12";
 
@@ -136,9 +136,9 @@ public final class MlflowModel {
             }
         };
         files.put(LOADER, loader);
-        files.put(
-                "quorum_serving_" + new ServingSchema(preprocessing, reading).format() + ".py",
-                loader); // for scripts that copy it
+        // Scripts may copy the loader by the names that earlier releases gave it.
+        files.put("quorum_serving_" + new ServingSchema(preprocessing, reading).format() + ".py", loader);
+        files.put("quorum_serving_4.py", loader);
         files.put(VERSIONED_LOADER + ".py", loader);
         files.putAll(environment(PYTHON, List.of("numpy", "onnxruntime", "pandas>=2")));
         files.put(

@@ -215,7 +215,8 @@ record MlflowRecord(HadoopDirectory directory, Manifest manifest) {
                                     "quorum_serving.py",
                                     "quorum_serving_2.py",
                                     "quorum_serving_3.py",
-                                    "quorum_serving_4.py")
+                                    "quorum_serving_4.py",
+                                    "quorum_serving_5.py")
                             : List.of("model.onnx"));
         }
         model.addAll(List.of("conda.yaml", "python_env.yaml", "requirements.txt"));

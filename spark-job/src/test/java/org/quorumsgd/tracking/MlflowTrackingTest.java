@@ -220,6 +220,8 @@ final class MlflowTrackingTest {
                 "serving.onnx",
                 "quorum_serving.py",
                 "quorum_serving_2.py",
+                "quorum_serving_4.py",
+                "quorum_serving_5.py",
                 "conda.yaml",
                 "model.json",
                 "preparation.json");

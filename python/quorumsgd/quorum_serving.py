@@ -91,8 +91,13 @@ def _fnv1a(word: str) -> int:
     return hashed
 
 
-def _refuse_unknown_fields(name: str, paths: list[str], values: Iterable[Any]) -> None:
-    """Raises if a struct, at any depth, has fields but in no row a known one. All its features would be missing."""
+def _refuse_unknown_fields(name: str, paths: list[str], fields: list[str], values: Iterable[Any]) -> None:
+    """Raises if a struct, at any depth, has fields but in no row a known one. All its features would be missing.
+
+    `paths` are its features. `fields` are the full names of the training table's fields, if the run has recorded them.
+    """
+    if not fields:
+        return
     given = (each.asDict() if hasattr(each, "asDict") else each for each in values)
     structs = [each for each in given if isinstance(each, dict) and each]
     inner: dict[str, list[str]] = {}
@@ -100,6 +105,7 @@ def _refuse_unknown_fields(name: str, paths: list[str], values: Iterable[Any]) -
         for point in re.finditer(r"\.", path):
             inner.setdefault(path[: point.start()], []).append(path[point.end() :])
     known = {each.lower() for each in (*paths, *inner)}
+    known.update(each[len(name) + 1 :].lower() for each in fields if each.startswith(f"{name}."))
     if structs and not any(str(key).lower() in known for each in structs for key in each):
         raise ValueError(
             f"Invalid value of column {name}: a struct with only unknown fields, such as {next(iter(structs[0]))} "
@@ -107,8 +113,8 @@ def _refuse_unknown_fields(name: str, paths: list[str], values: Iterable[Any]) -
         )
     for outer, rest in inner.items():
         if outer not in paths:
-            fields = (value for each in structs for key, value in each.items() if str(key).lower() == outer.lower())
-            _refuse_unknown_fields(f"{name}.{outer}", rest, fields)
+            within = (value for each in structs for key, value in each.items() if str(key).lower() == outer.lower())
+            _refuse_unknown_fields(f"{name}.{outer}", rest, fields, within)
 
 
 @dataclass(frozen=True)
@@ -360,6 +366,7 @@ class Model:
         zone = schema["zone"]
         zone = timezone(timedelta(seconds=zone)) if isinstance(zone, int) else ZoneInfo(zone)
         self._columns = [_Column(zone, **column) for column in schema["columns"]]
+        self._fields: list[str] = schema.get("fields", [])
 
     def get_raw_model(self) -> Any:
         """Returns the session of ONNX Runtime."""
@@ -370,7 +377,7 @@ class Model:
         given = self._given(data)
         for struct in dict.fromkeys(each.struct for each in self._columns if each.struct and each.name not in data):
             paths = [each.name[len(struct) + 1 :] for each in self._columns if each.struct == struct]
-            _refuse_unknown_fields(struct, paths, data.get(struct, ()))
+            _refuse_unknown_fields(struct, paths, self._fields, data.get(struct, ()))
         for column in self._columns:
             if column.struct and column.name not in data and column.struct in data:
                 fields = [column.field_of(each, column.name[len(column.struct) + 1 :]) for each in data[column.struct]]

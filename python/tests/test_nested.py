@@ -68,6 +68,8 @@ def test_pandas_and_mlflow_agree_with_spark(spark, model, tmp_path, monkeypatch)
     for predict, error in ((model.predict, InvalidInputError), (served.predict, ValueError)):
         with pytest.raises(error, match="column user: a struct with only unknown fields, such as data"):
             predict(wrapped.toPandas())
+        unused, empty = (new.limit(1).toPandas().assign(user=[user]) for user in ({"events": []}, {}))
+        assert predict(unused).prediction[0] == predict(empty).prediction[0]
 
     frame.at[0, "tags"] = ["t0"] * 10_000
     np.testing.assert_allclose(model.predict(frame).prediction[1:], expected[1:], atol=1e-4)

@@ -45,9 +45,11 @@ UNKNOWN = (ROOT / "common/src/test/resources/unknown-fields.csv").read_text().sp
 
 @pytest.mark.parametrize(("users", "expected"), [line.split("|") for line in UNKNOWN])
 def test_a_struct_needs_a_known_field_in_some_row(users: str, expected: str) -> None:
+    fields = [f"user.{each}" for each in ("age", "id", "home", "home.x", "home.zip", "meta", "meta.source")]
+    _refuse_unknown_fields("user", ["home.x", "age"], [], json.loads(users))  # a run of 0.5.0
     refusal = pytest.raises(ValueError, match=re.escape(f"Invalid value of {expected}"))
     with nullcontext() if expected == "accepted" else refusal:
-        _refuse_unknown_fields("user", ["home.x", "age"], json.loads(users))
+        _refuse_unknown_fields("user", ["home.x", "age"], fields, json.loads(users))
 
 
 def test_long_ids_that_pandas_has_rounded_are_refused():

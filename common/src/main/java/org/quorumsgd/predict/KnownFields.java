@@ -8,18 +8,22 @@ import java.util.Map;
 import java.util.Set;
 import org.quorumsgd.config.InvalidInputException;
 
-/** Rejects a struct in which no row has a field of the model. A struct may omit missing fields, so the model would otherwise predict from nothing. */
+/** Rejects a struct in which no row has a field of the training table. A struct may omit missing fields, so the model would otherwise predict from nothing. */
 final class KnownFields {
     private final List<String> columns;
 
     /** The full names, in lower case, of the structs at any depth. */
     private final Set<String> structs = new HashSet<>();
 
-    /** Those of the structs and of the columns. */
+    /** Those of the structs, the columns and the unused fields. */
     private final Set<String> known = new HashSet<>();
 
-    KnownFields(List<String> columns) {
+    /** @param fields all fields of the training table's structs; if the run has not recorded them, nothing is rejected */
+    KnownFields(List<String> columns, List<String> fields) {
         this.columns = columns;
+        if (fields.isEmpty()) {
+            return;
+        }
         for (String column : columns) {
             for (int point = column.indexOf('.'); point >= 0; point = column.indexOf('.', point + 1)) {
                 structs.add(lowerCase(column.substring(0, point)));
@@ -28,6 +32,7 @@ final class KnownFields {
         }
         structs.removeAll(known);
         known.addAll(structs);
+        fields.forEach(field -> known.add(lowerCase(field)));
     }
 
     /** @throws InvalidInputException if a struct has fields, but in no row a known one */

@@ -7,11 +7,13 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.ZoneId;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.features.Column;
 import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.features.RecordWriter;
 import org.quorumsgd.network.Architecture;
@@ -38,11 +40,11 @@ public final class TableModel {
     private final RecordWriter writer;
     private final KnownFields fields;
 
-    private TableModel(RowModel model, List<JavaColumn> columns) {
+    private TableModel(RowModel model, List<JavaColumn> columns, KnownFields fields) {
         this.model = model;
         this.columns = columns;
         this.writer = new RecordWriter(model.preprocessing());
-        this.fields = new KnownFields(columns.stream().map(JavaColumn::name).toList());
+        this.fields = fields;
     }
 
     /**
@@ -93,6 +95,8 @@ public final class TableModel {
             readings.put(
                     each.name(), each.forUnseenRows(table.path("decimalComma").asBoolean()));
         }
+        List<String> fields = new ArrayList<>();
+        table.path("fields").forEach(field -> fields.add(field.asText()));
         Path rows = directory.resolve(Background.FILE);
         Background background = Files.exists(rows)
                 ? Background.fromJson(rows.toString(), Files.readAllBytes(rows), preprocessing)
@@ -114,7 +118,9 @@ public final class TableModel {
                                                     column.isDate() ? ColumnType.TIMESTAMP : ColumnType.OTHER,
                                                     WrittenForm.NONE)),
                                     ZoneId.of(table.path("zone").asText("UTC"))))
-                            .toList());
+                            .toList(),
+                    new KnownFields(
+                            preprocessing.columns().stream().map(Column::name).toList(), fields));
         }
     }
 
@@ -159,7 +165,7 @@ public final class TableModel {
             throw InvalidInputException.of("Invalid background: no rows (expected at least one)");
         }
         fields.check(rows);
-        return new TableModel(model.with(rows.stream().map(this::record).toList()), columns);
+        return new TableModel(model.with(rows.stream().map(this::record).toList()), columns, fields);
     }
 
     private float[] record(Map<String, ?> row) {

@@ -57,11 +57,17 @@ final class WrittenValuesTest {
     @CsvFileSource(resources = "/unknown-fields.csv", delimiter = '|')
     void aStructNeedsAKnownFieldInSomeRow(String json, String expected) throws IOException {
         List<?> users = new ObjectMapper().readValue(json, List.class);
-        KnownFields fields = new KnownFields(List.of("user.home.x", "user.age"));
-
-        Throwable thrown = catchThrowable(() -> fields.check(users.stream()
+        var rows = users.stream()
                 .map(user -> Collections.<String, Object>singletonMap("user", user))
-                .toList()));
+                .toList();
+        List<String> used = List.of("user.home.x", "user.age");
+        List<String> fields = List.of(
+                "user.age", "user.id", "user.home", "user.home.x", "user.home.zip", "user.meta", "user.meta.source");
+
+        assertThat(catchThrowable(() -> new KnownFields(used, List.of()).check(rows)))
+                .as("a run of 0.5.0")
+                .isNull();
+        Throwable thrown = catchThrowable(() -> new KnownFields(used, fields).check(rows));
 
         if (expected.equals("accepted")) {
             assertThat(thrown).isNull();

@@ -45,6 +45,15 @@ public final class StructFields {
                 .flatMap(each -> within(each, TableReading.quoted(each.name())));
     }
 
+    /** Returns the full names of the fields, at any depth, of the wanted structs. */
+    static List<String> names(StructType schema, Predicate<String> wanted) {
+        return Stream.of(schema.fields())
+                .filter(each -> !wasAppended(each) && isStruct(each) && wanted.test(each.name()))
+                .flatMap(each -> within(each, TableReading.quoted(each.name())))
+                .map(each -> each.field.name())
+                .toList();
+    }
+
     public static boolean isStruct(StructField field) {
         return field.dataType() instanceof StructType;
     }

@@ -64,7 +64,9 @@ public final class TableOpener {
         Problems problems = new Problems();
         table.unclear(opened.reading()).forEach((name, doubt) -> problems.add(doubt.problem(name, name.equals(label))));
         problems.throwIfAny();
-        reading = opened.reading();
+        reading = expandsStructs() && configuration.behaviour().isAtLeast(Behaviour.V6)
+                ? opened.reading().withFieldsOf(table.schema())
+                : opened.reading();
         notes.addAll(opened.notes());
         String[] indices =
                 indices(session).stream().filter(name -> !isNamed(name)).toArray(String[]::new);

@@ -1,5 +1,6 @@
 package org.quorumsgd.reading;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -34,19 +35,40 @@ import org.quorumsgd.values.WrittenForm;
  * @param decimalComma whether numbers in text have a decimal comma
  * @param zone the time zone of times that name none
  * @param columns the columns that the run uses
+ * @param fields the full names of all fields of the structs among the columns, used or not; empty in version 1
  */
 public record TableReading(
-        int format, String separator, boolean header, boolean decimalComma, String zone, List<ColumnReading> columns)
+        int format,
+        String separator,
+        boolean header,
+        boolean decimalComma,
+        String zone,
+        List<ColumnReading> columns,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> fields)
         implements Serializable {
     /** The name of the file in a run directory. */
     public static final String NAME = "reading.json";
 
     static final int FORMAT = 1;
 
+    /** Only a table with structs needs this version. */
+    private static final int FORMAT_WITH_FIELDS = 2;
+
     public TableReading {
         Objects.requireNonNull(separator, "separator");
         zone = ZoneId.of(zone).getId();
         columns = List.copyOf(columns);
+        fields = List.copyOf(Objects.requireNonNullElse(fields, List.of()));
+    }
+
+    public TableReading(
+            int format,
+            String separator,
+            boolean header,
+            boolean decimalComma,
+            String zone,
+            List<ColumnReading> columns) {
+        this(format, separator, header, decimalComma, zone, columns, List.of());
     }
 
     /**
@@ -111,7 +133,15 @@ public record TableReading(
     }
 
     TableReading withColumns(List<ColumnReading> others) {
-        return new TableReading(format, separator, header, decimalComma, zone, others);
+        return new TableReading(format, separator, header, decimalComma, zone, others, fields);
+    }
+
+    /** Records the fields of the structs, so that a served model can tell an unused field from one that the table never had. */
+    TableReading withFieldsOf(StructType schema) {
+        List<String> all = StructFields.names(schema, name -> of(name).isPresent());
+        return all.isEmpty()
+                ? this
+                : new TableReading(FORMAT_WITH_FIELDS, separator, header, decimalComma, zone, columns, all);
     }
 
     /** Returns the reading of all other columns. */
@@ -122,7 +152,7 @@ public record TableReading(
     }
 
     TableReading inZone(String other) {
-        return new TableReading(format, separator, header, decimalComma, other, columns);
+        return new TableReading(format, separator, header, decimalComma, other, columns, fields);
     }
 
     /** Returns the same reading for the table that it was detected in, whose texts need no trimming. */
@@ -194,9 +224,10 @@ public record TableReading(
         ObjectMapper mapper = new ObjectMapper();
         try {
             JsonNode tree = mapper.readTree(json);
-            if (tree.path("format").asInt() != FORMAT) {
+            int format = tree.path("format").asInt();
+            if (format != FORMAT && format != FORMAT_WITH_FIELDS) {
                 throw InvalidInputException.of("Invalid format of " + source + ": "
-                        + tree.path("format").asText("none") + " (expected " + FORMAT
+                        + tree.path("format").asText("none") + " (expected " + FORMAT + " or " + FORMAT_WITH_FIELDS
                         + "; a later format needs a later version of Quorum)");
             }
             return mapper.treeToValue(tree, TableReading.class);

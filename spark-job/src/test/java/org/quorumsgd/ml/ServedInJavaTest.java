@@ -37,7 +37,7 @@ final class ServedInJavaTest {
             SELECT *, if(nvl(amount, 0) * sizes[0] + pmod(hash(shop, item), 3) - 1 + id % 2 > 0.5, 'yes', 'no') churn FROM (
               SELECT id, if(id % 9 = 0, null, sin(id)) amount, 4611686018427387904 + pmod(hash(id, 1), 20) shop, concat('i', pmod(hash(id, 2), 20)) item,
                 timestamp_seconds(1700000000 + 7001 * id) moment, array(cos(3 * id), id % 3) sizes, sequence(id % 7, 4) basket, map(id % 5, cos(id)) counts,
-                concat(if(id % 2 = 0, 'good ', 'bad '), id, repeat(' and so on', 9)) note, named_struct('age', id % 11) user
+                concat(if(id % 2 = 0, 'good ', 'bad '), id, repeat(' and so on', 9)) note, named_struct('age', id % 11, 'id', id) user
               FROM range(2000))""";
 
     @TempDir
@@ -53,7 +53,7 @@ final class ServedInJavaTest {
         session = LocalSession.open();
         fitted = new QuorumClassifier()
                 .setLabelCol("churn")
-                .option("featuresCols", List.of("*", "!id"))
+                .option("featuresCols", List.of("*", "!id", "!user.id"))
                 .option("data.column-kinds", List.of("shop=id"))
                 .option("model.preset", "table")
                 .option("model.hidden", List.of(16, 16))
@@ -120,6 +120,17 @@ final class ServedInJavaTest {
             assertThatThrownBy(call::run)
                     .hasMessageStartingWith("Invalid value of column user: a struct with only unknown fields");
         }
+    }
+
+    @Test
+    void aStructWithOnlyUnusedFieldsHasMissingValues() {
+        Map<String, Object> row = values(rows.first());
+        row.put("user.age", null);
+        double expected = model.predict(row).value("yes");
+
+        row.remove("user.age");
+        row.put("user", Map.of("id", 7));
+        assertThat(model.predict(row).value("yes")).isEqualTo(expected);
     }
 
     @Test

@@ -174,6 +174,9 @@ public final class ServingSchema {
         }
         ArrayNode columns = root.putArray("columns");
         preprocessing.columns().forEach(column -> describe(column, columns.addObject()));
+        if (!reading.fields().isEmpty()) {
+            reading.fields().forEach(root.putArray("fields")::add);
+        }
         return root.toString();
     }
 

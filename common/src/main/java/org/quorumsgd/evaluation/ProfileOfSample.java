@@ -1,15 +1,19 @@
 package org.quorumsgd.evaluation;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
+import java.util.DoubleSummaryStatistics;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
+import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 import org.quorumsgd.evaluation.SampledPredictions.Example;
 import org.quorumsgd.features.Column;
@@ -21,15 +25,27 @@ import org.quorumsgd.run.TimeColumn;
 
 /** Computes a {@link HeldOutProfile} from sampled examples. */
 final class ProfileOfSample {
+    /** A period with fewer values of a column says nothing about it. */
+    private static final int FEWEST_VALUES = 10;
+
+    private static final int FEWEST_DAYS = 5;
+
     private final List<ColumnValues> columns;
     private final List<Example> examples;
     private final List<List<Example>> periods;
+
+    /** A random split may hold out only a few rows of each day, although whole days will be scored. */
+    private final Collection<List<Example>> days;
 
     /** @param examples at least one, with the values of these columns */
     ProfileOfSample(List<ColumnValues> columns, Optional<TimeColumn> time, List<Example> examples) {
         this.columns = columns;
         this.examples = examples;
-        this.periods = periods(examples, day(columns, time));
+        ToDoubleFunction<Example> day = day(columns, time);
+        this.periods = periods(examples, day);
+        this.days = examples.stream()
+                .collect(Collectors.groupingBy(day::applyAsDouble, TreeMap::new, Collectors.toList()))
+                .values();
     }
 
     /** Without a time column, the first date says which rows might be scored together. */
@@ -84,11 +100,16 @@ final class ProfileOfSample {
         return new Values(
                 1 - (double) present.size() / examples.size(),
                 (double) unseen / Math.max(1, present.size()),
-                periods.stream()
-                        .mapToDouble(period -> mostAlike(present(period, column)))
-                        .max()
-                        .orElseThrow(),
+                isConstantWithinDays(column)
+                        ? 1
+                        : mostAlike(periods, column, FEWEST_VALUES).max().orElseGet(() -> mostAlike(present)),
                 important);
+    }
+
+    private boolean isConstantWithinDays(int column) {
+        DoubleSummaryStatistics constant =
+                mostAlike(days, column, 2).map(Math::floor).summaryStatistics();
+        return constant.getCount() >= FEWEST_DAYS && constant.getAverage() >= 0.9;
     }
 
     private static List<Float> present(List<Example> examples, int column) {
@@ -96,6 +117,13 @@ final class ProfileOfSample {
                 .map(example -> example.values()[column])
                 .filter(Float::isFinite)
                 .toList();
+    }
+
+    private static DoubleStream mostAlike(Collection<List<Example>> groups, int column, int fewestValues) {
+        return groups.stream()
+                .map(group -> present(group, column))
+                .filter(values -> values.size() >= fewestValues)
+                .mapToDouble(ProfileOfSample::mostAlike);
     }
 
     private static double mostAlike(List<Float> values) {
@@ -108,22 +136,32 @@ final class ProfileOfSample {
                 .orElse(1);
     }
 
-    /** The drift is the variance of the periods' means less what their sampling explains, plus that of the mean itself. */
+    /** The drift includes the error of the mean itself. Single days give a noisy estimate, which counts only beyond chance. */
     private Level level(String name, ToDoubleFunction<Example> prediction) {
         double mean = mean(examples, prediction);
         double variance = mean(examples, example -> square(prediction.applyAsDouble(example) - mean));
-        double between = periods.stream()
-                        .mapToDouble(period -> period.size() * square(mean(period, prediction) - mean))
-                        .sum()
-                / examples.size();
-        double bySampling = (variance - between) * (periods.size() - 1) / Math.max(1, examples.size() - periods.size());
+        double between = Math.max(0, between(periods, prediction, variance));
+        double betweenDays = between(days, prediction, variance);
+        if (betweenDays > 3 * variance / Math.sqrt(examples.size() - days.size())) {
+            between = Math.max(between, betweenDays);
+        }
         return new Level(
                 name,
                 mean,
                 mean(examples, example -> example.weight() * prediction.applyAsDouble(example))
                         / mean(examples, Example::weight),
                 Math.sqrt(variance),
-                Math.sqrt(Math.max(0, between - bySampling) + variance / examples.size()));
+                Math.sqrt(between + variance / examples.size()));
+    }
+
+    /** Returns the variance of the groups' means less what their sampling explains. */
+    private double between(Collection<List<Example>> groups, ToDoubleFunction<Example> value, double variance) {
+        double mean = mean(examples, value);
+        double between = groups.stream()
+                        .mapToDouble(group -> group.size() * square(mean(group, value) - mean))
+                        .sum()
+                / examples.size();
+        return between - (variance - between) * (groups.size() - 1) / Math.max(1, examples.size() - groups.size());
     }
 
     private static double mean(List<Example> examples, ToDoubleFunction<Example> value) {

@@ -31,7 +31,7 @@ public record HeldOutProfile(int format, Map<String, Values> columns, List<Level
      * The shares of a column's values, from 0 to 1.
      *
      * @param unseen among those that are not missing
-     * @param mostAlike the largest share that one value has among them in any period
+     * @param mostAlike the largest share that one value has among them in any period; 1 if they are equal within nearly every day
      * @param important whether its permutation importance is beyond chance
      */
     public record Values(double missing, double unseen, double mostAlike, boolean important) {}

@@ -2,6 +2,8 @@ package org.quorumsgd.delivery;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 import org.apache.commons.math3.stat.StatUtils;
 import org.quorumsgd.task.Regression;
 import org.quorumsgd.task.Task;
@@ -9,13 +11,17 @@ import org.quorumsgd.task.Task;
 /**
  * The limits beyond which a label or a weight is extreme. A few such rows would outweigh all others, and so vouch for a model that they have ruined.
  * The limits hold while less than a tenth of the rows are spoilt, or less than half by gross values.
+ *
+ * @param ofClasses the largest weight in each class, which for a rare one may be high on purpose
  */
-record Extremes(double median, double reach, double largestWeight) {
+record Extremes(double median, double reach, double largestWeight, Map<Double, Double> ofClasses) {
     /** A value is extreme if it is so many times as far out as nine tenths of the others. */
     private static final double FACTOR = 10;
 
     /** Or so many times as far as half of them. */
     private static final double GROSS_FACTOR = 1000;
+
+    private static final int FEWEST_ROWS_OF_A_CLASS = 3;
 
     static Extremes of(Task task, List<PredictedRow> rows) {
         double[] targets = rows.stream().mapToDouble(PredictedRow::target).toArray();
@@ -32,7 +38,17 @@ record Extremes(double median, double reach, double largestWeight) {
                         ? Math.min(
                                 FACTOR * upperDecile(distances), GROSS_FACTOR * distances[(distances.length - 1) / 2])
                         : Double.POSITIVE_INFINITY,
-                upperDecile(rows.stream().mapToDouble(PredictedRow::weight).toArray()));
+                usualWeight(rows),
+                task instanceof Regression
+                        ? Map.of()
+                        : rows.stream().collect(Collectors.groupingBy(PredictedRow::target)).entrySet().stream()
+                                .filter(ofClass -> ofClass.getValue().size() >= FEWEST_ROWS_OF_A_CLASS)
+                                .collect(Collectors.toMap(
+                                        Map.Entry::getKey, ofClass -> usualWeight(ofClass.getValue()))));
+    }
+
+    private static double usualWeight(List<PredictedRow> rows) {
+        return upperDecile(rows.stream().mapToDouble(PredictedRow::weight).toArray());
     }
 
     /** It is one of the values, because an interpolated one could be pulled up by the next. */
@@ -45,12 +61,12 @@ record Extremes(double median, double reach, double largestWeight) {
         return Math.abs(row.target() - median) > reach;
     }
 
-    boolean isExtremeWeight(double weight) {
-        return weight > FACTOR * largestWeight;
+    boolean hasExtremeWeight(PredictedRow row) {
+        return row.weight() > FACTOR * weight(row);
     }
 
-    /** Limits it to what nine tenths of the rows have. */
+    /** Limits it to what nine tenths of the rows have, or of those in its class. */
     double weight(PredictedRow row) {
-        return Math.min(row.weight(), largestWeight);
+        return Math.min(row.weight(), ofClasses.getOrDefault(row.target(), largestWeight));
     }
 }

@@ -40,6 +40,9 @@ public final class FinalCheck {
 
     private static final double REFUSED_BY_LAST = 2;
 
+    /** The cost of a {@link LevelShift} from which a weighted run gets a warning. A true change of the newest rows can have it too. */
+    private static final double WARNED_LEVEL = 0.1;
+
     private static final List<String> MODELS = List.of("_quorum_final", "_quorum_first", "_quorum_last");
     private static final int WEIGHT = MODELS.size();
 
@@ -67,8 +70,25 @@ public final class FinalCheck {
                 table.get(), preprocessing, List.of(Optional.of(run.finalRun(List.of())), Optional.of(first), last));
         Task task = preprocessing.task();
         return IntStream.range(0, task.labels().size())
-                .mapToObj(label -> judge(compare(task, label, rows, 1), compare(task, label, rows, 2)))
+                .mapToObj(label -> judge(
+                        task,
+                        task.labels().get(label).name(),
+                        beside(task, label, rows, 1),
+                        beside(task, label, rows, 2)))
                 .reduce(Objections.NONE, Objections::and);
+    }
+
+    /** Only the final model learns the weights of the newest rows. If they have changed, they favour it in every loss. */
+    private static Objections judge(
+            Task task, String label, List<PredictedRow> withFirst, List<PredictedRow> withLast) {
+        Optional<LossComparison> last = LossComparison.of(task, label, withLast);
+        Objections byLoss = judge(LossComparison.of(task, label, withFirst), last);
+        return last.filter(any ->
+                        byLoss.equals(Objections.NONE) && !task.weightColumn().isEmpty())
+                .flatMap(losses -> LevelShift.of(task, withLast, Math.min(losses.candidate(), losses.reference())))
+                .filter(shift -> shift.cost() > WARNED_LEVEL)
+                .map(shift -> Objections.of(shift.text(label, task.weightColumn()), false))
+                .orElse(byLoss);
     }
 
     static Objections judge(Optional<LossComparison> withFirst, Optional<LossComparison> withLast) {
@@ -116,17 +136,14 @@ public final class FinalCheck {
                 .executeCollect();
     }
 
-    private static Optional<LossComparison> compare(Task task, int label, InternalRow[] rows, int reference) {
+    private static List<PredictedRow> beside(Task task, int label, InternalRow[] rows, int reference) {
         Labels labels = new Labels(task.classes(), WEIGHT + 1 + 2 * label);
-        return LossComparison.of(
-                task,
-                task.labels().get(label).name(),
-                Stream.of(rows)
-                        .map(row -> new PredictedRow(
-                                row.getDouble(WEIGHT),
-                                ModelPredictions.target(task, labels, row),
-                                PredictedRow.ofLabel(task, label, ModelPredictions.read(row, 0)),
-                                PredictedRow.ofLabel(task, label, ModelPredictions.read(row, reference))))
-                        .toList());
+        return Stream.of(rows)
+                .map(row -> new PredictedRow(
+                        row.getDouble(WEIGHT),
+                        ModelPredictions.target(task, labels, row),
+                        PredictedRow.ofLabel(task, label, ModelPredictions.read(row, 0)),
+                        PredictedRow.ofLabel(task, label, ModelPredictions.read(row, reference))))
+                .toList();
     }
 }

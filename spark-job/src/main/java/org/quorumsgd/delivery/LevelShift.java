@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import org.quorumsgd.config.PlainLine;
+import org.quorumsgd.report.Digits;
 import org.quorumsgd.task.Regression;
 import org.quorumsgd.task.Task;
 
@@ -45,6 +47,13 @@ public record LevelShift(double cost, double from, double to) {
                         (crossEntropy(task, before, after) - entropy) / Math.min(logLoss, entropy),
                         before[gainer],
                         after[gainer]));
+    }
+
+    /** @param weight the column of the weights, or an empty text */
+    public String text(String label, String weight) {
+        return PlainLine.of("for the same rows, the mean prediction of " + label + " went from " + Digits.of(from, 3)
+                + " to " + Digits.of(to, 3) + ", as it does if the weights" + (weight.isEmpty() ? "" : " in " + weight)
+                + " have changed");
     }
 
     private static double square(double x) {

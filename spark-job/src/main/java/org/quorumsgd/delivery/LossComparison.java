@@ -104,14 +104,16 @@ public record LossComparison(
     private static String cause(List<PredictedRow> rows, Extremes extremes) {
         List<Double> labels =
                 rows.stream().filter(extremes::has).map(PredictedRow::target).toList();
-        double heaviest = rows.stream().mapToDouble(PredictedRow::weight).max().orElseThrow();
         if (!labels.isEmpty()) {
             return ", without " + Digits.count(labels.size(), "extreme label") + " such as "
                     + Digits.of(Collections.max(labels, Comparator.comparingDouble(Math::abs)), 6);
         }
-        return extremes.isExtremeWeight(heaviest)
-                ? ", with extreme weights such as " + Digits.of(heaviest, 6) + " limited"
-                : "";
+        return rows.stream()
+                .filter(extremes::hasExtremeWeight)
+                .map(PredictedRow::weight)
+                .max(Comparator.naturalOrder())
+                .map(heaviest -> ", with extreme weights such as " + Digits.of(heaviest, 6) + " limited")
+                .orElse("");
     }
 
     /** Returns whether the candidate's loss is more than a multiple of the reference's, by enough to warn of it. */

@@ -11,7 +11,6 @@ import org.quorumsgd.delivery.LossComparison;
 import org.quorumsgd.gate.Sample.Example;
 import org.quorumsgd.init.Leaks;
 import org.quorumsgd.init.SampledColumn;
-import org.quorumsgd.report.Digits;
 
 /** Compares tonight's model with the last good one on the same rows. A great loss is a failed training, and a great gain may be a leak. */
 final class GainChecks {
@@ -133,12 +132,7 @@ final class GainChecks {
         Sample learnt = night.sample().where(row -> !row.heldOut() && !(isTimed && row.time() >= last.heldOutFrom()));
         return LevelShift.of(label.task(), label.besideLast(learnt), Math.min(losses.candidate(), losses.reference()))
                 .filter(shift -> shift.cost() > WARNED_LEVEL && (!weight.isEmpty() || last.wasWeighted()))
-                .map(shift -> Finding.warning(
-                                "for the same rows, the mean prediction of %s went from %s to %s, as it does if the weights%s have changed",
-                                label.name(),
-                                Digits.of(shift.from(), 3),
-                                Digits.of(shift.to(), 3),
-                                weight.isEmpty() ? "" : " in " + weight)
+                .map(shift -> Finding.warning("%s", shift.text(label.name(), weight))
                         .refusingIf(shift.cost() > REFUSED_LEVEL));
     }
 

@@ -32,6 +32,8 @@ public final class DataReport {
     private static final int SHOWN_WARNINGS = 5;
     private static final double MOSTLY = 0.5;
 
+    private static final double FEW = 0.1;
+
     private final Tally tally;
     private final List<Shares> columns = new ArrayList<>();
     private final List<String> valueWarnings = new ArrayList<>();
@@ -71,7 +73,8 @@ public final class DataReport {
                 training.heldOut().predictions(),
                 task.map(Task::classes).orElse(List.of()));
         // A column that has a warning is the cause.
-        if (!training.exempt().contains(TrainingValues.PREDICTION)
+        if (training.checksPredictions()
+                && !training.exempt().contains(TrainingValues.PREDICTION)
                 && valueWarnings.isEmpty()
                 && columns.stream().noneMatch(column -> column.novel > MOSTLY)) {
             predictions.unusual().ifPresent(valueWarnings::add);
@@ -87,13 +90,17 @@ public final class DataReport {
         long missing = tally.count(index, Status.MISSING);
         long unseen = tally.count(index, Status.UNSEEN);
         double ofPresent = (double) unseen / Math.max(1, tally.rows - missing);
+        // The few ids that return may matter, and be lost.
+        boolean isAlwaysNew = heldOut > MOSTLY
+                && !(training.heldOut(column).orElseThrow().important()
+                        && ofPresent > heldOut + FEW + ValueWarnings.margin(tally.rows));
         return new Shares(
                 column.name(),
                 missing / rows,
                 categories.isPresent() ? unseen / rows : Double.NaN,
                 column.minimum().length > 0 ? tally.count(index, Status.OUT_OF_RANGE) / rows : Double.NaN,
                 ofPresent,
-                heldOut > MOSTLY || training.exempt().contains(column.name()) ? 0 : (ofPresent - usual) / (1 - usual));
+                isAlwaysNew || training.exempt().contains(column.name()) ? 0 : (ofPresent - usual) / (1 - usual));
     }
 
     private List<Metric> metrics() {

@@ -64,6 +64,10 @@ final class PredictionSums implements Serializable {
         return sums[output] / rows;
     }
 
+    double lowest(int output) {
+        return lowest[output];
+    }
+
     boolean areAllEqual() {
         int[] predicted = IntStream.range(0, WIDTH)
                 .filter(at -> Double.isFinite(highest[at]))

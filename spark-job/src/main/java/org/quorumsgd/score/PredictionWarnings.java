@@ -18,6 +18,9 @@ record PredictionWarnings(PredictionSums scored, List<Level> heldOut, List<Strin
 
     private static final double OF_PERIODS = 5;
 
+    /** Skewed amounts and rare classes have a mean below their deviation. For them, a change by this factor replaces the first limit. */
+    private static final double RATIO = 1.75;
+
     Optional<String> notNumbers() {
         return scored.notNumbers() == 0
                 ? Optional.empty()
@@ -49,7 +52,12 @@ record PredictionWarnings(PredictionSums scored, List<Level> heldOut, List<Strin
         double low = Math.min(level.mean(), level.weightedMean());
         double high = Math.max(level.mean(), level.weightedMean());
         double usual = Math.hypot(level.drift(), level.deviation() / Math.sqrt((double) scored.rows()));
-        return Math.max(low - mean, mean - high) > Math.max(OF_ROWS * level.deviation(), OF_PERIODS * usual)
+        double shift = Math.max(low - mean, mean - high);
+        // Sales include a few returns.
+        boolean isAmount = low > 0 && scored.lowest(output) >= -low;
+        boolean isLarge =
+                shift > OF_ROWS * level.deviation() || (isAmount && (mean < low / RATIO || mean > high * RATIO));
+        return isLarge && shift > OF_PERIODS * usual
                 ? Optional.of("the mean " + (classes.isEmpty() ? "prediction" : "probability") + " of " + level.name()
                         + " is " + Digits.of(mean, 3) + ", but on the held-out rows it was "
                         + Digits.of(mean < low ? low : high, 3))

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.commons.lang3.StringUtils;
+import org.quorumsgd.config.Behaviour;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.PlainLine;
@@ -31,12 +32,16 @@ import org.quorumsgd.table.scan.CodeDetection;
  * @param exempt the columns about which nothing is to be said, perhaps with {@link #PREDICTION}
  */
 public record TrainingValues(
-        Map<String, Double> missing, Optional<String> time, HeldOutProfile heldOut, Set<String> exempt) {
+        Map<String, Double> missing,
+        Optional<String> time,
+        HeldOutProfile heldOut,
+        Set<String> exempt,
+        Behaviour behaviour) {
     static final String PREDICTION = "prediction";
     static final TrainingValues UNKNOWN = new TrainingValues(Map.of(), Optional.empty());
 
     public TrainingValues(Map<String, Double> missing, Optional<String> time) {
-        this(missing, time, HeldOutProfile.UNKNOWN, Set.of());
+        this(missing, time, HeldOutProfile.UNKNOWN, Set.of(), Behaviour.LATEST);
     }
 
     /**
@@ -67,7 +72,13 @@ public record TrainingValues(
                         ? HeldOutProfile.fromJson(
                                 path(evaluated, HeldOutProfile.FILE), bytes(evaluated, HeldOutProfile.FILE))
                         : HeldOutProfile.UNKNOWN,
-                Set.copyOf(exempt));
+                Set.copyOf(exempt),
+                run.configuration().behaviour());
+    }
+
+    /** A scheduled job of an earlier run must not begin to fail. */
+    boolean checksPredictions() {
+        return behaviour.isAtLeast(Behaviour.V6);
     }
 
     Optional<HeldOutProfile.Values> heldOut(Column column) {

@@ -11,6 +11,8 @@ import java.util.stream.Stream;
 import org.quorumsgd.features.Column;
 import org.quorumsgd.features.Preprocessing;
 import org.quorumsgd.features.RecordLayout;
+import org.quorumsgd.features.Transform;
+import org.quorumsgd.report.Digits;
 import org.quorumsgd.run.HeldOutProfile;
 
 /** The warnings about features that are empty, constant or far out of range in the scored rows. */
@@ -61,6 +63,10 @@ record ValueWarnings(Tally tally, TrainingValues training) {
     private Optional<String> empty(Column column, long missing) {
         double before = training.missing().getOrDefault(column.name(), 1.0);
         double share = (double) missing / tally.rows;
+        if (missing > 0 && column.transform() instanceof Transform.Offset && training.checksPredictions()) {
+            return Optional.of("column " + column.name() + " is missing in " + Digits.count(missing, "row")
+                    + ", for which there is no prediction");
+        }
         double usual = Math.max(
                 before,
                 training.heldOut(column).map(HeldOutProfile.Values::missing).orElse(0.0));
@@ -72,7 +78,7 @@ record ValueWarnings(Tally tally, TrainingValues training) {
                 : Optional.empty();
     }
 
-    private static double margin(long rows) {
+    static double margin(long rows) {
         return Math.sqrt(-Math.log(CHANCE) / (2.0 * rows));
     }
 

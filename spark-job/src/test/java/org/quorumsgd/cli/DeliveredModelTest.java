@@ -133,6 +133,17 @@ final class DeliveredModelTest {
 
     @Test
     @Tag("long")
+    void soAreThoseThatOnlyTheFinalModelLearns() throws IOException {
+        SpoiltSales table = afterAGoodNight(false);
+        InProcess done = night(
+                2,
+                table.with("weight", row -> row >= (DAYS - 5) * ROWS_PER_DAY, weight -> weight.equals(1) ? 20 : 1),
+                "");
+        assertThat(done.toString()).contains("After the final training: for the same rows", "the weights in weight");
+    }
+
+    @Test
+    @Tag("long")
     void aRunOutsideABatchWarnsOfItsRuinedFinalModel() throws IOException {
         SpoiltSales table = SpoiltSales.of(true, DAYS + 1, 1);
         assertThat(run("train", table, "", "--run-id=clean").toString()).doesNotContain("final training has made");

@@ -18,6 +18,10 @@ import org.apache.commons.io.FileUtils;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.quorumsgd.run.HeldOutProfile;
 import org.quorumsgd.run.MissingShares;
 
 /** Training has the rows 0 to 599 of a table that goes on, with ten rows a day. */
@@ -236,6 +240,42 @@ final class ScoreWarningsTest {
                 .asString()
                 .matches("the mean prediction of sold is 1\\d\\.\\d, but on the held-out rows it was 2\\d\\.\\d");
         assertThat(score(run, data, STRICT, "--exempt=prediction").exitCode()).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {5, 6})
+    void onlyANewRunWarnsOfMissingAndEqualPredictions(int behaviour) throws IOException {
+        Path run = runs.resolve("offset" + behaviour);
+        train(
+                "offset" + behaviour,
+                "behaviour = " + behaviour
+                        + ", agents = 2, rounds = 2, model { preset = table, hidden = [4], loss = poisson }, data { path = \""
+                        + runs.resolve("train.csv")
+                        + "\", label-column = sold, exposure-column = price, features = [shop] }");
+
+        assertThat(warnings(run, later(Map.of("price", i -> i % 5 == 0 ? "" : 7.5 + i % 7))))
+                .isEqualTo(
+                        behaviour == 5
+                                ? List.of()
+                                : List.of("column price is missing in 40 rows, for which there is no prediction"));
+        assertThat(score(run, later(Map.of("price", i -> 10.5, "shop", i -> "s1")), STRICT, "--exempt=shop")
+                        .exitCode())
+                .isEqualTo(behaviour == 5 ? 0 : 2);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0.55, true, 2", "0.55, false, 0", "0.95, true, 0"})
+    void idsThatWereMostlyNewMustReturnIfTheyMatter(double unseen, boolean important, int exitCode) throws IOException {
+        Path run = directory.resolve("run");
+        FileUtils.copyDirectory(runs.resolve("table").toFile(), run.toFile());
+        Files.deleteIfExists(run.resolve("." + HeldOutProfile.FILE + ".crc"));
+        Files.write(
+                run.resolve(HeldOutProfile.FILE),
+                HeldOutProfile.of(Map.of("shop", new HeldOutProfile.Values(0, unseen, unseen, important)), List.of())
+                        .toJson());
+
+        InProcess scored = score(run, later(Map.of("shop", i -> "S" + i)), "--max-unseen=0.5");
+        assertThat(scored.exitCode()).as("%s", scored).isEqualTo(exitCode);
     }
 
     private static Map<Path, Long> files(Path folder) throws IOException {

@@ -64,6 +64,17 @@ final class LossComparisonTest {
     }
 
     @Test
+    void aRareClassKeepsTheWeightThatBalancesIt() {
+        double[] neglects = {0.95, 0.05};
+        double[] balanced = {0.5, 0.5};
+        List<PredictedRow> rows = new ArrayList<>(Collections.nCopies(380, new PredictedRow(1, 0, neglects, balanced)));
+        rows.addAll(Collections.nCopies(20, new PredictedRow(19, 1, neglects, balanced)));
+        LossComparison losses = LossComparison.of(CLICKS, "click", rows).orElseThrow();
+        assertThat(losses.candidate()).isCloseTo(-Math.log(0.95 * 0.05) / 2, within(1e-9));
+        assertThat(losses.cause()).isEmpty();
+    }
+
+    @Test
     void predictionsThatAreNoNumbersAreWorse() {
         assertThat(compared(sales(300, mean -> Double.NaN)).orElseThrow().isCertainlyAbove(3))
                 .isTrue();

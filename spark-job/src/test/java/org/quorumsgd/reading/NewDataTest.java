@@ -351,7 +351,7 @@ final class NewDataTest {
 
     @Test
     void aDamagedOrLaterRecordIsRejected() {
-        for (String json : List.of("", "{\"format\":2}", "{\"format\":1}", "{\"format\":1,")) {
+        for (String json : List.of("", "{\"format\":3}", "{\"format\":2}", "{\"format\":1}", "{\"format\":1,")) {
             assertThatThrownBy(() -> TableReading.fromJson(json, "reading.json"))
                     .isInstanceOf(InvalidInputException.class);
         }

@@ -11,6 +11,9 @@ import org.apache.spark.sql.catalyst.expressions.UnsafeArrayData;
 import org.apache.spark.sql.types.StructType;
 import org.apache.spark.unsafe.types.UTF8String;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.quorumsgd.run.HeldOutProfile.Level;
 
 final class PredictedNumbersTest {
     private static List<String> warnings(IntFunction<float[]> scores) {
@@ -33,6 +36,18 @@ final class PredictedNumbersTest {
         assertThat(warnings(row -> new float[] {Float.NEGATIVE_INFINITY, 1, row}))
                 .isEmpty();
         assertThat(warnings(row -> new float[0])).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"8000, 0, true", "31000, 0, true", "11000, 0, false", "24000, 0, false", "8000, -50000, false"})
+    void aSkewedAmountMayNeitherHalveNorDouble(double mean, double lowest, boolean warns) {
+        PredictionSums sums = new PredictionSums();
+        for (int row = 0; row < 1000; row++) {
+            sums.add(new double[] {row % 2 == 0 ? lowest : 2 * mean - lowest});
+        }
+        List<Level> heldOut = List.of(new Level("sales", 16_000, 16_000, 22_000, 500));
+        assertThat(new PredictionWarnings(sums, heldOut, List.of()).unusual().isPresent())
+                .isEqualTo(warns);
     }
 
     @Test

@@ -4,96 +4,38 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.OptionalDouble;
 
-/**
- * Completes what the user has stated, and says which rules the planner applies. These are the settings of new runs. A new {@link Behaviour}
- * changes them here, and adds a class with the old ones to {@link FormerSettings}.
- */
-public class AutomaticSettings {
-    AutomaticSettings() {}
+/** Completes what the user has stated, by the rules of one {@link Behaviour}. */
+public final class AutomaticSettings {
+    private final Behaviour behaviour;
+
+    private AutomaticSettings(Behaviour behaviour) {
+        this.behaviour = behaviour;
+    }
 
     public static AutomaticSettings of(Behaviour behaviour) {
-        return switch (behaviour) {
-            case V1, V2 -> new FormerSettings.V2();
-            case V3 -> new FormerSettings.V3();
-            case V4 -> new FormerSettings.V4();
-            case V5 -> new FormerSettings.V5();
-            case V6 -> new AutomaticSettings();
-        };
+        return new AutomaticSettings(behaviour);
     }
 
     static AutomaticSettings of(Map<Key<?>, Object> stated) {
         return of(Behaviour.of(PythonSettings.value(stated, Keys.BEHAVIOUR)));
     }
 
-    /** Returns the rules by which {@code train DATA} chooses agents and the recipe for images. */
+    /** Returns the rules by which {@code train DATA} chooses agents and the recipe for images. Up to release 0.4, it ignored a stated behaviour. */
     public AutomaticSettings ofCommands() {
-        return this;
+        return has(BehaviourChange.ALIKE_ENTRY_POINTS) ? this : of(Behaviour.V4);
     }
 
-    /** Returns whether {@code train DATA} and {@code fit} choose alike, and the manifest records the choices. */
-    public boolean isAlikeEverywhere() {
-        return true;
+    public boolean has(BehaviourChange change) {
+        return behaviour.has(change);
     }
 
-    /** Returns whether a run warns of lost synchrony, and compares its delivered model with the agents' own. */
-    public boolean watchesCoupling() {
-        return true;
-    }
-
-    /** Returns whether the fit of a table chooses its number of agents. */
-    public boolean choosesAgents() {
-        return true;
-    }
-
-    /** Returns whether the backend and the agents follow the usable GPUs and the maximum of dynamic allocation. */
-    public boolean followsResources() {
-        return true;
-    }
-
-    /** Returns whether deep networks get {@link LongRounds}. */
-    public boolean hasLongRounds() {
-        return true;
-    }
-
-    /** Returns whether {@code placement = auto} shards a run that the driver would slow down. */
-    public boolean shardsForSpeed() {
-        return true;
-    }
-
-    /** Returns whether it also does so for images. */
-    public boolean shardsImages() {
-        return true;
-    }
-
-    /** Returns whether it also does so on GPUs, for delayed exchanges, and for agents that Spark could not cache. */
-    public boolean shardsLargeModels() {
-        return true;
-    }
-
-    /** Returns whether compression also rounds the moves of the quorum variable. */
-    public boolean compressesBothWays() {
-        return true;
-    }
-
-    boolean delaysExchanges() {
-        return true;
-    }
-
-    boolean probesLargeModels() {
-        return false;
-    }
-
-    /** Returns whether a deep network that states a part of its coupling has the rest chosen, and QSGD may be the choice. */
-    public boolean completesCouplings() {
-        return true;
-    }
-
-    boolean steersPython() {
-        return true;
-    }
-
-    TableSettings table(Map<Key<?>, Object> stated, TableSize size) {
-        return new TableSettings(stated, size);
+    private TableSettings table(Map<Key<?>, Object> stated, TableSize size) {
+        if (has(BehaviourChange.PREDICTABLE_LABELS)) {
+            return new TableSettings(stated, size);
+        }
+        return has(BehaviourChange.TABLE_EFFORT)
+                ? new FormerSettings.TableV3(stated, size)
+                : new FormerSettings.TableV2(stated, size);
     }
 
     /** Adds the defaults that depend on what is stated. */
@@ -105,7 +47,7 @@ public class AutomaticSettings {
             TableSettings table = table(stated, size);
             return Configuration.chosen(stated, table.choose(), table::reason);
         }
-        return stated.get(Keys.MODEL_PRESET) == ModelPreset.RESNET && hasLongRounds()
+        return stated.get(Keys.MODEL_PRESET) == ModelPreset.RESNET && has(BehaviourChange.LONG_ROUNDS)
                 ? Configuration.chosen(stated, LongRounds.beforeData(stated, this), key -> "")
                 : Configuration.stated(stated);
     }

@@ -4,16 +4,15 @@ import java.io.Serializable;
 import java.util.List;
 
 /**
- * A setting that Quorum has chosen for the user.
+ * A chosen {@link Setting} as a manifest records it and {@code check} prints it.
  *
  * @param value as a configuration file has it
  * @param reason one or more lines of text
  */
 public record ChosenSetting(String key, String value, String reason) implements Serializable {
 
-    /** Takes a number, a word or HOCON text as the value. */
-    public static ChosenSetting of(Key<?> key, Object value, String reason) {
-        return new ChosenSetting(key.name(), value.toString(), reason);
+    public static ChosenSetting of(Key<?> key, String value, String reason) {
+        return new ChosenSetting(key.name(), value, reason);
     }
 
     /** Returns the settings as HOCON, with each new reason as a comment above them. */

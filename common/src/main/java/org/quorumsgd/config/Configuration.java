@@ -184,7 +184,7 @@ public final class Configuration implements Serializable {
 
     /** Returns whether both native backends have the preset and none is stated, so that a run may take the one that can use its GPUs. */
     public boolean leavesBackendOpen() {
-        return automatic().followsResources()
+        return behaviour().has(BehaviourChange.USABLE_RESOURCES)
                 && !states(Keys.MODEL_BACKEND)
                 && value(Keys.PROBLEM) == ProblemName.IMAGES
                 && List.of(ModelPreset.MLP, ModelPreset.LENET, ModelPreset.BOFFI_CNN)

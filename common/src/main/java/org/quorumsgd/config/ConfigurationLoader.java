@@ -102,6 +102,31 @@ public final class ConfigurationLoader {
         return Nesting.limited("--set", () -> new ConfigurationLoader("--set").loadOne(Optional.empty(), overrides));
     }
 
+    /** Parses overrides for {@link #from}, and checks them as {@link #fromOverrides} does. */
+    public static List<Setting> settings(List<String> overrides) {
+        return Nesting.limited("--set", () -> {
+            ConfigurationLoader loader = new ConfigurationLoader("--set");
+            List<Setting> settings = Overrides.parse(overrides, Keys.all(), loader.problems);
+            loader.load(Optional.empty(), List.of(), Setting.layer(settings));
+            return settings;
+        });
+    }
+
+    /** Does what {@link #fromOverrides} does, for settings. */
+    public static Configuration partial(List<Setting> settings) {
+        return new ConfigurationLoader("--set").load(Optional.empty(), List.of(), Setting.layer(settings));
+    }
+
+    /**
+     * Loads settings that take the place of a file, and others that override them.
+     *
+     * @throws InvalidInputException with every problem found
+     */
+    public static Configuration from(List<Setting> settings, List<Setting> overrides) {
+        return new ConfigurationLoader("--set")
+                .load(Optional.of(Setting.layer(settings)), List.of(), Setting.layer(overrides));
+    }
+
     /** Nothing when the file cannot be read or parsed, which then is a problem. */
     Optional<Config> parse(Path file) {
         return parse(file, included -> {});

@@ -195,7 +195,7 @@ final class CrossChecks {
             look.refuse(
                     !look.value(key).isEmpty()
                             && !(table
-                                    && Behaviour.of(look.value(Keys.BEHAVIOUR)).isAtLeast(Behaviour.V3)),
+                                    && Behaviour.of(look.value(Keys.BEHAVIOUR)).has(BehaviourChange.DERIVED_COLUMNS)),
                     key,
                     "none without model.preset = table, or with a behaviour below 3");
         }
@@ -291,7 +291,8 @@ final class CrossChecks {
     private static void onlyTheTablePresetHasEffortAndVariants(Inspection look) {
         boolean other = !look.is(Keys.MODEL_PRESET, ModelPreset.TABLE);
         look.refuse(
-                (other || look.value(Keys.BEHAVIOUR) < Behaviour.V3.number()) && !look.is(Keys.EFFORT, Effort.DEFAULT),
+                (other || !Behaviour.of(look.value(Keys.BEHAVIOUR)).has(BehaviourChange.TABLE_EFFORT))
+                        && !look.is(Keys.EFFORT, Effort.DEFAULT),
                 Keys.EFFORT,
                 "default, unless model.preset = table and behaviour is at least 3");
         look.refuse(other && look.value(Keys.MODEL_VARIED), Keys.MODEL_VARIED, "false, unless model.preset = table");

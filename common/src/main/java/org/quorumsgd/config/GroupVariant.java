@@ -34,7 +34,7 @@ public record GroupVariant(double rate, double dropout, double l2, boolean hasBi
 
     private static GroupVariant of(int index, Configuration configuration) {
         GroupVariant first = ALL.get(index);
-        return configuration.behaviour().isAtLeast(Behaviour.V4)
+        return configuration.behaviour().has(BehaviourChange.VARIED_REGULARISATION)
                         && configuration.value(Keys.MODEL_LOSS).isOfClasses()
                 ? new GroupVariant(first.rate, first.dropout, PENALTIES.get(index), first.hasBins)
                 : first;

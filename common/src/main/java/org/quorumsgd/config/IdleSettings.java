@@ -57,7 +57,7 @@ final class IdleSettings {
         }
         if (configuration.value(Keys.DATA_TEST_FRACTION) > 0
                 && by != SplitBy.FEATURES
-                && configuration.behaviour().isAtLeast(Behaviour.V2)) {
+                && configuration.behaviour().has(BehaviourChange.RANDOM_SPLIT)) {
             for (var given : List.of(Keys.DATA_TEST_PATH, Keys.DATA_SPLIT_COLUMN)) {
                 idle(configuration.value(given).isPresent(), given, Keys.DATA_TEST_FRACTION);
             }

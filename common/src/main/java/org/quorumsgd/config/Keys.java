@@ -84,7 +84,7 @@ public final class Keys {
             .free();
     public static final Key<AgentPlacement> PLACEMENT = choice("placement", AgentPlacement.AUTO)
             .text(
-                    "Where agents compute; it does not change the result. packed: all in one JVM (the driver in local mode, otherwise one executor task). spread: one task per agent, which sends its parameters to the driver. sharded: the parameters stay on the executors, in slices. auto packs in local mode and for small runs of a batch that do not read a table, and shards on a cluster if memory or task slots are short, or if that is faster.")
+                    "Where agents compute; it does not change the result. packed: all in one JVM (the driver in local mode, otherwise one executor task). spread: one task per agent, which sends its parameters to the driver. sharded: the parameters stay on the executors, in slices. auto packs in local mode and for small runs of a batch that do not read a table, and shards on a cluster if memory or task slots are short, or if that is faster. It shards a large PyTorch model in local mode too.")
             .free();
 
     public static final Key<Shuffle> SHUFFLE = choice("shuffle", Shuffle.AUTO)
@@ -463,7 +463,7 @@ public final class Keys {
             .free();
     public static final Key<Boolean> PYTHON_REPRODUCIBLE = key("python.reproducible", flag(), true)
             .text(
-                    "Whether a model is rejected if the same minibatch gives two different gradients; with false that is only a warning.")
+                    "Whether a run is rejected if gradients do not repeat, an operator is not deterministic, the saved model evaluates differently, or it resumes with another PyTorch.")
             .free();
 
     public static final Key<Optional<String>> PYTHON_MAXIMIZE = optionalKey(
@@ -672,7 +672,7 @@ public final class Keys {
     public static final Key<Double> EVALUATION_EVERY_EPOCHS = key("evaluation.every-epochs", numberAbove(0), 1.0)
             .unit("epochs")
             .text(
-                    "Time between two evaluations of the reported model. With selection.keep = best or selection.patience it decides the result, and a resumed run must keep it.")
+                    "Time between two evaluations of the reported model. A resumed run may change it, except with selection.keep = best or selection.patience, where it decides the result.")
             .free();
     public static final Key<Integer> EVALUATION_BATCH_SIZE = key("evaluation.batch-size", integerAtLeast(1), 256)
             .unit("examples")
@@ -729,7 +729,7 @@ public final class Keys {
     public static final Key<List<Double>> SELECTION_QUANTILE_SHIFTS = key(
                     "selection.quantile-shifts", listOf(number()), List.<Double>of())
             .text(
-                    "Amounts in the label's unit that are added to the predicted quantiles, in place of their calibration on the validation rows. The final training takes them from the first model.");
+                    "Amounts in the label's unit that are added to the predicted quantiles, in place of their calibration on the validation rows. The final training takes them from the tuning run, or else from the first model.");
     public static final Key<Double> PROBE_EVERY_EPOCHS = key("probe.every-epochs", numberAtLeast(0), 1.0)
             .unit("epochs")
             .text(

@@ -67,7 +67,7 @@ public record LongRounds(
         if (key.equals(Keys.EXCHANGE_DELAY)) {
             return "The agents of so large a model keep computing while it is exchanged.";
         }
-        String why = rules.completesCouplings() ? ownReason(key, given) : "";
+        String why = rules.has(BehaviourChange.COMPLETED_COUPLINGS) ? ownReason(key, given) : "";
         return !why.isEmpty()
                 ? why
                 : String.format(
@@ -97,16 +97,16 @@ public record LongRounds(
                 .filter(LongRounds::yieldsTo)
                 .filter(stated::states)
                 .forEach(key -> values.put(key, stated.value(key)));
-        if (rules.completesCouplings()) {
+        if (rules.has(BehaviourChange.COMPLETED_COUPLINGS)) {
             values.put(Keys.DEADLINE_ACTION, stated.value(Keys.DEADLINE_ACTION));
         }
         return applies(values, rules);
     }
 
     static boolean applies(Map<Key<?>, Object> stated, AutomaticSettings rules) {
-        return rules.hasLongRounds()
+        return rules.has(BehaviourChange.LONG_ROUNDS)
                 && value(stated, Keys.DEADLINE_ACTION) != DeadlineAction.QUORUM_FRACTION
-                && (rules.completesCouplings()
+                && (rules.has(BehaviourChange.COMPLETED_COUPLINGS)
                         ? isOpen(stated)
                         : stated.keySet().stream().noneMatch(LongRounds::yieldsTo));
     }
@@ -156,12 +156,12 @@ public record LongRounds(
     Map<Key<?>, Object> choose(Map<Key<?>, Object> stated, AutomaticSettings rules, OptionalDouble ownRate) {
         Map<Key<?>, Object> given = coupling(stated, rules, ownRate);
         if (isLarge
-                && !rules.probesLargeModels()
+                && rules.has(BehaviourChange.LEAN_LARGE_MODELS)
                 && value(given, Keys.CLOCK) == ClockName.NONE
                 && value(given, Keys.ALGORITHM).runsWithoutClock()) {
             given.putIfAbsent(Keys.PROBE_EVERY_EPOCHS, 0.0);
         }
-        if (suitsDelay && isAdaptive(stated) && rules.delaysExchanges() && allowsDelay(given)) {
+        if (suitsDelay && isAdaptive(stated) && rules.has(BehaviourChange.DELAYED_EXCHANGES) && allowsDelay(given)) {
             given.putIfAbsent(Keys.EXCHANGE_DELAY, DELAY);
         }
         return given;
@@ -181,11 +181,11 @@ public record LongRounds(
         double ofEpoch = (double) examples / agents / value(stated, Keys.BATCH_SIZE);
         double steps = ofEpoch * value(stated, Keys.EPOCHS);
         boolean isPython = PythonSettings.applies(stated);
-        boolean isSteered = isPython && rules.steersPython();
+        boolean isSteered = isPython && rules.has(BehaviourChange.STEERED_PYTHON);
         if (!applies(stated, rules) || (isPython && !isSteered && steps < FEWEST_STEPS)) {
             return given;
         }
-        given.putIfAbsent(Keys.ALGORITHM, algorithm(stated, rules.completesCouplings(), ownRate));
+        given.putIfAbsent(Keys.ALGORITHM, algorithm(stated, rules.has(BehaviourChange.COMPLETED_COUPLINGS), ownRate));
         Algorithm algorithm = value(given, Keys.ALGORITHM);
         isSteered |= algorithm.hasGain();
         double period = Math.max(SHORTEST, Math.min(Math.min(LONGEST, Math.sqrt(2 * steps / agents)), ofEpoch));

@@ -7,6 +7,7 @@ import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigParseOptions;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -23,7 +24,11 @@ final class Overrides {
 
     /** Where these keys are known and no others. */
     static Config read(List<String> overrides, List<Key<?>> known, KeyProblems problems) {
-        Config config = ConfigFactory.empty();
+        return Setting.layer(parse(overrides, known, problems));
+    }
+
+    static List<Setting> parse(List<String> overrides, List<Key<?>> known, KeyProblems problems) {
+        List<Setting> settings = new ArrayList<>();
         for (String override : overrides) {
             int equals = override.indexOf('=');
             if (equals < 1) {
@@ -42,10 +47,10 @@ final class Overrides {
             if (value.isEmpty()) {
                 problems.invalid(key.get(), text);
             } else {
-                config = config.withValue(path, value.get());
+                settings.add(new Setting(key.get(), value.get(), text, ""));
             }
         }
-        return config;
+        return settings;
     }
 
     private static Optional<ConfigValue> value(Key<?> key, String text) {

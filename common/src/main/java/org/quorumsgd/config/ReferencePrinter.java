@@ -72,7 +72,7 @@ public final class ReferencePrinter {
         boolean isKept = key.equals(Keys.SHUFFLE)
                 || key.equals(Keys.BEHAVIOUR)
                 || Stream.of(LaterKey.values()).anyMatch(later -> later.key().equals(key.name()));
-        return key.isFree() && !isKept;
+        return key.isFree() && !isKept && !key.equals(Keys.EVALUATION_EVERY_EPOCHS); // whose own text says when
     }
 
     /** One Markdown table per section. */

@@ -15,6 +15,7 @@ import org.quorumsgd.agent.Objective;
 import org.quorumsgd.agent.Predictor;
 import org.quorumsgd.agent.Split;
 import org.quorumsgd.config.Behaviour;
+import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.ThresholdMetric;
 import org.quorumsgd.ensemble.Agents;
 import org.quorumsgd.metric.ClassSums;
@@ -71,7 +72,9 @@ public final class Calibration {
                 shifted(
                         task,
                         residuals,
-                        behaviour.isAtLeast(Behaviour.V3) ? Distribution::conformalQuantile : Distribution::quantile),
+                        behaviour.has(BehaviourChange.CONFORMAL_QUANTILES)
+                                ? Distribution::conformalQuantile
+                                : Distribution::quantile),
                 Math.round(residuals.get(0).effectiveSize()));
     }
 

@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import org.quorumsgd.config.Behaviour;
+import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.task.Label;
 
 /** Matches the outputs of a warm start with those of the earlier model: classes and labels by name, and quantiles by the nearest level. */
@@ -26,7 +27,7 @@ public record LabelMatch(Preprocessing earlier, Preprocessing later, Behaviour b
 
     /** Before behaviour 3, the outputs of a regression were matched by their places. */
     private boolean byName() {
-        return behaviour.isAtLeast(Behaviour.V3);
+        return behaviour.has(BehaviourChange.LABELS_BY_NAME);
     }
 
     private boolean areSingle() {
@@ -49,7 +50,7 @@ public record LabelMatch(Preprocessing earlier, Preprocessing later, Behaviour b
 
     /** Returns the labels whose unit or level, or that of whose offset, has changed so much that the earlier scaling would hinder training. */
     public List<String> rescaledLabels() {
-        if (!behaviour.isAtLeast(Behaviour.V4)) {
+        if (!behaviour.has(BehaviourChange.ADAPTING_WARM_START)) {
             return List.of();
         }
         boolean hasOtherOffset = later.offset()

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.EvaluationSums;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.Keys;
+import org.quorumsgd.config.Setting;
 import org.quorumsgd.metric.ClassSums;
 import org.quorumsgd.metric.Metric;
 import org.quorumsgd.metric.MetricSums;
@@ -234,11 +235,11 @@ public record Classification(
     }
 
     @Override
-    public Optional<String> calibrationSetting() {
+    public Optional<Setting> calibrationSetting() {
         // The key excludes 0 and 1. Its neighbours are the same threshold for probabilities in single precision.
         return Optional.ofNullable(threshold)
                 .map(value -> Math.min(Math.max(value, Double.MIN_NORMAL), Math.nextDown(1.0)))
-                .map(value -> Keys.SELECTION_THRESHOLD.name() + "=" + value);
+                .map(value -> Setting.of(Keys.SELECTION_THRESHOLD, Optional.of(value)));
     }
 
     @Override

@@ -16,6 +16,7 @@ import java.util.stream.IntStream;
 import org.quorumsgd.agent.EvaluationSums;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.Keys;
+import org.quorumsgd.config.Setting;
 import org.quorumsgd.metric.LabelSums;
 import org.quorumsgd.metric.Metric;
 import org.quorumsgd.metric.MetricSums;
@@ -355,8 +356,8 @@ public record Regression(
     }
 
     @Override
-    public Optional<String> calibrationSetting() {
-        return Optional.of(Keys.SELECTION_QUANTILE_SHIFTS.name() + "=" + unscaledShifts());
+    public Optional<Setting> calibrationSetting() {
+        return Optional.of(Setting.of(Keys.SELECTION_QUANTILE_SHIFTS, unscaledShifts()));
     }
 
     @Override

@@ -11,6 +11,7 @@ import java.util.function.IntFunction;
 import org.quorumsgd.agent.EvaluationSums;
 import org.quorumsgd.agent.Scores;
 import org.quorumsgd.config.Configuration;
+import org.quorumsgd.config.Setting;
 import org.quorumsgd.metric.Metric;
 import org.quorumsgd.metric.MetricSums;
 
@@ -109,7 +110,7 @@ public sealed interface Task extends Serializable permits Classification, Regres
     Optional<String> chosenClass();
 
     /** Returns the setting that gives this threshold or calibration to a training that has no validation rows to fit it. */
-    Optional<String> calibrationSetting();
+    Optional<Setting> calibrationSetting();
 
     /** Returns the task with its threshold or its quantiles fitted, or nothing if there is nothing to fit. Given shifts take precedence. */
     Optional<Task> calibrated(Configuration configuration, Calibrator rows);

@@ -12,6 +12,7 @@ import org.quorumsgd.config.Behaviour;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.LaterKey;
+import org.quorumsgd.config.Setting;
 import org.quorumsgd.files.RunDirectory;
 
 /**
@@ -60,6 +61,6 @@ public record FormerBehaviour(Optional<Behaviour> version, Set<LaterKey> keys) {
         // Rendering would fix the values that the table preset chooses, and no release had that preset.
         return overrides.isEmpty() || !configuration.chosenKeys().isEmpty()
                 ? configuration
-                : ConfigurationLoader.fromText(configuration.render(), "the batch to resume", overrides);
+                : ConfigurationLoader.from(Setting.allOf(configuration), ConfigurationLoader.settings(overrides));
     }
 }

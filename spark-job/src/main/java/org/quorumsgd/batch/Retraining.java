@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.quorumsgd.config.Batch;
-import org.quorumsgd.config.Behaviour;
+import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.driver.ExitCode;
@@ -104,7 +104,7 @@ public final class Retraining {
     ExitCode launch(RunLauncher launcher, PlannedRun plan) throws IOException {
         HeldRun run = nights.held(plan.id());
         Configuration configuration = plan.experiment().configuration();
-        if (labels.contains(plan.id()) && configuration.behaviour().isAtLeast(Behaviour.V4)) {
+        if (labels.contains(plan.id()) && configuration.behaviour().has(BehaviourChange.NIGHTLY_GATE)) {
             run.hold();
         }
         if (!run.isHeld()) {

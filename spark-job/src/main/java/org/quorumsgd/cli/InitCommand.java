@@ -74,7 +74,7 @@ final class InitCommand implements Callable<Integer> {
         Planner planner = Planner.withoutGpuCheck(RunLauncher.hadoop());
         FirstConfiguration first = planner.propose(source);
         try {
-            Files.writeString(to, first.draft().text(), StandardCharsets.UTF_8, StandardOpenOption.CREATE_NEW);
+            Files.writeString(to, first.text(), StandardCharsets.UTF_8, StandardOpenOption.CREATE_NEW);
         } catch (FileAlreadyExistsException e) {
             throw existing(to);
         }

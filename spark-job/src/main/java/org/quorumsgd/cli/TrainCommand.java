@@ -15,6 +15,7 @@ import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.Problems;
+import org.quorumsgd.config.Setting;
 import org.quorumsgd.data.ComposedText;
 import org.quorumsgd.driver.ExitCode;
 import org.quorumsgd.files.RunDirectory;
@@ -138,10 +139,13 @@ final class TrainCommand implements Callable<Integer> {
 
     /** Returns what is known before the data are read, which includes the run's name and output directory. */
     private Configuration overrides(DataSource data) {
-        String name = Keys.NAME.name() + "=\"" + data.runName() + "\"";
-        return ConfigurationLoader.fromOverrides(
-                Stream.concat(Stream.of(name), configurationOptions.file().overrides().stream())
+        return ConfigurationLoader.partial(
+                Stream.concat(Stream.of(Setting.of(Keys.NAME, data.runName())), stated().stream())
                         .toList());
+    }
+
+    private List<Setting> stated() {
+        return ConfigurationLoader.settings(configurationOptions.file().overrides());
     }
 
     /** Returns what {@code init} would write. A resumed run keeps what it began with, whatever the cluster is now. */
@@ -151,13 +155,11 @@ final class TrainCommand implements Callable<Integer> {
             RunDirectory.check(planner.hadoop(), output, id, problems);
         }
         problems.throwIfAny();
-        List<String> overrides = configurationOptions.file().overrides();
-        return runOptions.resume() && RunDirectory.exists(planner.hadoop(), output, id)
-                ? new Draft(
-                        "the configuration for " + data.name(),
-                        RecordedRun.configuration(planner.hadoop(), output, id).render() + "\n" + data.text(),
-                        List.of(),
-                        overrides)
-                : planner.draft(data, overrides);
+        if (runOptions.resume() && RunDirectory.exists(planner.hadoop(), output, id)) {
+            List<Setting> recorded = Setting.allOf(RecordedRun.configuration(planner.hadoop(), output, id));
+            return new Draft(
+                    Stream.concat(recorded.stream(), data.settings().stream()).toList(), List.of(), stated());
+        }
+        return planner.draft(data, stated());
     }
 }

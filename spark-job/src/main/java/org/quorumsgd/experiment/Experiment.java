@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.AgentRules;
 import org.quorumsgd.asynchronous.AsynchronousRules;
 import org.quorumsgd.config.Algorithm;
-import org.quorumsgd.config.Behaviour;
+import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.ClockName;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.CouplingStrength;
@@ -100,7 +100,7 @@ public record Experiment(
                         agentRules().learningRate(),
                         workload.plateauScheduler().map(PlateauScheduler::rule).orElse(null))
                 .delayedBy(new Delay(configuration.value(Keys.EXCHANGE_DELAY), length().plannedSteps(configuration)))
-                .piecewise(configuration.behaviour().isAtLeast(Behaviour.V6)
+                .piecewise(configuration.behaviour().has(BehaviourChange.LEAN_LARGE_MODELS)
                         && configuration.value(Keys.GROUPS) == 1
                         && workload.workers().filter(WorkerNeeds::isLarge).isPresent());
         return length().steering(configuration)

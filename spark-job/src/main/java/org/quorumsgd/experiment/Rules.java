@@ -11,6 +11,7 @@ import org.quorumsgd.compress.Compression;
 import org.quorumsgd.compress.Quantizer;
 import org.quorumsgd.config.Algorithm;
 import org.quorumsgd.config.BatchNormEvaluation;
+import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.GroupVariant;
 import org.quorumsgd.config.InvalidInputException;
@@ -78,7 +79,7 @@ final class Rules {
                 new Compression(
                         quantizer(configuration),
                         configuration.value(Keys.EXCHANGE_TOP_K),
-                        configuration.automatic().compressesBothWays()));
+                        configuration.behaviour().has(BehaviourChange.TWO_WAY_COMPRESSION)));
     }
 
     private static Quantizer quantizer(Configuration configuration) {

@@ -8,12 +8,14 @@ import org.apache.hadoop.fs.Path;
 import org.apache.spark.ml.PredictorParams;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
-import org.quorumsgd.config.Behaviour;
+import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.Configuration;
+import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Key;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.ModelPreset;
+import org.quorumsgd.config.Setting;
 import org.quorumsgd.config.TrainingLoss;
 import org.quorumsgd.plan.Draft;
 import org.quorumsgd.plan.FitRequest;
@@ -71,7 +73,7 @@ final class EstimatorFit {
     private boolean savesBackground() {
         Configuration given = table().ofTable();
         return given.value(Keys.MODEL_PRESET) == ModelPreset.TABLE
-                && given.behaviour().isAtLeast(Behaviour.V3)
+                && given.behaviour().has(BehaviourChange.DERIVED_COLUMNS)
                 && given.value(Keys.DATA_BACKGROUND_ROWS) > 0;
     }
 
@@ -88,13 +90,18 @@ final class EstimatorFit {
     }
 
     private FitRequest request() {
-        return new FitRequest(estimator.uid(), KeyParams.assignments(estimator), classes)
-                .with(initialRun().map(run -> Keys.START_FROM.name() + "=" + initialPath()).stream()
-                        .toList());
+        return new FitRequest(ConfigurationLoader.settings(KeyParams.assignments(estimator)), classes)
+                .with(
+                        initialRun()
+                                .map(run -> Setting.of(
+                                        Keys.START_FROM,
+                                        Optional.of(initialPath().toString())))
+                                .stream()
+                                .toList());
     }
 
     private FitRequest table() {
-        return request().with(columns.assignments()).with(List.of(Keys.DATA_TABLE.name() + "=" + view));
+        return request().with(columns.settings()).with(List.of(Setting.of(Keys.DATA_TABLE, Optional.of(view))));
     }
 
     private Optional<TrainedRun> initialRun() {

@@ -24,8 +24,10 @@ import org.apache.spark.sql.types.LongType;
 import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
 import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.config.Key;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.Problems;
+import org.quorumsgd.config.Setting;
 import org.quorumsgd.reading.SparkColumn;
 import org.quorumsgd.score.Names;
 import org.quorumsgd.values.ColumnType;
@@ -34,7 +36,7 @@ import org.quorumsgd.values.ColumnType;
  * The columns that an estimator trains on. They keep their names, so that the model finds them again wherever it is applied.
  *
  * @param features names, or patterns as in {@code data.features}
- * @param offsets the offset or exposure column, by the name of the key for it
+ * @param offsets the offset or exposure column, by its key
  * @param validation a boolean column that marks the validation rows
  * @param roles the columns of time, entity and row identifier
  */
@@ -42,7 +44,7 @@ record FitColumns(
         List<String> features,
         List<String> labels,
         Optional<String> weight,
-        Map<String, String> offsets,
+        Map<Key<Optional<String>>, String> offsets,
         Optional<String> validation,
         List<String> roles) {
     /** A double holds every whole number up to this size. */
@@ -63,11 +65,10 @@ record FitColumns(
         Optional<List<String>> labels = KeyParams.value(estimator, KeyParams.LABEL_COLS)
                 .map(names -> List.of((String[]) names))
                 .filter(names -> !names.isEmpty());
-        Map<String, String> offsets = new LinkedHashMap<>();
-        KeyParams.text(estimator, KeyParams.OFFSET_COL)
-                .ifPresent(name -> offsets.put(Keys.DATA_OFFSET_COLUMN.name(), name));
+        Map<Key<Optional<String>>, String> offsets = new LinkedHashMap<>();
+        KeyParams.text(estimator, KeyParams.OFFSET_COL).ifPresent(name -> offsets.put(Keys.DATA_OFFSET_COLUMN, name));
         KeyParams.text(estimator, KeyParams.EXPOSURE_COL)
-                .ifPresent(name -> offsets.put(Keys.DATA_EXPOSURE_COLUMN.name(), name));
+                .ifPresent(name -> offsets.put(Keys.DATA_EXPOSURE_COLUMN, name));
         FitColumns columns = new FitColumns(
                 several.orElse(List.of(estimator.getFeaturesCol())),
                 labels.orElse(List.of(estimator.getLabelCol())),
@@ -178,17 +179,16 @@ record FitColumns(
                 .otherwise(label);
     }
 
-    /** Returns the keys that name the columns, each as {@code KEY=VALUE}. */
-    List<String> assignments() {
-        List<String> keys = new ArrayList<>();
-        keys.add(Keys.DATA_FEATURES.name() + "=" + KeyParams.written(features.toArray(String[]::new)));
-        keys.add(Keys.DATA_LABEL_COLUMN.name() + "=" + KeyParams.quoted(label()));
+    /** Returns the settings that name the columns. */
+    List<Setting> settings() {
+        List<Setting> keys = new ArrayList<>(
+                List.of(Setting.of(Keys.DATA_FEATURES, features), Setting.of(Keys.DATA_LABEL_COLUMN, label())));
         if (labels.size() > 1) {
-            keys.add(Keys.DATA_LABEL_COLUMNS.name() + "=" + KeyParams.written(labels.toArray(String[]::new)));
+            keys.add(Setting.of(Keys.DATA_LABEL_COLUMNS, labels));
         }
-        offsets.forEach((key, name) -> keys.add(key + "=" + KeyParams.quoted(name)));
-        weight.ifPresent(name -> keys.add(Keys.DATA_WEIGHT_COLUMN.name() + "=" + KeyParams.quoted(name)));
-        validation.ifPresent(name -> keys.add(Keys.DATA_SPLIT_COLUMN.name() + "=" + KeyParams.quoted(name)));
+        offsets.forEach((key, name) -> keys.add(Setting.of(key, Optional.of(name))));
+        weight.ifPresent(name -> keys.add(Setting.of(Keys.DATA_WEIGHT_COLUMN, weight)));
+        validation.ifPresent(name -> keys.add(Setting.of(Keys.DATA_SPLIT_COLUMN, validation)));
         return keys;
     }
 }

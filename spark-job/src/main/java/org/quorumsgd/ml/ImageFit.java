@@ -15,6 +15,7 @@ import org.quorumsgd.config.DataFormat;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.Problems;
+import org.quorumsgd.config.Setting;
 import org.quorumsgd.reading.TaskErrors;
 import org.quorumsgd.score.ImageColumn;
 import org.quorumsgd.score.Names;
@@ -53,17 +54,17 @@ record ImageFit(FitColumns columns, String image) {
         return image.map(name -> new ImageFit(columns, name));
     }
 
-    /** Writes the rows into a directory that the executors see, and returns the assignments that name them. */
-    List<String> write(Dataset<Row> rows, String directory) {
+    /** Writes the rows into a directory that the executors see, and returns the settings that name them. */
+    List<Setting> write(Dataset<Row> rows, String directory) {
         TaskErrors.unwrapped(() -> {
             ordered(labelled(rows)).write().parquet(directory);
             return directory;
         });
         return List.of(
-                Keys.DATA_FORMAT.name() + "=" + DataFormat.PARQUET.label(),
-                Keys.DATA_PATH.name() + "=" + KeyParams.quoted(directory),
-                Keys.DATA_IMAGE_COLUMN.name() + "=" + KeyParams.quoted(image),
-                Keys.DATA_LABEL_COLUMN.name() + "=" + KeyParams.quoted(columns.label()));
+                Setting.of(Keys.DATA_FORMAT, DataFormat.PARQUET),
+                Setting.of(Keys.DATA_PATH, Optional.of(directory)),
+                Setting.of(Keys.DATA_IMAGE_COLUMN, image),
+                Setting.of(Keys.DATA_LABEL_COLUMN, columns.label()));
     }
 
     /** Splits and minibatches are drawn by position, so the rows get an order that depends on their values alone. */

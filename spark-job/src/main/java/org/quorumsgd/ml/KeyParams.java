@@ -161,7 +161,7 @@ final class KeyParams {
     }
 
     /** Writes a value as {@code --set} reads it. */
-    static String written(Object value) {
+    private static String written(Object value) {
         if (value instanceof double[] numbers) {
             return Arrays.toString(numbers);
         }
@@ -171,7 +171,7 @@ final class KeyParams {
         return value instanceof int[] numbers ? Arrays.toString(numbers) : String.valueOf(value);
     }
 
-    static String quoted(String text) {
+    private static String quoted(String text) {
         return com.fasterxml.jackson.databind.node.TextNode.valueOf(text).toString();
     }
 }

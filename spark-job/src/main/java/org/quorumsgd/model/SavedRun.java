@@ -17,6 +17,7 @@ import org.quorumsgd.config.DataFormat;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.ModelPreset;
+import org.quorumsgd.config.Setting;
 import org.quorumsgd.data.image.DataSettings;
 import org.quorumsgd.data.image.ImageReading;
 import org.quorumsgd.data.image.Normalisation;
@@ -222,10 +223,9 @@ public record SavedRun(
         if (!usesBatchStatistics()) {
             return this;
         }
-        Configuration running = ConfigurationLoader.fromText(
-                configuration.render(),
-                path(MANIFEST),
-                List.of(Keys.MODEL_BATCH_NORM_EVALUATION.name() + "=" + BatchNormEvaluation.RUNNING.label()));
+        Configuration running = ConfigurationLoader.from(
+                Setting.allOf(configuration),
+                List.of(Setting.of(Keys.MODEL_BATCH_NORM_EVALUATION, BatchNormEvaluation.RUNNING)));
         return new SavedRun(directory, hadoop, running, card, preparation);
     }
 

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.quorumsgd.agent.AgentState;
 import org.quorumsgd.agent.Model;
-import org.quorumsgd.config.Behaviour;
+import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.DataFormat;
 import org.quorumsgd.config.InvalidInputException;
@@ -59,7 +59,7 @@ final class ScriptFamily implements ModelFamily {
     }
 
     private static ScriptNetwork placed(ScriptNetwork network, Configuration configuration) {
-        return configuration.behaviour().isAtLeast(Behaviour.V4) ? network.onGpu() : network;
+        return configuration.behaviour().has(BehaviourChange.LIBTORCH_ON_GPUS) ? network.onGpu() : network;
     }
 
     @Override

@@ -4,8 +4,9 @@ import java.util.Comparator;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.quorumsgd.config.AutomaticSettings;
-import org.quorumsgd.config.ChosenSetting;
+import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.Keys;
+import org.quorumsgd.config.Setting;
 import org.quorumsgd.config.TableSize;
 import org.quorumsgd.preflight.MemoryPreflight;
 import org.quorumsgd.resources.ClusterSize;
@@ -37,7 +38,7 @@ public record ChosenAgents(int count, String reason) {
     /** @param groups those that the user has stated */
     static ChosenAgents forTable(
             AutomaticSettings rules, ClusterFacts facts, Processor processor, Table table, Optional<Integer> groups) {
-        ClusterSize cluster = rules.followsResources()
+        ClusterSize cluster = rules.has(BehaviourChange.USABLE_RESOURCES)
                 ? facts.planned().usedBy(processor).besideVocabularies(table.vocabularyBytes)
                 : facts.now();
         return groups.map(count -> of(cluster, table.trainingRows, table.parameters, count))
@@ -46,7 +47,7 @@ public record ChosenAgents(int count, String reason) {
 
     /** Chooses one agent for each core of a machine, or for each executor of a cluster, unless the data set is small. */
     static ChosenAgents forImages(AutomaticSettings rules, ClusterFacts cluster, int images) {
-        int grown = rules.followsResources() && cluster.isDynamic()
+        int grown = rules.has(BehaviourChange.USABLE_RESOURCES) && cluster.isDynamic()
                 ? Math.min(
                         Math.min(MOST_REQUESTED, images / IMAGES_PER_AGENT),
                         cluster.planned().executors())
@@ -57,8 +58,8 @@ public record ChosenAgents(int count, String reason) {
                         Math.max(2, Math.max(cluster.machines(), grown)), "one for each executor or local core");
     }
 
-    ChosenSetting setting() {
-        return ChosenSetting.of(Keys.AGENTS, count, text());
+    Setting setting() {
+        return Setting.of(Keys.AGENTS, count, text());
     }
 
     /** Chooses for an ensemble whose size follows from the rows. It is a power of two, which usual numbers of slots share evenly. */

@@ -4,7 +4,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.quorumsgd.config.Keys;
+import org.quorumsgd.config.Setting;
 import org.quorumsgd.run.RunIds;
 import org.quorumsgd.score.Table;
 
@@ -15,18 +17,17 @@ import org.quorumsgd.score.Table;
  * @param options of the table's files, each {@code NAME=VALUE}
  */
 public record DataSource(String data, Optional<String> label, List<String> options) {
-    /** Returns the lines of a configuration that name the data and the label. */
-    public String text() {
-        return textWithoutLabel()
-                + label.map(column -> FirstConfiguration.line(Keys.DATA_LABEL_COLUMN, column))
-                        .orElse("");
+    /** Returns the settings that name the data and the label. */
+    public List<Setting> settings() {
+        return Stream.concat(
+                        withoutLabel().stream(),
+                        label.stream().map(column -> Setting.of(Keys.DATA_LABEL_COLUMN, column)))
+                .toList();
     }
 
-    String textWithoutLabel() {
-        return FirstConfiguration.line(isPath() ? Keys.DATA_PATH : Keys.DATA_TABLE, place())
-                + (options.isEmpty()
-                        ? ""
-                        : Keys.DATA_OPTIONS.name() + " = " + FirstConfiguration.list(options.stream()) + "\n");
+    List<Setting> withoutLabel() {
+        Setting place = Setting.of(isPath() ? Keys.DATA_PATH : Keys.DATA_TABLE, Optional.of(place()));
+        return options.isEmpty() ? List.of(place) : List.of(place, Setting.of(Keys.DATA_OPTIONS, options));
     }
 
     /** Returns the {@link #name} with the characters and the length that a run's name may have. */

@@ -7,23 +7,17 @@ import org.quorumsgd.config.ChosenSetting;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.Keys;
+import org.quorumsgd.config.Setting;
 
 /**
  * A configuration in the making: the chosen settings lie below what the user has stated.
  *
- * @param origin names it in problems
- * @param source HOCON that names the data
- * @param stated assignments {@code key=value}
+ * @param source names the data
  */
-public record Draft(String origin, String source, List<ChosenSetting> choices, List<String> stated) {
-
-    /** Returns the text that {@code init} writes. */
-    public String text() {
-        return source + "\n" + ChosenSetting.render(choices);
-    }
-
+public record Draft(List<Setting> source, List<Setting> choices, List<Setting> stated) {
     public Configuration configuration() {
-        return ConfigurationLoader.fromText(text(), origin, stated);
+        return ConfigurationLoader.from(
+                Stream.concat(source.stream(), choices.stream()).toList(), stated);
     }
 
     /** Returns the request for a new run, with the choices that the user has not overridden. */
@@ -31,25 +25,20 @@ public record Draft(String origin, String source, List<ChosenSetting> choices, L
         Configuration configuration = configuration();
         Configuration own = own();
         List<ChosenSetting> kept = choices.stream()
-                .flatMap(choice -> Keys.all().stream()
-                        .filter(key -> key.name().equals(choice.key()) && !own.states(key))
-                        .map(key -> ChosenSetting.of(key, configuration.text(key), choice.reason())))
+                .filter(choice -> !own.states(choice.key()))
+                .map(choice -> choice.chosenIn(configuration))
                 .toList();
         return new Request(configuration, kept, output, id, false, Optional.empty());
     }
 
     Configuration own() {
-        return ConfigurationLoader.fromOverrides(stated);
+        return ConfigurationLoader.partial(stated);
     }
 
     Draft with(ChosenAgents agents) {
-        Stream<ChosenSetting> others =
-                choices.stream().filter(choice -> !choice.key().equals(Keys.AGENTS.name()));
+        Stream<Setting> others = choices.stream().filter(choice -> !choice.key().equals(Keys.AGENTS));
         return new Draft(
-                origin,
-                source,
-                Stream.concat(Stream.of(agents.setting()), others).toList(),
-                stated);
+                source, Stream.concat(Stream.of(agents.setting()), others).toList(), stated);
     }
 
     /** Returns a draft that can be loaded before its agents are chosen, although their default is no multiple of the stated groups. */

@@ -1,6 +1,5 @@
 package org.quorumsgd.plan;
 
-import com.typesafe.config.ConfigUtil;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -10,15 +9,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.spark.SparkConf;
 import org.quorumsgd.config.AutomaticSettings;
-import org.quorumsgd.config.ChosenSetting;
+import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.InvalidInputException;
-import org.quorumsgd.config.Key;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.ModelPreset;
 import org.quorumsgd.config.Notice;
 import org.quorumsgd.config.PlainLine;
+import org.quorumsgd.config.Setting;
 import org.quorumsgd.data.image.DataSettings;
 import org.quorumsgd.data.image.ImageSurvey;
 import org.quorumsgd.data.io.HadoopFiles;
@@ -30,12 +29,13 @@ import org.quorumsgd.workload.Workload;
 /**
  * The configuration that {@code init} writes for a table or for images, with its reasons as comments.
  *
+ * @param hints comments that follow the settings of the data
  * @param remarks what the terminal should show, one line each
  * @param images the choices behind the draft, if the data are images
  */
-public record FirstConfiguration(Draft draft, List<String> remarks, Optional<ImageRecipe> images) {
+public record FirstConfiguration(Draft draft, String hints, List<String> remarks, Optional<ImageRecipe> images) {
     private static final String USAGE =
-            "# Train with bin/quorum train FILE, or try it first with bin/quorum check FILE. All keys: conf/reference.conf\n";
+            "\nTrain with bin/quorum train FILE, or try it first with bin/quorum check FILE. All keys: conf/reference.conf";
 
     private static final double TEST_FRACTION = 0.2;
 
@@ -45,10 +45,10 @@ public record FirstConfiguration(Draft draft, List<String> remarks, Optional<Ima
         Processor of(ModelPreset preset);
     }
 
-    static FirstConfiguration of(DataSource data, List<String> stated, Planner planner, Processors processors) {
+    static FirstConfiguration of(DataSource data, List<Setting> stated, Planner planner, Processors processors) {
         Optional<ImageSurvey> images = data.isPath() && data.options().isEmpty()
                 ? ImageSurvey.ifImages(
-                        DataSettings.of(configuration(data.text())),
+                        DataSettings.of(ConfigurationLoader.from(data.settings(), List.of())),
                         HadoopFiles.of(planner.hadoop()),
                         () -> processors.of(ModelPreset.RESNET))
                 : Optional.empty();
@@ -58,33 +58,38 @@ public record FirstConfiguration(Draft draft, List<String> remarks, Optional<Ima
         Processor processor = processors.of(ModelPreset.TABLE);
         return TableSession.with(session -> {
             FirstLook look = FirstLook.at(
-                    session, configuration("data.format = table\n" + data.textWithoutLabel()), data.label());
+                    session, ConfigurationLoader.from(data.withoutLabel(), List.of(TableChoices.FORMAT)), data.label());
             Supplier<ClusterFacts> cluster = () -> ClusterFacts.of(session.sparkContext());
-            Draft draft = new Draft("the configuration for " + data.name(), source(data, look), choices(look), stated)
-                    .loadable();
+            Draft draft = new Draft(source(data, look), choices(look), stated).loadable();
             Optional<ChosenAgents> agents = agents(planner, draft, look, cluster, processor);
             List<String> remarks = new ArrayList<>(remarks(look));
             cluster.get().assumption().ifPresent(remarks::add);
             agents.filter(any -> !draft.own().states(Keys.AGENTS))
                     .map(ChosenAgents::text)
                     .ifPresent(remarks::add);
-            return new FirstConfiguration(agents.map(draft::with).orElse(draft), remarks, Optional.empty());
+            return new FirstConfiguration(
+                    agents.map(draft::with).orElse(draft), hints(look), remarks, Optional.empty());
         });
     }
 
     private static FirstConfiguration ofImages(
-            DataSource data, List<String> stated, ImageSurvey survey, Processor processor) {
-        Configuration own = ConfigurationLoader.fromOverrides(stated);
+            DataSource data, List<Setting> stated, ImageSurvey survey, Processor processor) {
+        Configuration own = ConfigurationLoader.partial(stated);
         AutomaticSettings rules = own.automatic().ofCommands();
         ClusterFacts cluster = ClusterFacts.of(new SparkConf(), List.of());
         ImageRecipe recipe = ImageRecipe.of(survey, cluster, rules, processor);
         String column = survey.imageColumn();
-        String source = "# " + recipe.summary() + "\n" + USAGE
-                + line(Keys.NAME, survey.dataSet().name()) + data.text()
-                + (column.equals(Keys.DATA_IMAGE_COLUMN.defaultValue()) ? "" : line(Keys.DATA_IMAGE_COLUMN, column));
-        List<ChosenSetting> choices = recipe.choices(rules.isAlikeEverywhere() ? own : Configuration.defaults(), rules);
+        List<Setting> source =
+                new ArrayList<>(List.of(Setting.of(Keys.NAME, survey.dataSet().name(), recipe.summary() + USAGE)));
+        source.addAll(data.settings());
+        if (!column.equals(Keys.DATA_IMAGE_COLUMN.defaultValue())) {
+            source.add(Setting.of(Keys.DATA_IMAGE_COLUMN, column));
+        }
+        List<Setting> choices =
+                recipe.choices(rules.has(BehaviourChange.ALIKE_ENTRY_POINTS) ? own : Configuration.defaults(), rules);
         return new FirstConfiguration(
-                new Draft("the configuration for " + data.name(), source, choices, stated),
+                new Draft(source, choices, stated),
+                "",
                 Stream.concat(recipe.remarks().stream(), cluster.assumption().stream())
                         .toList(),
                 Optional.of(recipe));
@@ -98,7 +103,9 @@ public record FirstConfiguration(Draft draft, List<String> remarks, Optional<Ima
         Optional<ChosenAgents> estimated = Optional.of(ChosenAgents.forTable(
                 rules, cluster.get(), processor, new ChosenAgents.Table(rows, look.parameters(), 0), Optional.empty()));
         try {
-            return rules.isAlikeEverywhere() ? planner.agents(draft, cluster, processor) : estimated;
+            return rules.has(BehaviourChange.ALIKE_ENTRY_POINTS)
+                    ? planner.agents(draft, cluster, processor)
+                    : estimated;
         } catch (InvalidInputException e) {
             return estimated;
         }
@@ -144,18 +151,26 @@ public record FirstConfiguration(Draft draft, List<String> remarks, Optional<Ima
         return look.time().filter(column -> look.split().isEmpty());
     }
 
-    private static Configuration configuration(String text) {
-        return ConfigurationLoader.fromText(text, "quorum init", List.of());
+    /** Returns the file that {@code init} writes. */
+    public String text() {
+        return Setting.render(draft.source()) + hints + "\n" + Setting.render(draft.choices());
     }
 
-    private static String source(DataSource data, FirstLook look) {
-        StringBuilder text = new StringBuilder(String.format(
-                Locale.ROOT, "# Predicts %s from a table of %,d rows.\n", PlainLine.of(look.label()), look.rows()));
-        text.append(USAGE + line(Keys.NAME, data.runName()) + "\ndata.format = table\n" + data.textWithoutLabel());
-        if (look.guessed()) {
-            text.append("# Guessed from its name or place. Is this the column that you want to predict?\n");
-        }
-        text.append(line(Keys.DATA_LABEL_COLUMN, look.label()));
+    private static List<Setting> source(DataSource data, FirstLook look) {
+        String summary = String.format(
+                Locale.ROOT, "Predicts %s from a table of %,d rows.", PlainLine.of(look.label()), look.rows());
+        List<Setting> source =
+                new ArrayList<>(List.of(Setting.of(Keys.NAME, data.runName(), summary + USAGE), TableChoices.FORMAT));
+        source.addAll(data.withoutLabel());
+        source.add(Setting.of(
+                Keys.DATA_LABEL_COLUMN,
+                look.label(),
+                look.guessed() ? "Guessed from its name or place. Is this the column that you want to predict?" : ""));
+        return source;
+    }
+
+    private static String hints(FirstLook look) {
+        StringBuilder text = new StringBuilder();
         if (!look.classes().isEmpty()) {
             text.append("# Classes: " + PlainLine.of(some(look.classes())) + "\n");
         }
@@ -165,11 +180,12 @@ public record FirstConfiguration(Draft draft, List<String> remarks, Optional<Ima
         likelyTime(look)
                 .ifPresent(column -> text.append(
                         "# To predict later rows, test on the newest ones, and then train once more on all rows:\n# "
-                                + line(Keys.DATA_TIME_COLUMN, column) + "# selection.refit = true\n"));
+                                + Setting.render(List.of(Setting.of(Keys.DATA_TIME_COLUMN, Optional.of(column))))
+                                + "# selection.refit = true\n"));
         return text.toString();
     }
 
-    private static List<ChosenSetting> choices(FirstLook look) {
+    private static List<Setting> choices(FirstLook look) {
         String loss = look.classes().isEmpty()
                 ? "The label is a number: squared predicts its mean, absolute its median, and poisson is for counts."
                 : "The label has classes."
@@ -180,22 +196,24 @@ public record FirstConfiguration(Draft draft, List<String> remarks, Optional<Ima
                 .map(column -> PlainLine.of("Left out: " + column.getKey() + ", because " + column.getValue() + "."))
                 .collect(Collectors.joining("\n"));
         return List.of(
-                ChosenSetting.of(
+                Setting.of(
                         Keys.MODEL_PRESET,
-                        ModelPreset.TABLE.label(),
+                        ModelPreset.TABLE,
                         "The batch size, the learning rate and the length of the run follow from the data; check prints them."),
-                ChosenSetting.of(Keys.MODEL_LOSS, look.loss().label(), loss),
-                ChosenSetting.of(
+                Setting.of(Keys.MODEL_LOSS, look.loss(), loss),
+                Setting.of(
                         Keys.DATA_FEATURES,
-                        list(Stream.concat(
-                                Stream.of("*"), look.leftOut().keySet().stream().map(column -> "!" + column))),
+                        Stream.concat(
+                                        Stream.of("*"),
+                                        look.leftOut().keySet().stream().map(column -> "!" + column))
+                                .toList(),
                         features.isEmpty() ? "All other columns are features." : features),
                 look.split()
-                        .map(column -> ChosenSetting.of(
+                        .map(column -> Setting.of(
                                 Keys.DATA_SPLIT_COLUMN,
-                                ConfigUtil.quoteString(column),
+                                Optional.of(column),
                                 "This column says which rows are for training, validation and test."))
-                        .orElse(ChosenSetting.of(
+                        .orElse(Setting.of(
                                 Keys.DATA_TEST_FRACTION,
                                 TEST_FRACTION,
                                 "A hash of each row holds out one in five for the test.")),
@@ -207,13 +225,5 @@ public record FirstConfiguration(Draft draft, List<String> remarks, Optional<Ima
         return classes.size() <= most
                 ? String.join(", ", classes)
                 : String.join(", ", classes.subList(0, most)) + " and " + (classes.size() - most) + " more";
-    }
-
-    static String line(Key<?> key, String text) {
-        return key.name() + " = " + ConfigUtil.quoteString(text) + "\n";
-    }
-
-    static String list(Stream<String> texts) {
-        return texts.map(ConfigUtil::quoteString).collect(Collectors.joining(", ", "[", "]"));
     }
 }

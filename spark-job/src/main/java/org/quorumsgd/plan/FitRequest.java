@@ -2,21 +2,21 @@ package org.quorumsgd.plan;
 
 import java.util.List;
 import java.util.stream.Stream;
-import org.quorumsgd.config.ChosenSetting;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.Keys;
+import org.quorumsgd.config.ModelPreset;
+import org.quorumsgd.config.Setting;
 
 /**
  * What an estimator asks the {@link Planner} for.
  *
- * @param origin names the estimator in problems
- * @param stated assignments {@code key=value} of its columns and parameters
+ * @param stated its columns and parameters
  * @param hasClasses whether the label's values are classes
  */
-public record FitRequest(String origin, List<String> stated, boolean hasClasses) {
-    static final ChosenSetting NO_TEST_ROWS =
-            ChosenSetting.of(Keys.DATA_TEST_FRACTION, 0, "The caller of fit keeps the test rows.");
+public record FitRequest(List<Setting> stated, boolean hasClasses) {
+    static final Setting NO_TEST_ROWS =
+            Setting.of(Keys.DATA_TEST_FRACTION, 0.0, "The caller of fit keeps the test rows.");
 
     /** Returns the settings that are known before a table is read, and throws if they are invalid. */
     public Configuration ofTable() {
@@ -26,16 +26,16 @@ public record FitRequest(String origin, List<String> stated, boolean hasClasses)
     /** Returns those that are known before images are read, which include the model and its backend. */
     public Configuration ofImages() {
         return ImageRecipe.isResidual(own())
-                ? with(List.of("model.preset=resnet")).own()
+                ? with(List.of(Setting.of(Keys.MODEL_PRESET, ModelPreset.RESNET)))
+                        .own()
                 : own();
     }
 
-    public FitRequest with(List<String> more) {
-        return new FitRequest(
-                origin, Stream.concat(more.stream(), stated.stream()).toList(), hasClasses);
+    public FitRequest with(List<Setting> more) {
+        return new FitRequest(Stream.concat(more.stream(), stated.stream()).toList(), hasClasses);
     }
 
     Configuration own() {
-        return ConfigurationLoader.fromOverrides(stated);
+        return ConfigurationLoader.partial(stated);
     }
 }

@@ -10,7 +10,7 @@ import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.util.Utils;
 import org.quorumsgd.agent.Place;
 import org.quorumsgd.config.Backend;
-import org.quorumsgd.config.Behaviour;
+import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.ModelPreset;
@@ -66,7 +66,7 @@ record GpuProbe(Supplier<JavaSparkContext> context, IntSupplier executors) {
     private static boolean isEarlierScript(Configuration configuration) {
         return configuration.value(Keys.MODEL_PRESET) == ModelPreset.FILE
                 && configuration.value(Keys.MODEL_BACKEND) == Backend.TORCH
-                && !configuration.behaviour().isAtLeast(Behaviour.V4);
+                && !configuration.behaviour().has(BehaviourChange.LIBTORCH_ON_GPUS);
     }
 
     private static Optional<CpuFallback> everywhere(String cause) {

@@ -4,9 +4,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
+import org.apache.commons.math3.util.Precision;
 import org.quorumsgd.config.AutomaticSettings;
-import org.quorumsgd.config.ChosenSetting;
+import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.KeptModel;
@@ -17,6 +19,7 @@ import org.quorumsgd.config.ModelPreset;
 import org.quorumsgd.config.Notice;
 import org.quorumsgd.config.OptimiserName;
 import org.quorumsgd.config.ScheduleName;
+import org.quorumsgd.config.Setting;
 import org.quorumsgd.data.image.ImageDataSet;
 import org.quorumsgd.data.image.ImageShape;
 import org.quorumsgd.data.image.ImageSurvey;
@@ -59,8 +62,8 @@ public record ImageRecipe(ImageSurvey survey, ImageShape shape, ChosenAgents cho
     static ImageRecipe of(ImageSurvey survey, ClusterFacts cluster, AutomaticSettings rules, Processor processor) {
         ChosenAgents agents =
                 ChosenAgents.forImages(rules, cluster, survey.dataSet().train().size());
-        boolean hasGpus =
-                rules.followsResources() && cluster.now().usedBy(processor).hasGpus();
+        boolean hasGpus = rules.has(BehaviourChange.USABLE_RESOURCES)
+                && cluster.now().usedBy(processor).hasGpus();
         return (hasGpus ? IntStream.of(128, 64) : IntStream.of(64))
                 .mapToObj(side -> new ImageRecipe(survey, shape(survey, side), agents, hasGpus))
                 .filter(recipe -> recipe.affordableEpochs() >= ENOUGH_EPOCHS)
@@ -132,10 +135,8 @@ public record ImageRecipe(ImageSurvey survey, ImageShape shape, ChosenAgents cho
 
     /** Returns the same network and minibatches on noise, to measure their speed. */
     ImageWorkload trial() {
-        Configuration configuration = ConfigurationLoader.fromText(
-                ChosenSetting.render(training(Math.min(0.1, jointRate()))) + "data.validation-fraction = 0",
-                "quorum init",
-                List.of());
+        Configuration configuration = ConfigurationLoader.from(
+                training(Math.min(0.1, jointRate())), List.of(Setting.of(Keys.DATA_VALIDATION_FRACTION, 0.0)));
         return NoiseWorkload.images(configuration, shape, survey.dataSet().classes());
     }
 
@@ -172,27 +173,27 @@ public record ImageRecipe(ImageSurvey survey, ImageShape shape, ChosenAgents cho
     }
 
     /** Returns the settings that go with the stated ones. Without {@link LongRounds}, QSGD pulls half of the way at the highest rate. */
-    List<ChosenSetting> choices(Configuration stated, AutomaticSettings rules) {
+    List<Setting> choices(Configuration stated, AutomaticSettings rules) {
         boolean hasLongRounds = LongRounds.applies(stated, rules);
-        List<ChosenSetting> training =
-                new ArrayList<>(training(hasLongRounds ? Math.min(0.1, jointRate()) : jointRate()));
+        List<Setting> training = new ArrayList<>(training(hasLongRounds ? Math.min(0.1, jointRate()) : jointRate()));
         if (!hasLongRounds) {
-            training.add(ChosenSetting.of(
+            training.add(Setting.of(
                     Keys.COUPLING_GAIN,
-                    String.format(Locale.ROOT, "%.2f", 0.5 / jointRate()),
+                    Precision.round(0.5 / jointRate(), 2),
                     "Agents go half of the way to their mean."));
         }
         // A stated rate may be meant for the algorithm's own optimiser.
         boolean keepsOptimiser = hasLongRounds && !stated.states(Keys.LEARNING_RATE_INITIAL);
         training.removeIf(choice -> !isResidual(stated)
                 || YIELDS_TO.entrySet().stream()
-                        .anyMatch(rule -> choice.key().matches(rule.getKey() + ".*")
+                        .anyMatch(rule -> choice.key().name().matches(rule.getKey() + ".*")
                                 && rule.getValue().stream()
                                         .filter(key -> !(keepsOptimiser && key.equals(Keys.ALGORITHM)))
                                         .anyMatch(stated::states)));
         if (stated.states(Keys.DATA_VALIDATION_FRACTION)
-                && (!rules.isAlikeEverywhere() || stated.value(Keys.DATA_VALIDATION_FRACTION) == 0)) {
-            training.removeIf(choice -> choice.key().equals(Keys.SELECTION_KEEP.name()));
+                && (!rules.has(BehaviourChange.ALIKE_ENTRY_POINTS)
+                        || stated.value(Keys.DATA_VALIDATION_FRACTION) == 0)) {
+            training.removeIf(choice -> choice.key().equals(Keys.SELECTION_KEEP));
         }
         training.addAll(data());
         return training;
@@ -202,7 +203,7 @@ public record ImageRecipe(ImageSurvey survey, ImageShape shape, ChosenAgents cho
         return 0.1 * Math.min(4, Math.max(0.5, (double) agents() * batchSize() / USUAL_BATCH));
     }
 
-    private List<ChosenSetting> training(double rate) {
+    private List<Setting> training(double rate) {
         String length = "The minibatch and the length follow from the number of images and the time that they take.";
         String network =
                 "A residual network whose depth follows the size of the images. Twice the width takes about four times as long.";
@@ -212,43 +213,43 @@ public record ImageRecipe(ImageSurvey survey, ImageShape shape, ChosenAgents cho
                 "The run delivers the epoch with the lowest validation loss, and skips the measurements for research.";
         return List.of(
                 chosenAgents.setting(),
-                ChosenSetting.of(Keys.BATCH_SIZE, batchSize(), length),
-                ChosenSetting.of(Keys.EPOCHS, epochs(), length),
-                ChosenSetting.of(Keys.MODEL_PRESET, ModelPreset.RESNET.label(), network),
-                ChosenSetting.of(Keys.MODEL_WIDTH, Keys.MODEL_WIDTH.defaultValue(), network),
-                ChosenSetting.of(Keys.MODEL_LABEL_SMOOTHING, 0.1, network),
-                ChosenSetting.of(Keys.MODEL_L2, 0.001, network),
-                ChosenSetting.of(Keys.OPTIMISER_NAME, OptimiserName.NESTEROV.label(), optimiser),
-                ChosenSetting.of(Keys.OPTIMISER_MOMENTUM, 0.9, optimiser),
-                ChosenSetting.of(Keys.LEARNING_RATE_INITIAL, String.format(Locale.ROOT, "%.3f", rate), optimiser),
-                ChosenSetting.of(Keys.LEARNING_RATE_WARM_UP_EPOCHS, 1, optimiser),
-                ChosenSetting.of(Keys.LEARNING_RATE_SCHEDULE, ScheduleName.COSINE.label(), optimiser),
-                ChosenSetting.of(Keys.LEARNING_RATE_OVER_EPOCHS, "${epochs}", optimiser),
-                ChosenSetting.of(Keys.SELECTION_KEEP, KeptModel.BEST.label(), delivery),
-                ChosenSetting.of(Keys.PROBE_EVERY_EPOCHS, 0, delivery),
-                ChosenSetting.of(Keys.THEORY_LANCZOS_STEPS, 0, delivery));
+                Setting.of(Keys.BATCH_SIZE, batchSize(), length),
+                Setting.of(Keys.EPOCHS, (double) epochs(), length),
+                Setting.of(Keys.MODEL_PRESET, ModelPreset.RESNET, network),
+                Setting.of(Keys.MODEL_WIDTH, Keys.MODEL_WIDTH.defaultValue(), network),
+                Setting.of(Keys.MODEL_LABEL_SMOOTHING, 0.1, network),
+                Setting.of(Keys.MODEL_L2, 0.001, network),
+                Setting.of(Keys.OPTIMISER_NAME, OptimiserName.NESTEROV, optimiser),
+                Setting.of(Keys.OPTIMISER_MOMENTUM, 0.9, optimiser),
+                Setting.of(Keys.LEARNING_RATE_INITIAL, Precision.round(rate, 3), optimiser),
+                Setting.of(Keys.LEARNING_RATE_WARM_UP_EPOCHS, 1.0, optimiser),
+                Setting.of(Keys.LEARNING_RATE_SCHEDULE, ScheduleName.COSINE, optimiser),
+                Setting.following(Keys.LEARNING_RATE_OVER_EPOCHS, Keys.EPOCHS, optimiser),
+                Setting.of(Keys.SELECTION_KEEP, KeptModel.BEST, delivery),
+                Setting.of(Keys.PROBE_EVERY_EPOCHS, 0.0, delivery),
+                Setting.of(Keys.THEORY_LANCZOS_STEPS, 0, delivery));
     }
 
     /** Returns the images' size, splits and augmentation. */
-    private List<ChosenSetting> data() {
-        List<ChosenSetting> choices = new ArrayList<>();
+    private List<Setting> data() {
+        List<Setting> choices = new ArrayList<>();
         if (survey.isResizable()) {
             String size = "All images are converted to this size; the first has " + survey.height() + " x "
                     + survey.width() + " pixels.";
-            choices.add(ChosenSetting.of(Keys.DATA_CHANNELS, shape.channels(), size));
-            choices.add(ChosenSetting.of(Keys.DATA_HEIGHT, shape.height(), size));
-            choices.add(ChosenSetting.of(Keys.DATA_WIDTH, shape.width(), size));
+            choices.add(Setting.of(Keys.DATA_CHANNELS, Optional.of(shape.channels()), size));
+            choices.add(Setting.of(Keys.DATA_HEIGHT, Optional.of(shape.height()), size));
+            choices.add(Setting.of(Keys.DATA_WIDTH, Optional.of(shape.width()), size));
         }
-        choices.add(ChosenSetting.of(
+        choices.add(Setting.of(
                 Keys.DATA_VALIDATION_FRACTION,
                 validationFraction(),
                 "A small data set needs a larger share to select a model."));
         String augmentation = "Augmentation. Turn off what would change an image's class, such as mirroring text.";
         boolean isLong = epochs() >= ENOUGH_EPOCHS;
-        choices.add(ChosenSetting.of(Keys.DATA_CROP_PADDING, shape.smallerSide() / (isLong ? 8 : 14), augmentation));
-        choices.add(ChosenSetting.of(Keys.DATA_FLIP, flips(), augmentation));
-        choices.add(ChosenSetting.of(Keys.DATA_ERASE, isLong ? 0.25 : 0, augmentation));
-        choices.add(ChosenSetting.of(Keys.DATA_JITTER, isLong ? 0.2 : 0, augmentation));
+        choices.add(Setting.of(Keys.DATA_CROP_PADDING, shape.smallerSide() / (isLong ? 8 : 14), augmentation));
+        choices.add(Setting.of(Keys.DATA_FLIP, flips(), augmentation));
+        choices.add(Setting.of(Keys.DATA_ERASE, isLong ? 0.25 : 0, augmentation));
+        choices.add(Setting.of(Keys.DATA_JITTER, isLong ? 0.2 : 0, augmentation));
         return choices;
     }
 }

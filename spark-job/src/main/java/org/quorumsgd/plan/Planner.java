@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -13,13 +14,16 @@ import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.quorumsgd.config.AutomaticSettings;
+import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.ChosenSetting;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.InvalidInputException;
+import org.quorumsgd.config.Key;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.ModelPreset;
 import org.quorumsgd.config.Problems;
+import org.quorumsgd.config.Setting;
 import org.quorumsgd.data.image.DataSettings;
 import org.quorumsgd.data.image.ImageSurvey;
 import org.quorumsgd.data.io.HadoopFiles;
@@ -40,6 +44,9 @@ import org.quorumsgd.workload.Workload;
  * agents, what an earlier run has fixed, the settings that follow from the data's statistics, and the placement. It writes nothing.
  */
 public final class Planner {
+    private static final Set<Key<?>> READING_OF_IMAGES = Set.of(
+            Keys.DATA_CHANNELS, Keys.DATA_HEIGHT, Keys.DATA_WIDTH, Keys.DATA_PIXEL_ORDER, Keys.DATA_TEST_FRACTION);
+
     private final org.apache.hadoop.conf.Configuration hadoop;
     private final GpuCheck gpus;
     private final Consumer<String> notes;
@@ -96,13 +103,13 @@ public final class Planner {
     }
 
     /** Looks at the data for {@code train DATA}, which has these overrides. */
-    public Draft draft(DataSource data, List<String> stated) {
+    public Draft draft(DataSource data, List<Setting> stated) {
         FirstConfiguration first = FirstConfiguration.of(
                 data,
                 stated,
                 this,
-                preset -> processor(ConfigurationLoader.fromOverrides(
-                        Stream.concat(Stream.of(Keys.MODEL_PRESET.name() + "=" + preset.label()), stated.stream())
+                preset -> processor(ConfigurationLoader.partial(
+                        Stream.concat(Stream.of(Setting.of(Keys.MODEL_PRESET, preset)), stated.stream())
                                 .toList())));
         first.remarks().forEach(notes);
         return first.draft();
@@ -126,27 +133,22 @@ public final class Planner {
         return agents.map(draft::with).orElse(draft);
     }
 
-    /** Drafts the fit of images. The assignments in {@code source} name their files. */
-    public Draft draftImages(FitRequest fit, List<String> source, SparkConf conf) {
-        Stream<String> reading = fit.stated().stream()
-                .filter(key -> key.matches("data\\.(channels|height|width|pixel-order|test-fraction)=.*"));
-        Draft data = new Draft(
-                fit.origin(),
-                "",
-                List.of(FitRequest.NO_TEST_ROWS),
-                Stream.concat(source.stream(), reading).toList());
+    /** Drafts the fit of images. The settings in {@code source} name their files. */
+    public Draft draftImages(FitRequest fit, List<Setting> source, SparkConf conf) {
+        Stream<Setting> reading = fit.stated().stream().filter(setting -> READING_OF_IMAGES.contains(setting.key()));
+        Draft data = new Draft(source, List.of(FitRequest.NO_TEST_ROWS), reading.toList());
         ImageSurvey survey = ImageSurvey.of(DataSettings.of(data.configuration()), HadoopFiles.of(hadoop));
         ClusterFacts cluster = ClusterFacts.of(conf, List.of());
         noteAssumption(fit, cluster);
         AutomaticSettings rules = fit.own().automatic();
-        List<ChosenSetting> choices = new ArrayList<>(data.choices());
+        List<Setting> choices = new ArrayList<>(data.choices());
         choices.addAll(ImageRecipe.of(survey, cluster, rules, processor(fit.ofImages()))
                 .choices(fit.own(), rules));
-        return new Draft(fit.origin(), "", choices, fit.with(source).stated());
+        return new Draft(List.of(), choices, fit.with(source).stated());
     }
 
     private void noteAssumption(FitRequest fit, ClusterFacts cluster) {
-        if (!fit.own().states(Keys.AGENTS) && fit.own().automatic().followsResources()) {
+        if (!fit.own().states(Keys.AGENTS) && fit.own().behaviour().has(BehaviourChange.USABLE_RESOURCES)) {
             cluster.assumption().ifPresent(notes);
         }
     }
@@ -155,7 +157,7 @@ public final class Planner {
     Optional<ChosenAgents> agents(Draft draft, Supplier<ClusterFacts> cluster, Processor processor) {
         Configuration given = draft.configuration();
         if (draft.own().states(Keys.AGENTS)
-                || !given.automatic().choosesAgents()
+                || !given.behaviour().has(BehaviourChange.CHOSEN_AGENTS)
                 || !given.chosenKeys().contains(Keys.ALGORITHM)) {
             return Optional.empty();
         }

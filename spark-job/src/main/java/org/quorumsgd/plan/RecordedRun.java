@@ -7,9 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.quorumsgd.config.Behaviour;
+import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.DataFormat;
@@ -17,6 +16,7 @@ import org.quorumsgd.config.Key;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.config.Secrets;
+import org.quorumsgd.config.Setting;
 import org.quorumsgd.config.Shuffle;
 import org.quorumsgd.experiment.Experiment;
 import org.quorumsgd.files.FinalModelFiles;
@@ -51,7 +51,7 @@ public final class RecordedRun {
             throws IOException {
         Configuration recorded = configuration(done.manifest());
         return recorded.value(Keys.SELECTION_REFIT)
-                && !(recorded.behaviour().isAtLeast(Behaviour.V3)
+                && !(recorded.behaviour().has(BehaviourChange.ONE_DELIVERED_MODEL)
                         ? FinalModelFiles.areDelivered(done.files())
                         : isDone(hadoop, done, DeliveredModel.FINAL));
     }
@@ -92,25 +92,15 @@ public final class RecordedRun {
 
     /** Returns the configuration with the behaviour version, the table preset's choices, the order of rows and the way of reading that the run started with; earlier versions always stored that order. */
     static Configuration asBegun(Manifest manifest, Configuration given) throws JsonProcessingException {
-        Configuration configuration = given.withBehaviour(manifest.behaviour()).withChoicesOf(configuration(manifest));
-        List<String> overrides = new ArrayList<>(manifest.readingOverrides());
+        Configuration before = configuration(manifest);
+        Configuration configuration = given.withBehaviour(manifest.behaviour()).withChoicesOf(before);
+        List<Setting> kept = new ArrayList<>(ConfigurationLoader.settings(manifest.readingOverrides()));
         if (configuration.value(Keys.DATA_FORMAT) == DataFormat.TABLE) {
-            overrides.add(Keys.SHUFFLE.name() + "="
-                    + manifest.configuration().getOrDefault(Keys.SHUFFLE.name(), Shuffle.STORED.label()));
+            kept.add(Setting.of(
+                    Keys.SHUFFLE, before.states(Keys.SHUFFLE) ? before.value(Keys.SHUFFLE) : Shuffle.STORED));
         }
-        Stream.of(
-                        Keys.DATA_DETECTION,
-                        Keys.DATA_DECODING,
-                        Keys.MODEL_TENSOR_LAYOUT,
-                        Keys.MODEL_CPU_CONVOLUTION,
-                        Keys.EVALUATION_ORDER,
-                        Keys.SHUFFLE)
-                .forEach(key -> overrides.remove(
-                        key.name() + "=" + configuration.value(key).label()));
-        overrides.remove(Keys.BEHAVIOUR.name() + "=" + configuration.value(Keys.BEHAVIOUR));
-        return overrides.isEmpty()
-                ? configuration
-                : ConfigurationLoader.fromText(configuration.render(), "the run to resume", overrides);
+        kept.removeIf(setting -> setting.holdsIn(configuration));
+        return kept.isEmpty() ? configuration : ConfigurationLoader.from(Setting.allOf(configuration), kept);
     }
 
     /** What the run of the manifest was begun with. */

@@ -3,11 +3,13 @@ package org.quorumsgd.plan;
 import java.util.ArrayList;
 import java.util.List;
 import org.quorumsgd.config.Backend;
-import org.quorumsgd.config.ChosenSetting;
+import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.Configuration;
+import org.quorumsgd.config.DataFormat;
 import org.quorumsgd.config.KeptModel;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.ModelPreset;
+import org.quorumsgd.config.Setting;
 import org.quorumsgd.config.TrainingLoss;
 
 /** The settings of a fit on a table that are chosen before its statistics are known. */
@@ -16,6 +18,8 @@ final class TableChoices {
     static final int LARGE = 200_000;
     /** A table with fewer rows has none to spare for validation, and too few to select a model by. */
     static final int FEWEST_TO_SPLIT = 20;
+
+    static final Setting FORMAT = Setting.of(Keys.DATA_FORMAT, DataFormat.TABLE);
 
     private TableChoices() {}
 
@@ -32,8 +36,8 @@ final class TableChoices {
         return rows >= LARGE ? 0.1 : 0.2;
     }
 
-    static ChosenSetting validation(long rows) {
-        return ChosenSetting.of(
+    static Setting validation(long rows) {
+        return Setting.of(
                 Keys.DATA_VALIDATION_FRACTION,
                 validationFraction(rows),
                 "A part of the rows selects the model; of a large table, a tenth is enough.");
@@ -42,7 +46,7 @@ final class TableChoices {
     /** Returns up to which number the rows decide anything. */
     static int rowsToCount(FitRequest fit) {
         Configuration stated = fit.own();
-        return stated.automatic().isAlikeEverywhere()
+        return stated.behaviour().has(BehaviourChange.ALIKE_ENTRY_POINTS)
                         && !stated.states(Keys.DATA_VALIDATION_FRACTION)
                         && !stated.states(Keys.DATA_SPLIT_COLUMN)
                 ? LARGE
@@ -52,23 +56,22 @@ final class TableChoices {
     /** @param rows those of the table, up to {@link #rowsToCount} */
     static Draft of(FitRequest fit, long rows) {
         Configuration stated = fit.own();
-        List<ChosenSetting> choices = new ArrayList<>(List.of(FitRequest.NO_TEST_ROWS));
+        List<Setting> choices = new ArrayList<>(List.of(FitRequest.NO_TEST_ROWS));
         boolean isTiny = rows < FEWEST_TO_SPLIT;
         if (usesPreset(stated)) {
-            choices.add(ChosenSetting.of(Keys.MODEL_PRESET, ModelPreset.TABLE.label(), "The network for tables."));
+            choices.add(Setting.of(Keys.MODEL_PRESET, ModelPreset.TABLE, "The network for tables."));
         }
         if (!fit.hasClasses()) {
-            choices.add(ChosenSetting.of(Keys.MODEL_LOSS, TrainingLoss.SQUARED.label(), "The label is a number."));
+            choices.add(Setting.of(Keys.MODEL_LOSS, TrainingLoss.SQUARED, "The label is a number."));
         }
         if (isTiny) {
-            choices.add(ChosenSetting.of(
-                    Keys.SELECTION_KEEP, KeptModel.LAST.label(), "The table is too small to select a model."));
+            choices.add(Setting.of(Keys.SELECTION_KEEP, KeptModel.LAST, "The table is too small to select a model."));
         }
         if (isTiny || !usesPreset(stated) || stated.states(Keys.DATA_SPLIT_COLUMN)) {
-            choices.add(ChosenSetting.of(Keys.DATA_VALIDATION_FRACTION, 0, "No rows are drawn for validation."));
-        } else if (stated.automatic().isAlikeEverywhere()) {
+            choices.add(Setting.of(Keys.DATA_VALIDATION_FRACTION, 0.0, "No rows are drawn for validation."));
+        } else if (stated.behaviour().has(BehaviourChange.ALIKE_ENTRY_POINTS)) {
             choices.add(validation(rows));
         }
-        return new Draft(fit.origin(), "data.format = table", choices, fit.stated()).loadable();
+        return new Draft(List.of(FORMAT), choices, fit.stated()).loadable();
     }
 }

@@ -7,6 +7,7 @@ import java.util.regex.Pattern;
 import org.apache.spark.SparkConf;
 import org.apache.spark.SparkContext$;
 import org.quorumsgd.config.AgentPlacement;
+import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.ChosenSetting;
 import org.quorumsgd.config.ClockName;
 import org.quorumsgd.config.Configuration;
@@ -95,17 +96,22 @@ public record ChosenPlacement(Place place, String reason, boolean possible) impl
         return configuration.value(Keys.DATA_FORMAT) == DataFormat.TABLE && allowsShards(configuration, conf);
     }
 
-    /** Returns whether auto changes to {@link #SHARING_SLOTS} when slots are missing. */
-    public static boolean mayShareSlots(Experiment experiment, SparkConf conf) {
+    /** Returns whether auto changes to {@link #SHARING_SLOTS} now. */
+    public static boolean sharesSlots(Experiment experiment, SparkConf conf, BooleanSupplier lacksSlots) {
         return mayShardForSpeed(experiment.configuration(), conf)
                 && GrantedCompute.of(conf).gpus() == 0
-                && experiment.length().localSteps() > 1;
+                && experiment.length().localSteps() > 1
+                && lacksSlots.getAsBoolean();
     }
 
-    /** Shards a run without a table if that is faster, and the executors turn out to share its directory. */
-    public ChosenPlacement revised(Experiment experiment, SparkConf conf, BooleanSupplier isShared) {
+    /** Takes in what only running executors can tell. A run without a table is sharded if that is faster, and they share its directory. */
+    public ChosenPlacement revised(
+            Experiment experiment, SparkConf conf, BooleanSupplier lacksSlots, BooleanSupplier isShared) {
+        if (sharesSlots(experiment, conf, lacksSlots)) {
+            return SHARING_SLOTS;
+        }
         return place == Place.TASKS
-                        && experiment.configuration().automatic().shardsImages()
+                        && experiment.configuration().behaviour().has(BehaviourChange.SHARDED_IMAGES)
                         && experiment.configuration().value(Keys.PROBLEM) == ProblemName.IMAGES
                         && allowsShards(experiment.configuration(), conf)
                 ? fasterShards(experiment, conf)
@@ -116,12 +122,12 @@ public record ChosenPlacement(Place place, String reason, boolean possible) impl
 
     private static boolean allowsShards(Configuration configuration, SparkConf conf) {
         return configuration.value(Keys.PLACEMENT) == AgentPlacement.AUTO
-                && configuration.automatic().shardsForSpeed()
+                && configuration.behaviour().has(BehaviourChange.SHARDS_FOR_SPEED)
                 && obstacleToShards(configuration).isEmpty()
                 && !conf.get("spark.master", "local[*]").startsWith("local[")
                 && !conf.getBoolean("spark.dynamicAllocation.enabled", false)
                 && (GrantedCompute.of(conf).gpus() == 0
-                        || configuration.automatic().shardsLargeModels());
+                        || configuration.behaviour().has(BehaviourChange.SHARDED_LARGE_MODELS));
     }
 
     private static ChosenPlacement byMemory(Experiment experiment, SparkConf conf) {

@@ -9,6 +9,7 @@ import org.apache.spark.SparkConf;
 import org.apache.spark.SparkContext$;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.Algorithm;
+import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.ClockName;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.DeadlineAction;
@@ -104,7 +105,7 @@ public record MemoryPreflight(
     private MemoryPreflight caching(Experiment experiment, SparkConf conf) {
         if (granted.local()
                 || experiment.isAsynchronous()
-                || !experiment.configuration().automatic().shardsLargeModels()) {
+                || !experiment.configuration().behaviour().has(BehaviourChange.SHARDED_LARGE_MODELS)) {
             return this;
         }
         double states = (granted.agents() * 2 + CACHED_STATES - 2) * experiment.stateBytes();

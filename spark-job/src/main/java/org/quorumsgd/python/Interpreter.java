@@ -19,7 +19,7 @@ import org.apache.spark.SparkConf;
 import org.apache.spark.SparkContext;
 import org.apache.spark.SparkFiles;
 import org.jspecify.annotations.Nullable;
-import org.quorumsgd.config.Behaviour;
+import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.disk.TemporaryFile;
@@ -88,7 +88,7 @@ public record Interpreter(
                 path,
                 threads,
                 configuration.value(Keys.PYTHON_DEVICE),
-                !configuration.behaviour().isAtLeast(Behaviour.V2)
+                !configuration.behaviour().has(BehaviourChange.PYTHON_VERIFICATION)
                         ? "warn"
                         : configuration.value(Keys.PYTHON_REPRODUCIBLE) ? "strict" : "off",
                 context.isLocal() && context.resources().contains("gpu")

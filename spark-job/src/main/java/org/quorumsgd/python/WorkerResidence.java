@@ -13,7 +13,7 @@ import org.quorumsgd.agent.Leaving;
 import org.quorumsgd.agent.NamedMeans;
 import org.quorumsgd.agent.Residence;
 import org.quorumsgd.agent.StepSums;
-import org.quorumsgd.config.Behaviour;
+import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.disk.FileVector;
 import org.quorumsgd.vector.HeapVector;
@@ -57,7 +57,7 @@ final class WorkerResidence implements Residence {
         this.traits = findings.traits();
         this.hasNotes = findings.hasNotes();
         this.isTimed = findings.layout().dimension() >= TIMED_PARAMETERS;
-        this.spares = !ownOptimiser && configuration.behaviour().isAtLeast(Behaviour.V2);
+        this.spares = !ownOptimiser && configuration.behaviour().has(BehaviourChange.PYTHON_UNUSED_PARAMETERS);
         this.worker = worker;
         this.ownOptimiser = ownOptimiser;
     }

@@ -23,6 +23,7 @@ import org.apache.spark.sql.types.MapType;
 import org.apache.spark.sql.types.StringType;
 import org.apache.spark.sql.types.StructType;
 import org.quorumsgd.config.Behaviour;
+import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.values.ColumnType;
 
@@ -44,7 +45,7 @@ final class CommonType {
     /** @param path of the table, for messages */
     CommonType(String path, Behaviour behaviour) {
         this.path = path;
-        keepsDigits = behaviour.isAtLeast(Behaviour.V6);
+        keepsDigits = behaviour.has(BehaviourChange.EXACT_WHOLE_NUMBERS);
     }
 
     /** Returns a line for each column or field that has become text, or has lost digits. */

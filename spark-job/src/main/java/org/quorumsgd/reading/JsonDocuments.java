@@ -12,6 +12,7 @@ import java.util.List;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.io.compress.CompressionCodec;
 import org.apache.hadoop.io.compress.CompressionCodecFactory;
+import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.data.io.HadoopFiles;
 import org.quorumsgd.data.text.ReaderOptions;
@@ -37,7 +38,7 @@ final class JsonDocuments {
      */
     static boolean areCollections(ReadRequest request, SourceFiles files) {
         ReaderOptions options = request.options();
-        boolean isFormer = options.get(TableFormats.BEFORE_V6).isPresent();
+        boolean isFormer = !request.behaviour().has(BehaviourChange.GEOJSON_IN_ONE_LINE);
         boolean isStated = options.get("multiLine").isPresent()
                 || options.get("lineSep").isPresent()
                 || options.get("mode")

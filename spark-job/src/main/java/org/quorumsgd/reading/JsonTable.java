@@ -5,7 +5,6 @@ import static org.apache.spark.sql.functions.col;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -19,6 +18,7 @@ import org.apache.spark.sql.api.java.UDF2;
 import org.apache.spark.sql.functions;
 import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructType;
+import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.InvalidInputException;
 
 /** Opens JSON files that have one row per line, one array of rows, or the features of GeoJSON. */
@@ -36,9 +36,10 @@ final class JsonTable {
         options.putIfAbsent("multiLine", String.valueOf(isArray));
         Function<SparkSession, Dataset<Row>> texts =
                 any -> isGeoJson ? features(any, files, options) : texts(any, files, options);
-        Optional<String> former = request.options().get(TableFormats.FORMER_NESTING);
+        // In the new rows of an earlier model, only the fields that were trained as text stay as they are.
+        boolean isFormer = !request.behaviour().has(BehaviourChange.NESTED_VALUES);
         boolean isPlain = request.basic()
-                || former.filter(value -> !value.equals(TableFormats.OF_TEXTS)).isPresent()
+                || (isFormer && !request.isScored())
                 || request.options().get("encoding").isPresent()
                 || request.options().get("lineSep").isPresent();
         if (isGeoJson || !isPlain) {
@@ -50,7 +51,7 @@ final class JsonTable {
                             (sum, row) -> sum.add(row.getString(0), row.getString(1)),
                             JsonShapes::plus));
             List<String> notes = new ArrayList<>();
-            if (shapes.decide("", request.trained(), former.isPresent(), notes) || isGeoJson) {
+            if (shapes.decide("", request.trained(), isFormer, notes) || isGeoJson) {
                 return rewritten(request, files, texts, options, shapes, notes);
             }
             return asWritten(request, files, options, notes);

@@ -49,8 +49,14 @@ final class LakeDirectory {
         SourceFiles all = SourceFiles.of(request);
         Map<String, String> merging = request.options().forSpark();
         merging.put("mergeSchema", "true"); // later commits can add columns
-        ReadRequest merged =
-                new ReadRequest(request.session(), place, new ReaderOptions(merging), request.trained(), false);
+        ReadRequest merged = new ReadRequest(
+                request.session(),
+                place,
+                new ReaderOptions(merging),
+                request.trained(),
+                false,
+                request.behaviour(),
+                request.isScored());
         return Optional.of(ParquetTable.open(merged, all.only(current)));
     }
 

@@ -39,6 +39,7 @@ import org.apache.spark.sql.types.IntegralType;
 import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
 import org.quorumsgd.config.Behaviour;
+import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.data.io.HadoopFiles;
 import org.quorumsgd.data.text.ReaderOptions;
@@ -63,6 +64,7 @@ final class ParquetTable {
 
     static RawTable open(ReadRequest request, SourceFiles files) {
         ReaderOptions options = request.options();
+        Behaviour behaviour = request.behaviour();
         List<Footer> footers = files.inspect(request.session(), ParquetTable::footer);
         Map<Footer, List<String>> names = new LinkedHashMap<>();
         Map<String, Set<String>> types = new HashMap<>();
@@ -84,7 +86,7 @@ final class ParquetTable {
                             .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue, (one, same) -> one)),
                     false);
             Group whole = new Group(files, all, names.size() > 1);
-            return RawTable.of(session -> read(session, whole, options), RawTable.Typing.TYPED, List.of());
+            return RawTable.of(session -> read(session, whole, options, behaviour), RawTable.Typing.TYPED, List.of());
         }
         // A damaged file is in no group, so Spark would never see it.
         for (int i = 0; i < footers.size(); i++) {
@@ -156,7 +158,7 @@ final class ParquetTable {
         }
     }
 
-    private static Dataset<Row> read(SparkSession session, Group group, ReaderOptions options) {
+    private static Dataset<Row> read(SparkSession session, Group group, ReaderOptions options, Behaviour behaviour) {
         Map<String, Boolean> nanoseconds = group.footer().nanoseconds();
         if (!nanoseconds.isEmpty()) {
             session.conf()
@@ -165,7 +167,7 @@ final class ParquetTable {
         Map<String, String> merging = group.differ() ? Map.of("mergeSchema", "true") : Map.of();
         Dataset<Row> rows = group.files()
                 .load(session.read().format("parquet").options(merging).options(options.forSpark()));
-        boolean isFormer = options.get(TableFormats.FORMER_NESTING).isPresent();
+        boolean isFormer = !behaviour.has(BehaviourChange.NESTED_VALUES);
         for (StructField field : rows.schema().fields()) {
             if (!isFormer || !(field.dataType() instanceof StructType || field.dataType() instanceof ArrayType)) {
                 Column value = quoted(field.name());
@@ -210,20 +212,20 @@ final class ParquetTable {
     /** Gives each column a type that holds its values in all files. */
     private static RawTable united(ReadRequest request, List<Group> groups) {
         ReaderOptions options = request.options();
+        Behaviour behaviour = request.behaviour();
         Map<String, List<Dataset<Row>>> columns = new LinkedHashMap<>();
         for (Group group : groups) {
-            Dataset<Row> part = read(request.session(), group, options);
+            Dataset<Row> part = read(request.session(), group, options, behaviour);
             for (String name : part.columns()) {
                 columns.computeIfAbsent(name, first -> new ArrayList<>()).add(CommonType.values(part, quoted(name)));
             }
         }
-        CommonType common = new CommonType(
-                request.path(), options.get(TableFormats.BEFORE_V6).isPresent() ? Behaviour.V5 : Behaviour.LATEST);
+        CommonType common = new CommonType(request.path(), behaviour);
         Map<String, DataType> united = new LinkedHashMap<>();
         columns.forEach((name, files) -> united.put(name, common.of(name, files)));
         return RawTable.of(
                 session -> groups.stream()
-                        .map(group -> cast(read(session, group, options), united))
+                        .map(group -> cast(read(session, group, options, behaviour), united))
                         .reduce(Dataset::union)
                         .orElseThrow(),
                 common.hasMadeTexts() ? RawTable.Typing.LOOSE : RawTable.Typing.TYPED,

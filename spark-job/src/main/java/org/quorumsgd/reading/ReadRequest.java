@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.spark.sql.SparkSession;
+import org.quorumsgd.config.Behaviour;
 import org.quorumsgd.data.text.ReaderOptions;
 
 /**
@@ -12,9 +13,16 @@ import org.quorumsgd.data.text.ReaderOptions;
  *
  * @param trained how the training table was read, if these files are new data for a model
  * @param basic whether {@code data.detection} is {@code basic}
+ * @param isScored whether a model with a recorded reading will predict these rows
  */
 record ReadRequest(
-        SparkSession session, String path, ReaderOptions options, Optional<TableReading> trained, boolean basic) {
+        SparkSession session,
+        String path,
+        ReaderOptions options,
+        Optional<TableReading> trained,
+        boolean basic,
+        Behaviour behaviour,
+        boolean isScored) {
     /** Whether the files have a header, if the user or the training data say so. */
     Optional<Boolean> header() {
         return options.flag("header")

@@ -16,15 +16,6 @@ public final class TableFormats {
     /** Spark writes this format by default, often into a directory whose name has no extension. */
     public static final String DEFAULT = "parquet";
 
-    /** The option with which a run before behaviour 5 takes nested values as Spark reads them. */
-    static final String FORMER_NESTING = "quorum.formerNesting";
-
-    /** Its value for the new JSON rows of such a run's model, in which only the fields that were trained as text stay as they are. */
-    static final String OF_TEXTS = "texts";
-
-    /** The option with which a run before behaviour 6 unites whole numbers as doubles, and takes GeoJSON in one line for one row. */
-    static final String BEFORE_V6 = "quorum.beforeBehaviour6";
-
     static final String CSV = "csv";
     static final String XLSX = "xlsx";
 

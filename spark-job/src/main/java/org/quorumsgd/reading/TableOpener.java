@@ -17,6 +17,7 @@ import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.types.StructType;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.Behaviour;
+import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.DataFormat;
 import org.quorumsgd.config.Detection;
@@ -64,7 +65,7 @@ public final class TableOpener {
         Problems problems = new Problems();
         table.unclear(opened.reading()).forEach((name, doubt) -> problems.add(doubt.problem(name, name.equals(label))));
         problems.throwIfAny();
-        reading = expandsStructs() && configuration.behaviour().isAtLeast(Behaviour.V6)
+        reading = expandsStructs() && configuration.behaviour().has(BehaviourChange.RECORDED_FIELDS)
                 ? opened.reading().withFieldsOf(table.schema())
                 : opened.reading();
         notes.addAll(opened.notes());
@@ -96,7 +97,7 @@ public final class TableOpener {
 
     /** A random split hashes every column, and must find the same values in it whether or not it is a feature. */
     private boolean typesAllColumns() {
-        return configuration.behaviour().isAtLeast(Behaviour.V2);
+        return configuration.behaviour().has(BehaviourChange.RANDOM_SPLIT);
     }
 
     /** Returns the rows of {@code data.test-path}, if there is one, read in the same way as the training rows. */
@@ -139,7 +140,7 @@ public final class TableOpener {
         OpenedTable detected =
                 table.detected(session, label, name -> isUsed(name) && (!table.isIndex(name) || isNamed(name)));
         boolean asStored = configuration.value(Keys.MODEL_PYTHON).isPresent()
-                && configuration.behaviour().isAtLeast(Behaviour.V2);
+                && configuration.behaviour().has(BehaviourChange.PYTHON_STORED_TYPES);
         boolean isDataFrame = configuration.value(Keys.DATA_TABLE).equals(Optional.of(DATA_FRAME));
         OpenedTable own = asStored ? table.asStored(detected, isDataFrame) : detected;
         return earlier.map(reading -> table.continuing(own, reading, label)).orElse(own);
@@ -148,8 +149,14 @@ public final class TableOpener {
     private SurveyedTable survey(SparkSession session, String key, String place, Optional<TableReading> trained) {
         boolean isPath = configuration.value(Keys.DATA_TABLE).isEmpty();
         String format = format(configuration, place);
-        ReadRequest request =
-                new ReadRequest(session, place, new ReaderOptions(options(configuration, format)), trained, isBasic());
+        ReadRequest request = new ReadRequest(
+                session,
+                place,
+                new ReaderOptions(options(configuration, format)),
+                trained,
+                isBasic(),
+                configuration.behaviour(),
+                false);
         Supplier<SurveyedTable> survey = () -> survey(
                 key,
                 request,
@@ -165,6 +172,7 @@ public final class TableOpener {
                                 options(configuration, format),
                                 trained,
                                 isBasic(),
+                                configuration.behaviour(),
                                 expandsStructs()),
                         survey)
                 : survey.get();
@@ -206,14 +214,14 @@ public final class TableOpener {
             String place,
             Optional<String> format,
             Map<String, String> options,
-            Optional<TableReading> trained) {
+            Optional<TableReading> trained,
+            Behaviour behaviour) {
         Map<String, String> given = new HashMap<>(options);
         if (trained.isEmpty()) {
             given.putIfAbsent("escape", CsvDialect.BACKSLASH); // as the categories of such a run were read
-        } else {
-            given.replace(TableFormats.FORMER_NESTING, TableFormats.OF_TEXTS);
         }
-        ReadRequest request = new ReadRequest(session, place, new ReaderOptions(given), trained, false);
+        ReadRequest request = new ReadRequest(
+                session, place, new ReaderOptions(given), trained, false, behaviour, trained.isPresent());
         SurveyedTable table = survey(
                 key,
                 request,
@@ -233,7 +241,7 @@ public final class TableOpener {
 
     /** A Python model and a table of images take a struct as it is. */
     private boolean expandsStructs() {
-        return configuration.behaviour().isAtLeast(Behaviour.V4)
+        return configuration.behaviour().has(BehaviourChange.STRUCT_FEATURES)
                 && configuration.value(Keys.DATA_FORMAT) == DataFormat.TABLE
                 && configuration.value(Keys.MODEL_PYTHON).isEmpty();
     }
@@ -303,7 +311,7 @@ public final class TableOpener {
     /** Returns whether an entry of {@code data.features} is a column's own name. From behaviour 5 on, a lone star is only a pattern. */
     public static boolean names(String pattern, String name, Behaviour behaviour) {
         return name.equals(ComposedText.of(pattern.startsWith("!") ? pattern.substring(1) : pattern))
-                && !(pattern.equals("*") && behaviour.isAtLeast(Behaviour.V5));
+                && !(pattern.equals("*") && behaviour.has(BehaviourChange.LITERAL_ASTERISKS));
     }
 
     /** Does what {@link #matches} does, without regard to structs. From behaviour 5 on, {@code !NAME} leaves out only the column of that name, even if it has a star. */
@@ -313,7 +321,7 @@ public final class TableOpener {
         return glob.equals(name)
                 || (glob.contains("*")
                         && !(without
-                                && behaviour.isAtLeast(Behaviour.V5)
+                                && behaviour.has(BehaviourChange.LITERAL_ASTERISKS)
                                 && List.of(schema.fieldNames()).contains(glob))
                         && name.matches("(?s)" + Pattern.quote(glob).replace("*", "\\E.*\\Q")));
     }
@@ -328,18 +336,6 @@ public final class TableOpener {
                 int equals = option.indexOf('=');
                 options.put(option.substring(0, equals), option.substring(equals + 1));
             }
-        }
-        if (!configuration.behaviour().isAtLeast(Behaviour.V2)
-                && List.of(TableFormats.XLSX, TableFormats.DEFAULT).contains(format)) {
-            options.put(WorkbookTable.FIRST_BEHAVIOUR, "true");
-        }
-        if (!configuration.behaviour().isAtLeast(Behaviour.V5)
-                && List.of("json", TableFormats.DEFAULT).contains(format)) {
-            options.put(TableFormats.FORMER_NESTING, "true");
-        }
-        if (!configuration.behaviour().isAtLeast(Behaviour.V6)
-                && List.of("json", TableFormats.DEFAULT).contains(format)) {
-            options.put(TableFormats.BEFORE_V6, "true");
         }
         return options;
     }

@@ -22,6 +22,7 @@ import org.dhatim.fastexcel.reader.Sheet;
 import org.dhatim.fastexcel.reader.SheetVisibility;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.Behaviour;
+import org.quorumsgd.config.BehaviourChange;
 
 /**
  * The cells of an xlsx workbook (ECMA-376) as text: numbers as they are stored, durations as days, dates as in ISO 8601, formulas by their
@@ -42,7 +43,7 @@ final class Workbook {
 
     /** @param behaviour the first one reads durations as times, and leaves escaped characters as they are stored */
     Workbook(InputStream in, Behaviour behaviour) throws IOException {
-        corrected = behaviour.isAtLeast(Behaviour.V2);
+        corrected = behaviour.has(BehaviourChange.WORKBOOK_VALUES);
         try {
             book = new ReadableWorkbook(
                     new ByteArrayInputStream(WorkbookArchive.repacked(in)), new ReadingOptions(true, true));

@@ -19,15 +19,11 @@ import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
-import org.quorumsgd.config.Behaviour;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.data.text.TableLayout;
 
 /** Opens xlsx workbooks. The driver reads them, because a sheet has at most a million rows, and sends the rows to the executors. */
 final class WorkbookTable {
-    /** The option with which a run of the first behaviour reads workbooks, in training and in scoring. */
-    static final String FIRST_BEHAVIOUR = "quorum.firstBehaviour";
-
     private static final int INSPECTED_ROWS = 500;
     private static final int CELLS_PER_PARTITION = 50_000;
 
@@ -84,8 +80,7 @@ final class WorkbookTable {
     private static List<List<String>> sheet(ReadRequest request, SourceFiles files, String file, List<String> notes) {
         Path path = new Path(file);
         try (InputStream in = files.hadoop().fileSystem(path).open(path)) {
-            Workbook workbook = new Workbook(
-                    in, request.options().get(FIRST_BEHAVIOUR).isPresent() ? Behaviour.V1 : Behaviour.LATEST);
+            Workbook workbook = new Workbook(in, request.behaviour());
             Optional<String> named = request.options().get("sheet");
             if (named.isPresent() && !workbook.sheets().contains(named.get())) {
                 throw InvalidInputException.of("Invalid option sheet: " + named.get() + " (expected a sheet of "

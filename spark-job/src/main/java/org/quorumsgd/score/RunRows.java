@@ -143,8 +143,12 @@ public record RunRows(SavedRun run) {
         if (images.isPresent()) {
             return images.get();
         }
-        OpenedTable opened =
-                table.read(session, format, TableOpener.options(run.configuration(), format), run.reading());
+        OpenedTable opened = table.read(
+                session,
+                format,
+                TableOpener.options(run.configuration(), format),
+                run.reading(),
+                run.configuration().behaviour());
         OpenedTable complete = run.preparation() == null ? opened : opened.withOmitted(features(opened));
         complete.notes().forEach(notes);
         return rows(

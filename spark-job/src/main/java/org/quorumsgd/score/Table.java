@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import org.apache.spark.sql.RuntimeConfig;
 import org.apache.spark.sql.SparkSession;
+import org.quorumsgd.config.Behaviour;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.reading.OpenedTable;
 import org.quorumsgd.reading.TableFormats;
@@ -50,9 +51,19 @@ public record Table(String name) {
      * @throws InvalidInputException if there is no such table, or it cannot be read
      */
     public OpenedTable read(
-            SparkSession session, String format, Map<String, String> options, Optional<TableReading> trained) {
+            SparkSession session,
+            String format,
+            Map<String, String> options,
+            Optional<TableReading> trained,
+            Behaviour behaviour) {
         return TableOpener.openNew(
-                session, "--data", name, isPath(session) ? Optional.of(format) : Optional.empty(), options, trained);
+                session,
+                "--data",
+                name,
+                isPath(session) ? Optional.of(format) : Optional.empty(),
+                options,
+                trained,
+                behaviour);
     }
 
     /** Whether its database is there; a path needs none. */

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.commons.lang3.StringUtils;
 import org.quorumsgd.config.Behaviour;
+import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.PlainLine;
@@ -78,7 +79,7 @@ public record TrainingValues(
 
     /** A scheduled job of an earlier run must not begin to fail. */
     boolean checksPredictions() {
-        return behaviour.isAtLeast(Behaviour.V6);
+        return behaviour.has(BehaviourChange.CHECKED_PREDICTIONS);
     }
 
     Optional<HeldOutProfile.Values> heldOut(Column column) {

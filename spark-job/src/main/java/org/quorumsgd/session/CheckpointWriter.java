@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import org.quorumsgd.config.Behaviour;
+import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.engine.CheckpointTimer;
@@ -63,7 +63,7 @@ final class CheckpointWriter implements AutoCloseable {
         this.lastSaved = loop.rounds();
         if (writesInBackground
                 && !hasResumed
-                && configuration.behaviour().isAtLeast(Behaviour.V6)
+                && configuration.behaviour().has(BehaviourChange.LEAN_LARGE_MODELS)
                 && !configuration.states(Keys.CHECKPOINT_EVERY_SECONDS)) {
             timer.expect(experiment.workload().workers().orElseThrow().checkpointBytes());
         }

@@ -3,6 +3,7 @@ package org.quorumsgd.session;
 import java.util.Locale;
 import org.quorumsgd.agent.EvaluationSums;
 import org.quorumsgd.config.Algorithm;
+import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.CouplingStrength;
 import org.quorumsgd.config.GainScheduleName;
@@ -42,7 +43,7 @@ final class CouplingWatch {
         this.experiment = experiment;
         this.configuration = experiment.configuration();
         this.warnings = warnings;
-        this.watches = configuration.automatic().watchesCoupling();
+        this.watches = configuration.behaviour().has(BehaviourChange.COUPLING_WARNINGS);
         this.alarms = new AlarmRules(configuration.value(Keys.ALGORITHM).beginsAtQuorum());
     }
 
@@ -120,7 +121,7 @@ final class CouplingWatch {
 
     private String otherSettings() {
         return configuration.chosenKeys().contains(Keys.OUTER_MOMENTUM)
-                        && !(configuration.automatic().completesCouplings()
+                        && !(configuration.behaviour().has(BehaviourChange.COMPLETED_COUPLINGS)
                                 && configuration.value(Keys.MODEL_PRESET) != ModelPreset.TABLE)
                 ? "; state the other chosen settings of the coupling with it"
                 : "";

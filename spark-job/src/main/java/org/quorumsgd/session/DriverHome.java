@@ -42,12 +42,17 @@ record DriverHome(JavaSparkContext context) implements Home {
 
     @Override
     public ChosenPlacement placement(PlannedRun plan, Path directory) {
-        if (shardsForMissingSlots(plan)) {
+        ChosenPlacement placement = plan.placement()
+                .revised(
+                        plan.experiment(),
+                        context.getConf(),
+                        () -> lacksSlots(plan.experiment()),
+                        () -> isShared(directory));
+        if (placement.equals(ChosenPlacement.SHARING_SLOTS)) {
             LoggerFactory.getLogger(DriverHome.class)
                     .warn("{} has fewer task slots than agents, so it is sharded and they share the slots", plan.id());
-            return ChosenPlacement.SHARING_SLOTS;
         }
-        return plan.placement().revised(plan.experiment(), context.getConf(), () -> isShared(directory));
+        return placement;
     }
 
     @Override
@@ -74,14 +79,16 @@ record DriverHome(JavaSparkContext context) implements Home {
 
     @Override
     public boolean shardsForMissingSlots(PlannedRun plan) {
-        Experiment experiment = plan.experiment();
-        return ChosenPlacement.mayShareSlots(experiment, context.getConf())
-                && ShardedEnsemble.wouldShareSlots(
-                        context,
-                        experiment.agents(),
-                        ShardedEnsembles.heap(context, experiment),
-                        Math.toIntExact(experiment.workload().parameters()),
-                        experiment.configuration().value(Keys.MODEL_BACKEND) == Backend.JAVA);
+        return ChosenPlacement.sharesSlots(plan.experiment(), context.getConf(), () -> lacksSlots(plan.experiment()));
+    }
+
+    private boolean lacksSlots(Experiment experiment) {
+        return ShardedEnsemble.wouldShareSlots(
+                context,
+                experiment.agents(),
+                ShardedEnsembles.heap(context, experiment),
+                Math.toIntExact(experiment.workload().parameters()),
+                experiment.configuration().value(Keys.MODEL_BACKEND) == Backend.JAVA);
     }
 
     @Override

@@ -1,16 +1,19 @@
 package org.quorumsgd.session;
 
-import com.typesafe.config.ConfigUtil;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import org.quorumsgd.config.Behaviour;
+import java.util.stream.Stream;
+import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.ConfigurationLoader;
+import org.quorumsgd.config.KeptModel;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.PeriodRule;
+import org.quorumsgd.config.SelectionMetric;
+import org.quorumsgd.config.Setting;
 import org.quorumsgd.config.SplitBy;
 import org.quorumsgd.config.TrainingLoss;
 import org.quorumsgd.driver.ExitCode;
@@ -65,7 +68,7 @@ final class FinalTraining {
     /** Returns whether the model in a directory is only a step on the way to the one that its run delivers, or still awaits the gate. */
     static boolean isIntermediate(RunDirectory run) throws IOException {
         Manifest manifest = run.manifest();
-        return manifest.behaviour().isAtLeast(Behaviour.V3)
+        return manifest.behaviour().has(BehaviourChange.ONE_DELIVERED_MODEL)
                 && (isInner(run)
                         || (manifest.status() == RunStatus.DONE && new HeldRun(run).isHeld())
                         || (manifest.status() == RunStatus.DONE
@@ -83,7 +86,7 @@ final class FinalTraining {
     }
 
     private boolean deliversOneModel() {
-        return configuration.behaviour().isAtLeast(Behaviour.V3);
+        return configuration.behaviour().has(BehaviourChange.ONE_DELIVERED_MODEL);
     }
 
     /** Does what is missing. */
@@ -135,23 +138,29 @@ final class FinalTraining {
         SplitBy by = configuration.value(Keys.DATA_ID_COLUMN).isPresent() ? SplitBy.RANDOM : SplitBy.FEATURES;
         // A small table needs a larger share to calibrate on.
         double share = first.experiment().workload().examplesPerEpoch() < 5000 ? 0.2 : 0.1;
-        List<String> keys = new ArrayList<>(List.of(
-                Keys.DATA_SPLIT_BY.name() + "=" + by.label(),
-                Keys.STOP_AFTER_ROUND.name() + "=" + delivered(directory).stopAfterRound(),
-                Keys.DATA_TEST_FRACTION.name() + "=0",
-                Keys.DATA_VALIDATION_FRACTION.name() + "=" + share));
+        List<Setting> keys = new ArrayList<>(List.of(
+                Setting.of(Keys.DATA_SPLIT_BY, Optional.of(by)),
+                Setting.of(
+                        Keys.STOP_AFTER_ROUND,
+                        Optional.ofNullable(delivered(directory).stopAfterRound())
+                                .map(Math::toIntExact)),
+                Setting.of(Keys.DATA_TEST_FRACTION, 0.0),
+                Setting.of(Keys.DATA_VALIDATION_FRACTION, share)));
         configuration.value(Keys.DATA_SPLIT_COLUMN).ifPresent(column -> {
-            keys.add(Keys.DATA_SPLIT_COLUMN.name() + "=null");
-            keys.add(Keys.DATA_FEATURES.name() + "=" + configuration.text(Keys.DATA_FEATURES) + "["
-                    + ConfigUtil.quoteString("!" + column) + "]");
+            keys.add(Setting.of(Keys.DATA_SPLIT_COLUMN, Optional.empty()));
+            keys.add(Setting.of(
+                    Keys.DATA_FEATURES,
+                    Stream.concat(configuration.value(Keys.DATA_FEATURES).stream(), Stream.of("!" + column))
+                            .toList()));
         });
         Optional<String> from = configuration.value(Keys.START_FROM);
         if (from.isPresent()) {
-            keys.add(Keys.START_FROM.name() + "=null"); // any other earlier model has seen the validation rows
-            SavedRun.open(from.get(), first.hadoop(), List.of())
-                    .inner(DeliveredModel.TUNING, List.of())
-                    .ifPresent(earlier -> keys.add(
-                            Keys.START_FROM.name() + "=" + earlier.directory().path()));
+            // Any other earlier model has seen the validation rows.
+            keys.add(Setting.of(
+                    Keys.START_FROM,
+                    SavedRun.open(from.get(), first.hadoop(), List.of())
+                            .inner(DeliveredModel.TUNING, List.of())
+                            .map(earlier -> earlier.directory().path().toString())));
         }
         return plan(DeliveredModel.TUNING, keys);
     }
@@ -159,23 +168,23 @@ final class FinalTraining {
     /** Plans it with the first run's settings and schedules, up to the epoch of the model that the validated run delivered. */
     private PlannedRun onAllRows(RunDirectory validated) throws IOException {
         DeliveredModel delivered = delivered(validated);
-        List<String> keys = new ArrayList<>(List.of(
-                Keys.DATA_SPLIT_BY.name() + "=none",
-                Keys.EPOCHS.name() + "=" + delivered.epoch(),
-                Keys.STOP_AFTER_ROUND.name() + "=null",
-                Keys.SELECTION_GROUPS.name() + "=" + Objects.requireNonNullElse(delivered.groups(), List.of()),
-                Keys.ROUNDS.name() + "=null",
-                Keys.SELECTION_KEEP.name() + "=last",
-                Keys.SELECTION_METRIC.name() + "=loss",
-                Keys.SELECTION_MODELS.name() + "=1",
-                Keys.SELECTION_PATIENCE.name() + "=null",
-                Keys.SELECTION_THRESHOLD_METRIC.name() + "=null",
-                Keys.EVALUATION_EACH_AGENT.name() + "=false"));
+        List<Setting> keys = new ArrayList<>(List.of(
+                Setting.of(Keys.DATA_SPLIT_BY, Optional.of(SplitBy.NONE)),
+                Setting.of(Keys.EPOCHS, delivered.epoch()),
+                Setting.of(Keys.STOP_AFTER_ROUND, Optional.empty()),
+                Setting.of(Keys.SELECTION_GROUPS, Objects.requireNonNullElse(delivered.groups(), List.of())),
+                Setting.of(Keys.ROUNDS, Optional.empty()),
+                Setting.of(Keys.SELECTION_KEEP, KeptModel.LAST),
+                Setting.of(Keys.SELECTION_METRIC, SelectionMetric.LOSS),
+                Setting.of(Keys.SELECTION_MODELS, 1),
+                Setting.of(Keys.SELECTION_PATIENCE, Optional.empty()),
+                Setting.of(Keys.SELECTION_THRESHOLD_METRIC, Optional.empty()),
+                Setting.of(Keys.EVALUATION_EACH_AGENT, false)));
 
         if (List.of(PeriodRule.QUADRATIC, PeriodRule.SPREAD)
                 .contains(configuration.value(Keys.COUPLING_PERIOD_RULE))) { // early rounds are shorter than the mean
             long period = first.experiment().length().steps(delivered.epoch()) / delivered.round();
-            keys.add(Keys.COUPLING_PERIOD.name() + "=" + Math.max(1, period));
+            keys.add(Setting.of(Keys.COUPLING_PERIOD, Math.toIntExact(Math.max(1, period))));
         }
         task(validated).flatMap(Task::calibrationSetting).ifPresent(keys::add);
         return plan(DeliveredModel.FINAL, keys);
@@ -191,14 +200,14 @@ final class FinalTraining {
         return Optional.ofNullable(saved.preparation()).map(Preprocessing::task);
     }
 
-    private PlannedRun plan(String name, List<String> keys) throws IOException {
+    private PlannedRun plan(String name, List<Setting> keys) throws IOException {
         task(directory)
                 .flatMap(Task::chosenClass)
-                .ifPresent(own -> keys.add(Keys.DATA_POSITIVE_CLASS.name() + "=" + ConfigUtil.quoteString(own)));
-        keys.add(Keys.TIME_LIMIT_SECONDS.name()
-                + "=null"); // the first run's last round decides, so that all can be repeated
-        keys.add(Keys.SELECTION_REFIT.name() + "=false");
-        Configuration inner = ConfigurationLoader.fromText(configuration.render(), "the final training", keys);
+                .ifPresent(own -> keys.add(Setting.of(Keys.DATA_POSITIVE_CLASS, Optional.of(own))));
+        // The first run's last round decides, so that all can be repeated.
+        keys.add(Setting.of(Keys.TIME_LIMIT_SECONDS, Optional.empty()));
+        keys.add(Setting.of(Keys.SELECTION_REFIT, false));
+        Configuration inner = ConfigurationLoader.from(Setting.allOf(configuration), keys);
         return Planner.withoutGpuCheck(first.hadoop())
                 .plan(Request.of(inner, directory.path().toString(), name).resuming());
     }

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.EvaluationSums;
+import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.DataFormat;
 import org.quorumsgd.config.Keys;
@@ -88,7 +89,9 @@ final class RunRecord {
                 loaded.dataSha256(),
                 configuration.sha256(),
                 configuration.asMap(),
-                configuration.automatic().isAlikeEverywhere() ? plan.choicesWithPlacement() : List.of(),
+                configuration.behaviour().has(BehaviourChange.ALIKE_ENTRY_POINTS)
+                        ? plan.choicesWithPlacement()
+                        : List.of(),
                 experiment.workload().dataChecksums());
         this.manifest = executors.resumed(made, from.kernels());
     }

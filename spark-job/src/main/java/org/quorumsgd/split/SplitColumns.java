@@ -10,6 +10,7 @@ import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
 import org.quorumsgd.config.Behaviour;
+import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Key;
@@ -39,8 +40,8 @@ record SplitColumns(
         Optional<String> id = role(schema, configuration, Keys.DATA_ID_COLUMN, problems);
         problems.throwIfAny();
         Optional<SplitBy> stated = SplitBy.stated(configuration);
-        SplitBy by =
-                stated.orElse(configuration.behaviour().isAtLeast(Behaviour.V2) ? SplitBy.RANDOM : SplitBy.FEATURES);
+        SplitBy by = stated.orElse(
+                configuration.behaviour().has(BehaviourChange.RANDOM_SPLIT) ? SplitBy.RANDOM : SplitBy.FEATURES);
         List<String> positioning = switch (by) {
             case TIME -> List.of(time.orElseThrow());
             case ENTITY -> List.of(entity.orElseThrow());
@@ -71,7 +72,8 @@ record SplitColumns(
         return Stream.of(table.schema().fields())
                 .filter(field -> Positions.isHashable(field.dataType()) && !indices.contains(field.name()))
                 // A struct that gains a field would get other hashes.
-                .filter(field -> !(behaviour.isAtLeast(Behaviour.V4) && StructFields.isExpanded(table.schema(), field)))
+                .filter(field -> !(behaviour.has(BehaviourChange.STRUCT_FEATURES)
+                        && StructFields.isExpanded(table.schema(), field)))
                 .filter(field -> !(readsClock && Positions.isDate(field.dataType())))
                 .map(StructField::name)
                 .sorted()

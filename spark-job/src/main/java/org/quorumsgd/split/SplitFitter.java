@@ -10,7 +10,7 @@ import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.functions;
-import org.quorumsgd.config.Behaviour;
+import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.Detection;
 import org.quorumsgd.config.InvalidInputException;
@@ -47,7 +47,7 @@ public final class SplitFitter {
         this.table = table;
         this.configuration = configuration;
         this.columns = SplitColumns.of(table, indices, configuration);
-        this.earlier = earlier.filter(rule -> configuration.behaviour().isAtLeast(Behaviour.V2));
+        this.earlier = earlier.filter(rule -> configuration.behaviour().has(BehaviourChange.RANDOM_SPLIT));
     }
 
     /** Returns the columns that no pattern in {@code data.features} selects. */
@@ -119,7 +119,7 @@ public final class SplitFitter {
     /** The label statistics of the table preset need the time even if no rows are held out. */
     private boolean ordersStatistics() {
         return configuration.value(Keys.MODEL_PRESET) == ModelPreset.TABLE
-                && configuration.behaviour().isAtLeast(Behaviour.V4);
+                && configuration.behaviour().has(BehaviourChange.PLACES_AND_TIMES);
     }
 
     private boolean isBasic() {

@@ -11,7 +11,7 @@ import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 import org.jspecify.annotations.Nullable;
-import org.quorumsgd.config.Behaviour;
+import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
@@ -93,7 +93,7 @@ public final class TableData {
         Preprocessing fitted = source.columns().binned()
                 ? ColumnFitter.fit(empty, source, earlier)
                 : empty.with(StandardColumns.withCategoriesOf(
-                        source.plan().behaviour().isAtLeast(Behaviour.V4) ? List.of() : earlier.all(),
+                        source.plan().behaviour().has(BehaviourChange.ADAPTING_WARM_START) ? List.of() : earlier.all(),
                         StandardColumns.of(source.columns(), source.scan())));
         Roles roles = source.columns().roles();
         Preprocessing preprocessing = fitted.with(fitted.columns().stream()
@@ -117,7 +117,7 @@ public final class TableData {
 
     /** Compares this table, which must not continue a model yet, with that of an earlier one. */
     public ChangedColumns changesSince(Preprocessing from) {
-        return configuration.behaviour().isAtLeast(Behaviour.V4)
+        return configuration.behaviour().has(BehaviourChange.ADAPTING_WARM_START)
                 ? ChangedColumns.of(from, preprocessing, source)
                 : ChangedColumns.NONE;
     }

@@ -1,7 +1,7 @@
 package org.quorumsgd.torch;
 
 import org.quorumsgd.config.BatchNormEvaluation;
-import org.quorumsgd.config.Behaviour;
+import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.CpuConvolution;
 import org.quorumsgd.config.GpuAlgorithms;
@@ -39,7 +39,7 @@ public record TorchBackend(
                 TorchDevice.CPU,
                 configuration.value(Keys.MODEL_TENSOR_LAYOUT),
                 configuration.value(Keys.MODEL_CPU_CONVOLUTION),
-                configuration.behaviour().isAtLeast(Behaviour.V4)
+                configuration.behaviour().has(BehaviourChange.LIBTORCH_ON_GPUS)
                         || !configuration.value(Keys.DATA_MONOTONE_CONSTRAINTS).isEmpty());
     }
 

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.quorumsgd.config.Behaviour;
+import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Key;
@@ -51,7 +52,7 @@ record EarlierRun(SavedRun run, Optional<SplitRule> split, SeenRows seen) {
 
     private static EarlierRun of(Configuration configuration, SavedRun named) throws IOException {
         SavedRun first = named.firstRun(List.of());
-        if (!configuration.behaviour().isAtLeast(Behaviour.V3)) {
+        if (!configuration.behaviour().has(BehaviourChange.ONE_DELIVERED_MODEL)) {
             return of(named.configuration().value(Keys.SELECTION_REFIT) ? first : named);
         }
         SavedRun last = named.continuedRun();
@@ -77,7 +78,8 @@ record EarlierRun(SavedRun run, Optional<SplitRule> split, SeenRows seen) {
 
     /** Returns how a warm start reads the columns. The type of one that was empty is detected anew. */
     Optional<TableReading> reading(Behaviour behaviour) {
-        return run.reading().map(all -> behaviour.isAtLeast(Behaviour.V5) ? all.without(run.emptyColumns()) : all);
+        return run.reading()
+                .map(all -> behaviour.has(BehaviourChange.EMPTY_COLUMN_TYPES) ? all.without(run.emptyColumns()) : all);
     }
 
     /** Returns whether the earlier model has the layers, the constraints, the loss and the labels of a configuration. */

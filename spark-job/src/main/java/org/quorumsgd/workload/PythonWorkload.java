@@ -18,7 +18,7 @@ import org.quorumsgd.agent.EvaluationSums;
 import org.quorumsgd.arrow.ArrowPartitions;
 import org.quorumsgd.arrow.ArrowTable;
 import org.quorumsgd.config.Algorithm;
-import org.quorumsgd.config.Behaviour;
+import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Key;
@@ -116,8 +116,9 @@ record PythonWorkload(
             check(configuration, table, trial.findings());
             RunLength length = RunLength.of(configuration, table.trainingRows());
             long steps = length.plannedSteps(configuration);
-            double epochSteps =
-                    configuration.behaviour().isAtLeast(Behaviour.V6) ? 1 / length.epochs(1) : length.steps(1);
+            double epochSteps = configuration.behaviour().has(BehaviourChange.EXACT_EPOCHS)
+                    ? 1 / length.epochs(1)
+                    : length.steps(1);
             Scheduler scheduler = configuration.value(Keys.OPTIMISER_NAME) == OptimiserName.PYTHON
                     ? Scheduler.of(context, interpreter, trial, steps, epochSteps)
                     : Scheduler.none(steps, epochSteps);
@@ -307,7 +308,7 @@ record PythonWorkload(
     public boolean computesMetrics() {
         return trial.findings().hasMetrics()
                 && hasValidationData()
-                && configuration.behaviour().isAtLeast(Behaviour.V5);
+                && configuration.behaviour().has(BehaviourChange.PYTHON_METRICS);
     }
 
     @Override

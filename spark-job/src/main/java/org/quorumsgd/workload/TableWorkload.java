@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.sql.SparkSession;
-import org.quorumsgd.config.Behaviour;
+import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.GroupVariant;
 import org.quorumsgd.config.InvalidInputException;
@@ -356,7 +356,7 @@ record TableWorkload(
     }
 
     private ModelWriter background(Preprocessing preprocessing, Population population) {
-        if (!configuration.behaviour().isAtLeast(Behaviour.V4)) {
+        if (!configuration.behaviour().has(BehaviourChange.CENTRED_CONTRIBUTIONS)) {
             return (out, parameters, statistics) -> out.write(population.whole().toJson(preprocessing));
         }
         Architecture layers = network.model().description().orElseThrow();

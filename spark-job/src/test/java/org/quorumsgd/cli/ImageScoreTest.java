@@ -195,7 +195,6 @@ final class ImageScoreTest {
         Function<String, String> init =
                 name -> Planner.withoutGpuCheck(session.sparkContext().hadoopConfiguration())
                         .propose(new DataSource(directory + "/" + name, Optional.empty(), List.of()))
-                        .draft()
                         .text();
 
         assertThat(init.apply("table")).contains("preset = resnet", "data.image-column = \"content\"");

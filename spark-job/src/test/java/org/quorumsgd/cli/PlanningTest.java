@@ -14,7 +14,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.quorumsgd.config.ChosenSetting;
+import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.Keys;
+import org.quorumsgd.config.Setting;
 import org.quorumsgd.plan.DataSource;
 import org.quorumsgd.plan.Draft;
 import org.quorumsgd.plan.FitRequest;
@@ -74,11 +76,13 @@ final class PlanningTest {
             Dataset<Row> table = session.sql("SELECT sin(id) x, sin(id) + cos(3 * id) y FROM range(" + rows + ")");
             table.createOrReplaceTempView("numbers");
             Planner planner = Planner.withoutGpuCheck(new org.apache.hadoop.conf.Configuration());
-            List<String> columns = List.of("data.table=numbers", "data.label-column=y", "data.features=[\"*\"]");
+            List<Setting> columns = ConfigurationLoader.settings(
+                    List.of("name=numbers", "data.table=numbers", "data.label-column=y", "data.features=[\"*\"]"));
 
             Draft command = planner.draft(
-                    new DataSource("numbers", Optional.of("y"), List.of()), List.of("data.test-fraction=0"));
-            Draft fit = planner.draftTable(new FitRequest("fit", columns, false).with(List.of("name=numbers")), table);
+                    new DataSource("numbers", Optional.of("y"), List.of()),
+                    List.of(Setting.of(Keys.DATA_TEST_FRACTION, 0.0)));
+            Draft fit = planner.draftTable(new FitRequest(columns, false), table);
 
             assertThat(fit.configuration().value(Keys.DATA_VALIDATION_FRACTION)).isEqualTo(validationFraction);
             assertThat(planner.preview(fit.configuration()).experiment().configuration())

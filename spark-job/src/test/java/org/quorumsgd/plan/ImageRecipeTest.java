@@ -9,10 +9,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.quorumsgd.config.AutomaticSettings;
 import org.quorumsgd.config.Behaviour;
-import org.quorumsgd.config.ChosenSetting;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.Keys;
+import org.quorumsgd.config.Setting;
 import org.quorumsgd.data.image.ImageDataSet;
 import org.quorumsgd.data.image.ImageShape;
 import org.quorumsgd.data.image.ImageSurvey;
@@ -34,7 +34,7 @@ final class ImageRecipeTest {
         AutomaticSettings rules = AutomaticSettings.of(behaviour);
         ImageRecipe recipe = ImageRecipe.of(photos(), ClusterFacts.of(spark, List.of()), rules, Processor.GPU);
         return ConfigurationLoader.fromText(
-                ChosenSetting.render(recipe.choices(Configuration.defaults(), rules)),
+                Setting.render(recipe.choices(Configuration.defaults(), rules)),
                 "test",
                 List.of("data.format=folder", "data.path=photos"));
     }

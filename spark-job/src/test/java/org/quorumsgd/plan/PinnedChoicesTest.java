@@ -16,11 +16,12 @@ import org.apache.spark.SparkConf;
 import org.junit.jupiter.api.Test;
 import org.quorumsgd.config.AutomaticSettings;
 import org.quorumsgd.config.Behaviour;
-import org.quorumsgd.config.ChosenSetting;
+import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.LongRounds;
+import org.quorumsgd.config.Setting;
 import org.quorumsgd.config.TableSize;
 import org.quorumsgd.data.image.ImageDataSet;
 import org.quorumsgd.data.image.ImageShape;
@@ -76,7 +77,7 @@ final class PinnedChoicesTest {
     private static Configuration table(boolean isFit, Cluster cluster, TableSize size, Behaviour behaviour) {
         AutomaticSettings rules = rules(isFit, behaviour);
         ChosenAgents.Table table = new ChosenAgents.Table(size.trainingRows(), 200L * size.features(), 0);
-        String agents = rules.choosesAgents()
+        String agents = rules.has(BehaviourChange.CHOSEN_AGENTS)
                 ? "agents = "
                         + ChosenAgents.forTable(rules, cluster.facts(), Processor.CPU, table, Optional.empty())
                                 .count()
@@ -89,9 +90,9 @@ final class PinnedChoicesTest {
         NoiseImages images = new NoiseImages(new ImageShape(3, 4, 4), 10, count, new RandomStreams(1));
         ImageSurvey survey = new ImageSurvey(new ImageDataSet("photos", images, images), 3, 224, 224, true, "");
         AutomaticSettings rules = rules(isFit, behaviour);
-        List<ChosenSetting> choices =
+        List<Setting> choices =
                 ImageRecipe.of(survey, cluster.facts(), rules, Processor.GPU).choices(Configuration.defaults(), rules);
-        return load(ChosenSetting.render(choices) + "data.format = folder, data.path = photos", behaviour)
+        return load(Setting.render(choices) + "data.format = folder, data.path = photos", behaviour)
                 .with(new LongRounds(count, true), OptionalDouble.empty());
     }
 
@@ -127,7 +128,7 @@ final class PinnedChoicesTest {
                     lines.add("behaviour " + behaviour.number() + ", placement, " + cluster.name + " cluster, "
                             + experiment.agents() + " agents: "
                             + ChosenPlacement.of(experiment, cluster.conf)
-                                    .revised(experiment, cluster.conf, () -> true)
+                                    .revised(experiment, cluster.conf, () -> false, () -> true)
                                     .place()
                             + " alone, "
                             + ChosenPlacement.ofBatch(experiment, cluster.conf, true)

@@ -173,7 +173,7 @@ final class ChosenPlacementTest {
                 new org.apache.hadoop.conf.Configuration());
 
         assertThat(ChosenPlacement.of(experiment, conf("yarn"))
-                                .revised(experiment, conf("yarn"), () -> true)
+                                .revised(experiment, conf("yarn"), () -> false, () -> true)
                                 .place()
                         == ChosenPlacement.Place.SHARDS)
                 .isEqualTo(sharded);

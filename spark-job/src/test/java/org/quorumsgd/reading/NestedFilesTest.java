@@ -167,7 +167,8 @@ final class NestedFilesTest {
                 json(later).toString(),
                 Optional.of("json"),
                 TableOpener.options(configuration, "json"),
-                Optional.of(opener.reading()));
+                Optional.of(opener.reading()),
+                configuration.behaviour());
 
         assertThat(Sources.json(table.raw().select("c")))
                 .containsExactly(expected.replace('\'', '"').split(";"));

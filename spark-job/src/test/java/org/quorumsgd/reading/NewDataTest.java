@@ -19,6 +19,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.quorumsgd.config.Behaviour;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.InvalidInputException;
@@ -90,7 +91,8 @@ final class NewDataTest {
 
     private OpenedTable opened(TableReading trained, String format, String text) throws IOException {
         String path = write("new." + format, text).toString();
-        return TableOpener.openNew(session, "--data", path, Optional.of(format), Map.of(), Optional.of(trained));
+        return TableOpener.openNew(
+                session, "--data", path, Optional.of(format), Map.of(), Optional.of(trained), Behaviour.LATEST);
     }
 
     private List<String> rows(String text) throws IOException {
@@ -243,7 +245,8 @@ final class NewDataTest {
                     parquet,
                     Optional.of("parquet"),
                     Map.of("nullValue", "-999"),
-                    Optional.of(opener.reading()));
+                    Optional.of(opener.reading()),
+                    Behaviour.LATEST);
             assertThat(Sources.json(scored.typed())).containsExactly(row);
         });
     }

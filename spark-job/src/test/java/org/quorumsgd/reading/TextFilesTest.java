@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.quorumsgd.config.Behaviour;
 import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.data.io.HadoopFiles;
@@ -385,7 +386,7 @@ final class TextFilesTest {
 
     private static Dataset<Row> scored(String path, Preprocessing preparation) {
         Dataset<Row> table = TableOpener.openNew(
-                        session, "--data", path, Optional.of("csv"), Map.of(), Optional.empty())
+                        session, "--data", path, Optional.of("csv"), Map.of(), Optional.empty(), Behaviour.LATEST)
                 .typed();
         return table.select(org.quorumsgd.table.RowNumbers.of(table.schema(), preparation));
     }

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.quorumsgd.config.Behaviour;
 import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.data.AgentExamples;
 import org.quorumsgd.data.Examples;
@@ -134,7 +135,7 @@ final class FeatureAgreementTest {
         paths.forEach((other, path) -> assertThat(inScoring(
                         saved,
                         new Table(path)
-                                .read(session, other, Map.of(), Optional.of(data.reading()))
+                                .read(session, other, Map.of(), Optional.of(data.reading()), Behaviour.LATEST)
                                 .typed()))
                 .as("scored from %s", other)
                 .containsExactlyInAnyOrderElementsOf(inTraining));

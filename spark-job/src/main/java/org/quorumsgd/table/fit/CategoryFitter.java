@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.quorumsgd.config.Behaviour;
+import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.features.BinnedNumber;
 import org.quorumsgd.features.CalendarPart;
 import org.quorumsgd.features.Column;
@@ -71,7 +72,7 @@ record CategoryFitter(
                         : rule().isId(slot, statistics.vocabularies().histogram(slot)));
         long fewest = isId ? IdRule.MANY_ROWS : rare;
         Set<String> categories = new LinkedHashSet<>(known.subList(0, was.size()));
-        boolean forgets = behaviour.isAtLeast(Behaviour.V4);
+        boolean forgets = behaviour.has(BehaviourChange.ADAPTING_WARM_START);
         if (forgets) {
             categories.retainAll(counts.keySet());
         }

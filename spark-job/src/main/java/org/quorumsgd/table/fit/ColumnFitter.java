@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 import org.quorumsgd.config.Behaviour;
+import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.SplitBy;
 import org.quorumsgd.features.CalendarPart;
 import org.quorumsgd.features.Cell;
@@ -71,11 +72,11 @@ public final class ColumnFitter {
             if (plan.roles().time().isEmpty()) {
                 IntStream.range(0, fitter.columns.size()).forEach(fitter::addDay);
             }
-            if (plan.isPresetFromV4()) {
+            if (plan.knowsPlacesAndTimes()) {
                 IntStream.range(0, fitter.columns.size()).forEach(fitter::addExceptionalDays);
                 fitter.addCells();
             }
-            if (plan.behaviour().isAtLeast(Behaviour.V5)
+            if (plan.behaviour().has(BehaviourChange.LATER_TEST_ROWS)
                     && (plan.roles().time().isEmpty() || source.split().rule().by() == SplitBy.RANDOM)) {
                 IntStream.range(0, fitter.columns.size()).forEach(fitter::dropPassingTrend);
             }

@@ -60,7 +60,7 @@ record NumberFitter(
             Slot slot = new Slot(feature, j);
             boolean isDate = of.isDate() && !of.stated().of(j).isPlainNumber();
             boolean isTime = isDate
-                    || (plan.isPresetFromV4()
+                    || (plan.knowsPlacesAndTimes()
                             && !of.stated().of(j).isPlainNumber()
                             && plan.roles().time().equals(of.name()));
             boolean isKnown = known.stream()
@@ -108,7 +108,7 @@ record NumberFitter(
     }
 
     private Optional<BinnedNumber> fit(Column column, int index, CalendarPart part, float[] sampled, boolean isTime) {
-        float[] values = isTime && part == CalendarPart.NONE && plan.isPresetFromV4()
+        float[] values = isTime && part == CalendarPart.NONE && plan.knowsPlacesAndTimes()
                 ? levelled(sampled, column.isDate())
                 : sampled;
         return BinFitter.fit(
@@ -224,11 +224,11 @@ record NumberFitter(
     private Transform continued(
             Column column, List<BinnedNumber> known, List<BinnedNumber> fitted, IntFunction<float[]> values) {
         List<BinnedNumber> all = new ArrayList<>(known);
-        if (plan.isPresetFromV4() || (selected.derives() && column.numbers() <= LONGEST_BINNED)) {
+        if (plan.knowsPlacesAndTimes() || (selected.derives() && column.numbers() <= LONGEST_BINNED)) {
             all.replaceAll(was -> fitted.stream()
                     .filter(was::hasSourceOf)
                     .findFirst()
-                    .map(is -> plan.isPresetFromV4()
+                    .map(is -> plan.knowsPlacesAndTimes()
                             ? BinFitter.grown(was, is)
                             : BinFitter.extended(was, is, values.apply(was.index())))
                     .orElse(was));

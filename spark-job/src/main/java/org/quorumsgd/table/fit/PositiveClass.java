@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
-import org.quorumsgd.config.Behaviour;
+import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.PlainLine;
@@ -36,7 +36,7 @@ final class PositiveClass {
         Optional<String> named = plan.target().positiveClass().map(name -> find(name, classes));
         if (named.isPresent()
                 || plan.target().threshold().isPresent()
-                || !plan.behaviour().isAtLeast(Behaviour.V3)) {
+                || !plan.behaviour().has(BehaviourChange.RARER_CLASS_POSITIVE)) {
             return named;
         }
         return earlier.flatMap(Task::chosenClass)

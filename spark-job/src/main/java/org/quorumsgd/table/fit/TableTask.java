@@ -2,7 +2,7 @@ package org.quorumsgd.table.fit;
 
 import java.util.List;
 import java.util.Optional;
-import org.quorumsgd.config.Behaviour;
+import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.run.Part;
 import org.quorumsgd.table.scan.TableScan;
@@ -33,10 +33,10 @@ public record TableTask(TablePlan plan, SelectedColumns columns, TableScan scan,
 
     /** Does the same for a run that may continue an earlier task, whose positive class it keeps. */
     public Task task(Optional<Task> earlier) {
-        String weight = isCurrent() ? columns.weight() : "";
+        String weight = weighsLabels() ? columns.weight() : "";
         if (!isOfClasses()) {
             // LabelScaling takes the floor from a label that has a negative training row.
-            boolean mayHaveFloor = plan.behaviour().isAtLeast(Behaviour.V3);
+            boolean mayHaveFloor = plan.behaviour().has(BehaviourChange.LABEL_FLOOR);
             List<Label> labels = columns.labels().stream()
                     .map(name -> new Label(name, 0, 1, mayHaveFloor))
                     .toList();
@@ -56,7 +56,7 @@ public record TableTask(TablePlan plan, SelectedColumns columns, TableScan scan,
                 columns.label(),
                 scan.labels(),
                 weight,
-                isCurrent() ? classWeights() : List.of(),
+                weighsLabels() ? classWeights() : List.of(),
                 plan.target().threshold().orElse(null),
                 PositiveClass.of(plan, scan.labels(), scan::rows, earlier).orElse(null));
     }
@@ -67,7 +67,7 @@ public record TableTask(TablePlan plan, SelectedColumns columns, TableScan scan,
     }
 
     public RecordHeader header() {
-        return new RecordHeader(columns.labels().size(), isCurrent() && !isOfClasses(), timed);
+        return new RecordHeader(columns.labels().size(), weighsLabels() && !isOfClasses(), timed);
     }
 
     /** Returns whether rows count differently in training. */
@@ -83,7 +83,7 @@ public record TableTask(TablePlan plan, SelectedColumns columns, TableScan scan,
         List<String> classes = scan.labels();
         double rows = scan.count(Part.TRAINING);
         return classes.stream()
-                .map(label -> isCurrent() && scan.rows(label) == 0
+                .map(label -> plan.behaviour().has(BehaviourChange.TRAINING_CLASSES) && scan.rows(label) == 0
                         ? 1
                         : rows / classes.size() / Math.max(1, scan.rows(label)))
                 .toList();
@@ -93,7 +93,7 @@ public record TableTask(TablePlan plan, SelectedColumns columns, TableScan scan,
         return plan.target().loss().isOfClasses();
     }
 
-    private boolean isCurrent() {
-        return plan.behaviour().isAtLeast(Behaviour.V2);
+    private boolean weighsLabels() {
+        return plan.behaviour().has(BehaviourChange.WEIGHTED_LABELS);
     }
 }

@@ -74,11 +74,13 @@ public record TablePartitioner(
         int agents = configuration.value(Keys.AGENTS);
         List<AgentPart> parts;
         List<String> warnings = new ArrayList<>();
-        boolean isPresetFromV4 = source.plan().isPresetFromV4();
+        boolean knowsPlacesAndTimes = source.plan().knowsPlacesAndTimes();
         int background = source.plan().backgroundRows();
         PopulationSample sample = new PopulationSample(
-                isPresetFromV4 && background > 0 ? Math.max(background, Population.size(recordBytes())) : background,
-                isPresetFromV4,
+                knowsPlacesAndTimes && background > 0
+                        ? Math.max(background, Population.size(recordBytes()))
+                        : background,
+                knowsPlacesAndTimes,
                 task().classWeights());
         CodeDetection detection = source.statistics().detection();
         TargetEncoding encoding = new TargetEncoding(
@@ -86,18 +88,18 @@ public record TablePartitioner(
                 header,
                 source.statistics().targets(),
                 task().classWeights(),
-                isPresetFromV4 && header.timed()
+                knowsPlacesAndTimes && header.timed()
                         ? Folds.byTime(detection, source.scan().lastTime(), header)
                         : Folds.random(detection),
                 Map.of());
         try (TableDealer dealer = dealer(session, preprocessing, task().classWeights())) {
             JavaRDD<InternalRow> shuffled = dealer.shuffled(source.rows(session), agents * piecesPerAgent(agents));
             Map<Long, LongSums> sums = encoding.count(shuffled, source.scan(), configuration.behaviour());
-            if (isPresetFromV4 && !header.timed()) {
+            if (knowsPlacesAndTimes && !header.timed()) {
                 IdLeaks leaks = new IdLeaks(source, preprocessing, sums);
                 sums = leaks.kept();
                 warnings.addAll(leaks.warnings());
-            } else if (isPresetFromV4) {
+            } else if (knowsPlacesAndTimes) {
                 // If no value recurs in a later period, training sees only zeros, and so must scoring.
                 sums = new HashMap<>(sums);
                 sums.values().removeIf(ofPeriods -> ofPeriods.merged(Folds.BITS).size() == ofPeriods.size());

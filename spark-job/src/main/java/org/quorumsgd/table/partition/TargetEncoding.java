@@ -18,6 +18,7 @@ import java.util.stream.LongStream;
 import org.apache.spark.api.java.JavaRDD;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.quorumsgd.config.Behaviour;
+import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.features.Cell;
 import org.quorumsgd.features.Day;
 import org.quorumsgd.features.Derived;
@@ -91,7 +92,7 @@ record TargetEncoding(
                 .boxed()
                 .collect(Collectors.toMap(
                         Integer::longValue,
-                        i -> behaviour.isAtLeast(Behaviour.V4) && hasRoomForAll(column(i))
+                        i -> behaviour.has(BehaviourChange.SIZED_VOCABULARIES) && hasRoomForAll(column(i))
                                 ? Integer.MAX_VALUE
                                 : mostValues(column(i))));
         return new FrequentSums(scan.count(Part.TRAINING), Folds.BITS, Vocabularies.fewestRowsOfAnId(scan), most)
@@ -208,7 +209,8 @@ record TargetEncoding(
         long[] keys = LongStream.concat(
                         IntStream.range(0, own.size()).mapToLong(own::key),
                         LongStream.of(inherited.keys())
-                                .filter(key -> own.find(key) < 0 && !behaviour.isAtLeast(Behaviour.V4)))
+                                .filter(key ->
+                                        own.find(key) < 0 && !behaviour.has(BehaviourChange.ADAPTING_WARM_START)))
                 .limit(mostValues(inherited))
                 .sorted()
                 .toArray();

@@ -15,6 +15,7 @@ import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.storage.StorageLevel;
 import org.apache.spark.unsafe.types.UTF8String;
 import org.quorumsgd.config.Behaviour;
+import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.reading.MergeTree;
 import org.quorumsgd.reading.TaskErrors;
 import org.quorumsgd.run.Part;
@@ -64,7 +65,7 @@ public record StatisticsPass(
                         .filter(feature ->
                                 columns.binned() && !scan.column(feature).isComplete())
                         .toArray();
-                Optional<DetailDetection> detail = columns.derives() && behaviour.isAtLeast(Behaviour.V4)
+                Optional<DetailDetection> detail = columns.derives() && behaviour.has(BehaviourChange.PLACES_AND_TIMES)
                         ? Optional.of(new DetailDetection(detection))
                         : Optional.empty();
                 List<Slot> codes = columns.derives() ? detection.codes(detail) : List.of();

@@ -10,7 +10,7 @@ import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.functions;
-import org.quorumsgd.config.Behaviour;
+import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.PlainLine;
@@ -152,7 +152,7 @@ public record TableSource(
         if (columns.binned() && source.scan().isMostlyCopies()) {
             source = source.again(RowHash.withCopyNumbers(source.rows), hash.withCopiesNumbered(), List.of());
         }
-        return plan.behaviour().isAtLeast(Behaviour.V2) ? source.withoutStrays() : source;
+        return plan.behaviour().has(BehaviourChange.TRAINING_CLASSES) ? source.withoutStrays() : source;
     }
 
     private static SelectedColumns ofPreset(

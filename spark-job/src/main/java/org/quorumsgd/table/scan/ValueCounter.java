@@ -24,6 +24,7 @@ import org.apache.spark.sql.functions;
 import org.apache.spark.unsafe.types.UTF8String;
 import org.quorumsgd.compat.SparkLine;
 import org.quorumsgd.config.Behaviour;
+import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.run.Part;
 import scala.Tuple2;
 
@@ -81,7 +82,7 @@ record ValueCounter(SparkSession session, JavaRDD<Serializable> found, TableScan
                 .groupBy("feature", "text")
                 .agg(functions.sum("rows").as("rows"))
                 .filter(col("rows").geq(Vocabularies.fewestRows(scan)));
-        if (!behaviour.isAtLeast(Behaviour.V4)) { // which break ties by the text
+        if (!behaviour.has(BehaviourChange.SIZED_VOCABULARIES)) { // which break ties by the text
             frequent = frequent.withColumn(
                             "rank",
                             functions

@@ -8,6 +8,7 @@ import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.quorumsgd.config.Behaviour;
+import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.run.Part;
 import org.quorumsgd.table.column.ColumnScan;
 import org.quorumsgd.table.column.Feature;
@@ -37,7 +38,8 @@ public record Vocabularies(
      */
     static Vocabularies of(
             CountedValues counted, List<Slot> codes, IdRule rule, LabelTargets targets, Behaviour behaviour) {
-        if (!behaviour.isAtLeast(Behaviour.V4) || !rule.selected().derives()) {
+        if (!behaviour.has(BehaviourChange.SIZED_VOCABULARIES)
+                || !rule.selected().derives()) {
             return new Vocabularies(
                     rule.scan(), codes, Map.of(), counted.collect(slot -> CountHistogram.Cut.NONE), 1 << 20);
         }

@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.quorumsgd.config.Behaviour;
+import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.ClassWeights;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.Detection;
@@ -82,7 +83,7 @@ public record TablePlan(
                 run.value(Keys.DATA_DETECTION) == Detection.FULL,
                 run.value(Keys.DATA_BACKGROUND_ROWS),
                 binned
-                        && run.behaviour().isAtLeast(Behaviour.V5)
+                        && run.behaviour().has(BehaviourChange.LATER_TEST_ROWS)
                         && !run.value(Keys.SELECTION_REFIT)
                         && (run.value(Keys.DATA_TEST_PATH).isPresent()
                                 || run.value(Keys.DATA_SPLIT_COLUMN).isPresent())
@@ -132,7 +133,7 @@ public record TablePlan(
         List<String> several = run.value(Keys.DATA_LABEL_COLUMNS);
         List<String> labels = several.isEmpty() ? List.of(run.value(Keys.DATA_LABEL_COLUMN)) : several;
         boolean isExposure = run.value(Keys.DATA_EXPOSURE_COLUMN).isPresent();
-        boolean isFromV3 = run.behaviour().isAtLeast(Behaviour.V3);
+        boolean scalesRobustly = run.behaviour().has(BehaviourChange.ROBUST_LABEL_SCALE);
         return new Roles(
                 labels.stream().map(ComposedText::of).toList(),
                 column.apply(Keys.DATA_WEIGHT_COLUMN),
@@ -141,9 +142,9 @@ public record TablePlan(
                 column.apply(Keys.DATA_TIME_COLUMN),
                 column.apply(Keys.DATA_ENTITY_COLUMN),
                 isExposure,
-                run.behaviour().isAtLeast(Behaviour.V2),
-                isFromV3 && run.value(Keys.DATA_OFFSET_COLUMN).isPresent() && target.link() == Link.IDENTITY,
-                isFromV3 && target.ofNumbers.filter(NetworkLoss::isRobust).isPresent());
+                run.behaviour().has(BehaviourChange.WEIGHTED_LABELS),
+                scalesRobustly && run.value(Keys.DATA_OFFSET_COLUMN).isPresent() && target.link() == Link.IDENTITY,
+                scalesRobustly && target.ofNumbers.filter(NetworkLoss::isRobust).isPresent());
     }
 
     public Behaviour behaviour() {
@@ -152,11 +153,11 @@ public record TablePlan(
 
     /** Returns whether the table preset makes {@link org.quorumsgd.features.Derived} columns. */
     public boolean derives() {
-        return binned && behaviour().isAtLeast(Behaviour.V3);
+        return binned && behaviour().has(BehaviourChange.DERIVED_COLUMNS);
     }
 
-    /** Returns whether it also has the rules of {@link Behaviour#V4}. */
-    public boolean isPresetFromV4() {
-        return binned && behaviour().isAtLeast(Behaviour.V4);
+    /** Returns whether it also has the rules of {@link BehaviourChange#PLACES_AND_TIMES}. */
+    public boolean knowsPlacesAndTimes() {
+        return binned && behaviour().has(BehaviourChange.PLACES_AND_TIMES);
     }
 }

@@ -12,7 +12,7 @@ import org.quorumsgd.task.Task;
  * The limits beyond which a label or a weight is extreme. A few such rows would outweigh all others, and so vouch for a model that they have ruined.
  * The limits hold while less than a tenth of the rows are spoilt, or less than half by gross values.
  *
- * @param ofClasses the largest weight in each class, which for a rare one may be high on purpose
+ * @param ofClasses the largest weight in each class, which for a rare one may be high enough to balance it
  */
 record Extremes(double median, double reach, double largestWeight, Map<Double, Double> ofClasses) {
     /** A value is extreme if it is so many times as far out as nine tenths of the others. */
@@ -32,19 +32,25 @@ record Extremes(double median, double reach, double largestWeight, Map<Double, D
                 .filter(distance -> distance > 0)
                 .sorted()
                 .toArray();
+        double usual = usualWeight(rows);
         return new Extremes(
                 median,
                 task instanceof Regression && distances.length > 0
                         ? Math.min(
                                 FACTOR * upperDecile(distances), GROSS_FACTOR * distances[(distances.length - 1) / 2])
                         : Double.POSITIVE_INFINITY,
-                usualWeight(rows),
+                usual,
                 task instanceof Regression
                         ? Map.of()
                         : rows.stream().collect(Collectors.groupingBy(PredictedRow::target)).entrySet().stream()
                                 .filter(ofClass -> ofClass.getValue().size() >= FEWEST_ROWS_OF_A_CLASS)
                                 .collect(Collectors.toMap(
-                                        Map.Entry::getKey, ofClass -> usualWeight(ofClass.getValue()))));
+                                        Map.Entry::getKey,
+                                        ofClass -> Math.min(
+                                                usualWeight(ofClass.getValue()),
+                                                usual
+                                                        * rows.size()
+                                                        / ofClass.getValue().size()))));
     }
 
     private static double usualWeight(List<PredictedRow> rows) {

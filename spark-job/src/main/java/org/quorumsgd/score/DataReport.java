@@ -45,9 +45,20 @@ public final class DataReport {
      *
      * @param unseenOfPresent the share of unseen categories among the values that are not missing
      * @param novel the same beyond what is usual in the training and held-out rows; 0 for a column that is exempt, or whose values were mostly new there too
+     * @param mayBeNew whether only {@code --max-unseen} counts, because after a random split some held-out ids are known that never return
      */
     private record Shares(
-            String name, double missing, double unseen, double outOfRange, double unseenOfPresent, double novel) {
+            String name,
+            double missing,
+            double unseen,
+            double outOfRange,
+            double unseenOfPresent,
+            double novel,
+            boolean mayBeNew) {
+        boolean isMostlyUnseen() {
+            return novel > MOSTLY && !mayBeNew;
+        }
+
         double largest() {
             return DoubleStream.of(missing, unseen, outOfRange)
                     .filter(Double::isFinite)
@@ -76,7 +87,7 @@ public final class DataReport {
         if (training.checksPredictions()
                 && !training.exempt().contains(TrainingValues.PREDICTION)
                 && valueWarnings.isEmpty()
-                && columns.stream().noneMatch(column -> column.novel > MOSTLY)) {
+                && columns.stream().noneMatch(Shares::isMostlyUnseen)) {
             predictions.unusual().ifPresent(valueWarnings::add);
         }
         predictions.notNumbers().ifPresent(valueWarnings::add);
@@ -100,7 +111,8 @@ public final class DataReport {
                 categories.isPresent() ? unseen / rows : Double.NaN,
                 column.minimum().length > 0 ? tally.count(index, Status.OUT_OF_RANGE) / rows : Double.NaN,
                 ofPresent,
-                isAlwaysNew || training.exempt().contains(column.name()) ? 0 : (ofPresent - usual) / (1 - usual));
+                isAlwaysNew || training.exempt().contains(column.name()) ? 0 : (ofPresent - usual) / (1 - usual),
+                heldOut > MOSTLY);
     }
 
     private List<Metric> metrics() {
@@ -183,7 +195,7 @@ public final class DataReport {
     private List<String> warnings() {
         List<String> warnings = new ArrayList<>();
         for (Shares column : columns) {
-            if (column.novel > MOSTLY) {
+            if (column.isMostlyUnseen()) {
                 warnings.add(percent(column.unseenOfPresent) + " of the values in column " + column.name
                         + " were not seen in training; check their spelling and type");
             }

@@ -21,6 +21,8 @@ record PredictionWarnings(PredictionSums scored, List<Level> heldOut, List<Strin
     /** Skewed amounts and rare classes have a mean below their deviation. For them, a change by this factor replaces the first limit. */
     private static final double RATIO = 1.75;
 
+    private static final double RATIO_OF_A_CLASS = 3;
+
     Optional<String> notNumbers() {
         return scored.notNumbers() == 0
                 ? Optional.empty()
@@ -53,10 +55,11 @@ record PredictionWarnings(PredictionSums scored, List<Level> heldOut, List<Strin
         double high = Math.max(level.mean(), level.weightedMean());
         double usual = Math.hypot(level.drift(), level.deviation() / Math.sqrt((double) scored.rows()));
         double shift = Math.max(low - mean, mean - high);
+        double ratio = classes.isEmpty() ? RATIO : RATIO_OF_A_CLASS;
         // Sales include a few returns.
         boolean isAmount = low > 0 && scored.lowest(output) >= -low;
         boolean isLarge =
-                shift > OF_ROWS * level.deviation() || (isAmount && (mean < low / RATIO || mean > high * RATIO));
+                shift > OF_ROWS * level.deviation() || (isAmount && (mean < low / ratio || mean > high * ratio));
         return isLarge && shift > OF_PERIODS * usual
                 ? Optional.of("the mean " + (classes.isEmpty() ? "prediction" : "probability") + " of " + level.name()
                         + " is " + Digits.of(mean, 3) + ", but on the held-out rows it was "

@@ -28,6 +28,9 @@ record ValueWarnings(Tally tally, TrainingValues training) {
     /** By so much the share of missing values may rise, as it does between the seasons or regions of a table. */
     private static final double RISE = 0.25;
 
+    /** Gaps often come for a whole shop or day. More of them do no harm in a column that the model hardly uses. */
+    private static final double RISE_IF_UNIMPORTANT = 0.5;
+
     /** The chance that sampling adds more than the margin sqrt(ln(1 / this) / 2n) to a share of n rows (Hoeffding 1963). */
     private static final double CHANCE = 1e-4;
 
@@ -42,15 +45,16 @@ record ValueWarnings(Tally tally, TrainingValues training) {
         List<String> warnings = new ArrayList<>();
         RecordLayout layout = preprocessing.layout();
         int firstNumber = 0;
-        for (int i = 0; tally.rows >= FEWEST_ROWS && i < preprocessing.columns().size(); i++) {
+        for (int i = 0; i < preprocessing.columns().size(); i++) {
             Column column = preprocessing.columns().get(i);
             long missing = tally.count(i, Column.Status.MISSING);
             Optional<String> empty = empty(column, missing);
             // The new values of a code are unseen categories.
-            Optional<String> far =
-                    training.movesOn(column) || layout.categories(i).isPresent()
-                            ? Optional.empty()
-                            : far(column, firstNumber, tally.rows - missing);
+            Optional<String> far = tally.rows < FEWEST_ROWS
+                            || training.movesOn(column)
+                            || layout.categories(i).isPresent()
+                    ? Optional.empty()
+                    : far(column, firstNumber, tally.rows - missing);
             Optional<String> constant = far.isPresent() ? Optional.empty() : constant(column, i);
             if (!training.exempt().contains(column.name())) {
                 Stream.of(empty, far, constant).flatMap(Optional::stream).forEach(warnings::add);
@@ -71,11 +75,16 @@ record ValueWarnings(Tally tally, TrainingValues training) {
                 before,
                 training.heldOut(column).map(HeldOutProfile.Values::missing).orElse(0.0));
         boolean isEmptied = missing == tally.rows && Math.pow(usual, (double) tally.rows) < CHANCE;
-        return usual <= MOSTLY && (isEmptied || share > usual + RISE + margin(tally.rows))
+        double rise = usual > 0 && !isImportant(column) ? RISE_IF_UNIMPORTANT : RISE;
+        return tally.rows >= FEWEST_ROWS && usual <= MOSTLY && (isEmptied || share > usual + rise + margin(tally.rows))
                 ? Optional.of("column " + column.name() + " is missing in " + DataReport.percent(share)
                         + " of the rows, but in training "
                         + (before == 0 ? "it had no gaps" : "in at most " + DataReport.percent(before)))
                 : Optional.empty();
+    }
+
+    private boolean isImportant(Column column) {
+        return training.heldOut(column).map(HeldOutProfile.Values::important).orElse(true);
     }
 
     static double margin(long rows) {
@@ -105,9 +114,7 @@ record ValueWarnings(Tally tally, TrainingValues training) {
 
     /** Names the element of an array that is far out most often. */
     private Optional<String> far(Column column, int firstNumber, long present) {
-        boolean isImportant =
-                training.heldOut(column).map(HeldOutProfile.Values::important).orElse(true);
-        double share = isImportant ? FAR_SHARE : FAR_SHARE_IF_UNIMPORTANT;
+        double share = isImportant(column) ? FAR_SHARE : FAR_SHARE_IF_UNIMPORTANT;
         return IntStream.range(0, column.numbers())
                 .boxed()
                 .max(Comparator.comparingLong(element -> tally.far(firstNumber + element)))

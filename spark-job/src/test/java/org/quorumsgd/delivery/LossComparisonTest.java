@@ -72,6 +72,10 @@ final class LossComparisonTest {
         LossComparison losses = LossComparison.of(CLICKS, "click", rows).orElseThrow();
         assertThat(losses.candidate()).isCloseTo(-Math.log(0.95 * 0.05) / 2, within(1e-9));
         assertThat(losses.cause()).isEmpty();
+
+        rows.addAll(Collections.nCopies(4, new PredictedRow(999_999, 1, new double[] {0.01, 0.99}, balanced)));
+        assertThat(LossComparison.of(CLICKS, "click", rows).orElseThrow().candidate())
+                .isGreaterThan(1.5 * losses.reference());
     }
 
     @Test

@@ -2,7 +2,10 @@ package org.quorumsgd.config;
 
 /**
  * What each {@link Behaviour} has changed. Code asks {@link Behaviour#has} for a change by its name, and only this table knows the versions.
- * Stored runs depend on every released row. Python workers get the number of the behaviour, and compare it themselves.
+ * Stored runs depend on every released row.
+ *
+ * <p>Python workers compare the number of the behaviour themselves, and changes that lie only there have no row. Examples from behaviour 6
+ * are the adapters' defaults, and that the traits of PyTorch's unmodified Adam, AdamW and SGD are known instead of measured.
  */
 public enum BehaviourChange {
     /** The split of a table does not depend on its features, and a warm start inherits it. */
@@ -49,7 +52,7 @@ public enum BehaviourChange {
     PLACES_AND_TIMES(Behaviour.V4),
     /** The counts of a column's values decide how many of them are kept. */
     SIZED_VOCABULARIES(Behaviour.V4),
-    /** The members of an ensemble differ in their penalties and their dropout of elements. */
+    /** A classifier's members get a wider range of penalties, and varied members drop elements. */
     VARIED_REGULARISATION(Behaviour.V4),
     /** A warm start learns changed columns and labels anew, and forgets values that have left the table. */
     ADAPTING_WARM_START(Behaviour.V4),

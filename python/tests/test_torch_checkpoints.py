@@ -21,8 +21,8 @@ def test_a_real_checkpoint_improves_and_loads_in_its_own_library(task, tmp_path)
     subprocess.run([sys.executable, Path(__file__).with_name("real_checkpoints.py"), task, tmp_path], check=True)
 
 
-def test_the_guide_fine_tunes_as_it_is_written(tmp_path):
-    (code,) = re.findall(r"(?s)```py\n(.*?)```", (ROOT / "docs" / "guide-pytorch.md").read_text())
+def test_the_readme_fine_tunes_as_it_is_written(tmp_path):
+    (code,) = re.findall(r"(?s)```py\n(.*?)```", (ROOT / "README.md").read_text())
 
     printed = subprocess.check_output([sys.executable, "-c", code], cwd=tmp_path, text=True)
 

@@ -315,7 +315,14 @@
   </dependencies>
 
   <profiles>
-    <!-- bin/lint, and the second Maven of bin/test. In a folder of its own, so that it can go on beside a build. -->
+    <!-- The second Maven of bin/test, which goes on beside the build. With the part lint, it takes that profile instead. -->
+    <profile>
+      <id>second-maven</id>
+      <build>
+        <directory>${project.basedir}/target/second</directory>
+      </build>
+    </profile>
+    <!-- bin/lint. In a folder of its own, so that it can go on beside a build. -->
     <profile>
       <id>lint</id>
       <build>

@@ -11,7 +11,9 @@ import sys
 from collections.abc import Iterator
 from pathlib import Path
 
+import pyspark
 import pytest
+from passed_tests import PassedTests
 from pyspark.sql import SparkSession
 
 import quorumsgd  # noqa: F401 (adds the jar to the session)
@@ -31,6 +33,11 @@ os.environ.update(
 os.environ.setdefault("SPARK_SUBMIT_OPTS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:ReservedCodeCacheSize=240m")
 # bin/phase sends SIGINT at its time limit, which a background job would ignore.
 signal.signal(signal.SIGINT, signal.default_int_handler)
+
+
+def pytest_configure(config: pytest.Config) -> None:
+    if file := os.environ.pop("QUORUM_PASSED_TESTS", ""):
+        config.pluginmanager.register(PassedTests(Path(file), f"{pyspark.__version__}{'-connect' * CONNECT}"))
 
 
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:

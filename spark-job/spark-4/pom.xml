@@ -39,6 +39,8 @@
     <spark.home>${project.build.directory}/spark-home</spark.home>
     <!-- Which tests run here too; bin/test chooses fewer unit tests. -->
     <spark4.tests>*Test</spark4.tests>
+    <!-- The classes that bin/passed-tests leaves out. -->
+    <spark4.passed></spark4.passed>
     <!-- They are chosen by name, whichever part they belong to on Spark 3.5. -->
     <spark4.tags>any() | none()</spark4.tags>
     <!-- Neither the tarball nor the archive of classes, which takes longer to make than it saves a few processes. -->
@@ -293,7 +295,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <workingDirectory>${project.basedir}/..</workingDirectory>
-          <test>${spark4.tests}</test>
+          <test>${spark4.tests}${spark4.passed}</test>
           <groups>${spark4.tags}</groups>
         </configuration>
       </plugin>
@@ -308,7 +310,7 @@
             </goals>
             <configuration>
               <workingDirectory>${project.basedir}/..</workingDirectory>
-              <test>${spark4.its}</test>
+              <test>${spark4.its}${spark4.passed}</test>
               <groups>${spark4.tags}</groups>
               <systemPropertyVariables>
                 <quorum.jar>${quorum.jar}</quorum.jar>

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.within;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -109,6 +110,7 @@ final class CommitRulesTest {
                 .isCloseTo(theory, within(0.01 * theory));
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @CsvSource({"1", "2", "3", "5", "16"})
     void scaledByStalenessTheEdgeStaysBetweenTwoAndHalfPi(int agents) {
@@ -153,6 +155,7 @@ final class CommitRulesTest {
     }
 
     /** Stable for alpha up to (4 - 2h) / (4 - h) for odd p, whatever p; a little more for even p, the roots of the exact map. */
+    @Tag("slow")
     @ParameterizedTest
     @CsvSource({
         "1, 1, 0.6667",
@@ -171,6 +174,7 @@ final class CommitRulesTest {
     }
 
     /** Edges of the exact map of 2p numbers, from its eigenvalues. */
+    @Tag("slow")
     @ParameterizedTest
     @CsvSource({"2, 1, 1.2361", "3, 1, 1.0301", "5, 0.5, 1.2866", "8, 1.5, 0.4805", "16, 0.5, 1.1899"})
     void qsgdInTurnIsStableUpToAnEdgeThatFallsSlowlyWithP(int agents, double h, double edge) {

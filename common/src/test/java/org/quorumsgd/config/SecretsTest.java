@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -113,6 +114,7 @@ class SecretsTest {
                         List.of("s3a://*********@b", 2)));
     }
 
+    @Tag("slow")
     @Test
     void maskingTakesTimeThatGrowsWithTheTextNotWithItsSquare() {
         for (String repeated : List.of(

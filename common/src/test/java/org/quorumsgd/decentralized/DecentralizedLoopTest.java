@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -107,6 +108,7 @@ final class DecentralizedLoopTest {
         }
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @CsvSource({"1", "2", "3", "5", "16"})
     void inLockStepItIsStableWhileTheStepsOfAllTogetherAre(int agents) {
@@ -150,6 +152,7 @@ final class DecentralizedLoopTest {
         assertThat(later.setDifference()).isCloseTo((agents + 1) / 3.0, within(1e-15 * agents));
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @CsvSource({"1, 2", "2, 1", "3, 0.6180", "5, 0.3473", "16, 0.1013"})
     void inTurnWithoutDelayItIsStableUpToTheEdgeOfTheDelay(int agents, double rounded) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -65,6 +66,7 @@ final class DecentralizedResumeTest {
                 Arguments.of(regular, constant, HALF_AS_LONG, new Nesterov(0.9), 2));
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @MethodSource("runs")
     void afterAnyRoundItGoesOnToTheSameBits(

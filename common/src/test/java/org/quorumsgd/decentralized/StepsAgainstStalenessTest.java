@@ -22,6 +22,7 @@ import org.quorumsgd.schedule.ConstantSchedule;
  * Gradients until |grad f(xbar)|^2 has fallen to a hundredth for good, with the constant learning rate that needs the fewest, against S_avg: the
  * study of conf/paper/README.md. f = |x|^2 / 2 in 200 coordinates, 4 agents linked all to all, exponential service times, constant delays.
  */
+@Tag("slow")
 final class StepsAgainstStalenessTest {
     private static final int AGENTS = 4;
     private static final int COORDINATES = 200;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.apache.commons.rng.sampling.distribution.SharedStateContinuousSampler;
 import org.apache.commons.rng.sampling.distribution.ZigguratSampler;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -29,6 +30,7 @@ import org.quorumsgd.theory.SynchronizationBound;
  * <p>Learning rates are so small that the discretisation, 1 / (1 - eta rate / 2) at most, adds no more than 3 %. The measured values are 0.06 to 0.76
  * of their bounds, with standard errors of a few per cent at most: a bound is many of them away. Seeds are fixed.
  */
+@Tag("slow")
 class BoundsHoldTest {
     private static final double LAMBDA = .5;
     private static final HessianBounds HESSIAN = new HessianBounds(LAMBDA, LAMBDA + 1);

@@ -2,6 +2,7 @@ package org.quorumsgd.ensemble;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.quorumsgd.optimise.HeavyBall;
@@ -13,6 +14,7 @@ import org.quorumsgd.theory.QuadraticTheory;
  * The loop against the heavy ball's closed forms: 2,000 coordinates at 100 moments 80 rounds apart are 200,000 samples of the centre, far
  * enough from each other to count as independent; 6 standard errors each, a false-alarm rate below 1e-8 together. The seed is fixed.
  */
+@Tag("slow")
 class HeavyBallVarianceTest {
     private static final int COORDINATES = 2000;
     private static final int SNAPSHOTS = 100;

@@ -2,6 +2,7 @@ package org.quorumsgd.ensemble;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.quorumsgd.optimise.HeavyBall;
@@ -33,6 +34,7 @@ class IterateAveragingTest {
     }
 
     /** After 600 steps the start's share of the average is 1 / (600 h), here at most 1 % of the variance. */
+    @Tag("slow")
     @ParameterizedTest
     @CsvSource({
         "SGD, QSGD, 0.4, 1",

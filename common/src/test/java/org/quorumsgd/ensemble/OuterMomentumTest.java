@@ -3,6 +3,7 @@ package org.quorumsgd.ensemble;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -156,6 +157,7 @@ class OuterMomentumTest {
     }
 
     /** nu at the edge, g / s: 2 (1 + m) / (1 + 2 m), 2 (1 + m) and 2 over s = 1 - (1 - h)^H. */
+    @Tag("slow")
     @ParameterizedTest
     @CsvSource({
         "NESTEROV, 0.9, 0.3, 4",
@@ -184,6 +186,7 @@ class OuterMomentumTest {
      * slowest mode, the root of m, shrinks to 1 % or less, and its square to 1e-4. 4 standard errors are exceeded by chance in 6e-5 of such
      * checks; the seed is fixed.
      */
+    @Tag("slow")
     @ParameterizedTest
     @CsvSource({
         "NESTEROV, 0.7, 0.9, 3, 30",

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.withinPercentage;
 
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.quorumsgd.compress.Compression;
@@ -20,6 +21,7 @@ import org.quorumsgd.vector.Slices;
 import org.quorumsgd.vector.Vector;
 import org.quorumsgd.vector.VectorStore;
 
+@Tag("slow")
 final class PiecewiseStepTest {
     private static final int LENGTH = Slices.LENGTH + Piecewise.LENGTH + 1001;
     private static final Vector NONE = HeapVector.zeros(0);

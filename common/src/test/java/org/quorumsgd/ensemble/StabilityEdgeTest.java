@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.within;
 
 import java.util.function.DoublePredicate;
 import java.util.function.ToDoubleFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.quorumsgd.optimise.HeavyBall;
@@ -21,6 +22,7 @@ import org.quorumsgd.theory.StabilityEdge;
  * Where noise-free runs on a quadratic begin to grow, found by bisection on alpha, against the formulas. 2,000 rounds tell growth
  * from decay far within the 1 % of alpha that is asked.
  */
+@Tag("slow")
 class StabilityEdgeTest {
     private static final double LEARNING_RATE = 0.1;
     private static final int ROUNDS = 2000;

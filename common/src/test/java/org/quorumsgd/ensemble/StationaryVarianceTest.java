@@ -2,6 +2,7 @@ package org.quorumsgd.ensemble;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.quorumsgd.optimise.Nesterov;
 import org.quorumsgd.optimise.Optimiser;
@@ -41,6 +42,7 @@ class StationaryVarianceTest {
         assertThat(moments.quorum()).isEqualTo(moments.centre());
     }
 
+    @Tag("slow")
     @Test
     void easgdFromIndependentStartsHasTheVariancesOfItsClosedForm() {
         Moments moments = measure(FOUR_AGENTS, new Sgd(), Runs.EASGD, 50);
@@ -55,6 +57,7 @@ class StationaryVarianceTest {
         assertAgrees("sum over bound (22)", overBound, 1 / (1 - .1 * (1 + .5) / 2), 3 * SAMPLES);
     }
 
+    @Tag("slow")
     @Test
     void nesterovQsgdHasTheVariancesOfItsClosedForm() {
         Moments moments = measure(FOUR_AGENTS, new Nesterov(.9), Runs.QSGD, 50);
@@ -65,6 +68,7 @@ class StationaryVarianceTest {
         assertAgrees("first agent", moments.firstAgent(), centre + dispersion, SAMPLES);
     }
 
+    @Tag("slow")
     @Test
     void oneAgentHasTheVarianceOfSgdUnderQsgdAndASmallerOneUnderEasgd() {
         Moments qsgd = measure(ONE_AGENT, new Sgd(), Runs.QSGD, 80);

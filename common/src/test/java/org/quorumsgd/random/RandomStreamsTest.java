@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.function.LongUnaryOperator;
 import java.util.stream.LongStream;
 import org.apache.commons.rng.UniformRandomProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -38,6 +39,7 @@ class RandomStreamsTest {
         assertThat(Long.toHexString(stream.nextLong())).isEqualTo(withoutLeadingZeros(secondDraw));
     }
 
+    @Tag("slow")
     @Test
     void keysAreDistinctAndNeverZero() {
         long[] seeds = {0, 1, 2, -1, 42};

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.function.DoublePredicate;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.quorumsgd.schedule.ConstantSchedule;
 
@@ -17,6 +18,7 @@ import org.quorumsgd.schedule.ConstantSchedule;
  * less than 1 within a gain, one of 0.2. Bounds leave 0.05 and 0.6 at the least to what was measured, and so fail by chance with less than
  * 1e-6 together.
  */
+@Tag("slow")
 final class HighDimensionalPhasesTest {
     private static final int SIMULATIONS = 32;
     private static final int DIMENSION = 100;

@@ -111,6 +111,7 @@ final class PhasesTest {
         assertThat(share(uncoupled, x -> Math.abs(x) < IN_WELL)).isGreaterThan(0.97);
     }
 
+    @Tag("slow")
     @Test
     void momentumToleratesMuchLargerGains() {
         SimulationRules momentum = PaperModels.rules(new ConstantSchedule(0.002), 0.9);

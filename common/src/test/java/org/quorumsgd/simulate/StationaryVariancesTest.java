@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.within;
 
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.quorumsgd.random.RandomStreams;
 import org.quorumsgd.schedule.ConstantSchedule;
@@ -23,6 +24,7 @@ import org.quorumsgd.theory.QuadraticTheory;
  * what the project promises, 4 standard errors and a relative error below 1e-3; with another seed 7e-4 of such runs would fail.
  * An error in a formula of the first order in eta is 5 %.
  */
+@Tag("slow")
 final class StationaryVariancesTest {
     private static final long UPDATES = Long.getLong("quorum.variances.updates", 100_000_000L);
     private static final boolean AT_SCALE = UPDATES >= 2_000_000_000L;

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.imageio.ImageIO;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,6 +45,7 @@ class CurvesFigureTest {
     }
 
     /** Runs that have just begun, diverged, barely move, or have one agent (no spread) must still give a figure. */
+    @Tag("slow")
     @ParameterizedTest
     @MethodSource
     void whatCannotBeDrawnIsLeftOut(List<Row> rounds, List<Color> drawn) throws IOException {

@@ -15,6 +15,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 import javax.imageio.ImageIO;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorumsgd.config.InvalidInputException;
@@ -83,6 +84,7 @@ class ExportTest {
         }
     }
 
+    @Tag("slow")
     @Test
     void summaryNamesGroupsKeysAndTheBound() throws IOException {
         Path one = ExampleRun.write(temporary.resolve("a"), RunStatus.DONE, configuration(0.1, 1, "/data/one two"));
@@ -142,6 +144,7 @@ class ExportTest {
         assertThat(Files.readString(to.resolve("first/curves.svg"))).contains("<svg ", "</svg>");
     }
 
+    @Tag("slow")
     @Test
     void runsOfOneNameAndRunsNamedLikeATableAreToldApart() throws IOException {
         Path to = export(
@@ -167,6 +170,7 @@ class ExportTest {
     }
 
     /** As a batch leaves them; one of them goes on, and its driver is in the middle of a line. */
+    @Tag("slow")
     @Test
     void aDirectoryOfRunsIsTakenAsFarAsTheyHaveCome() throws IOException {
         Path done = ExampleRun.write(temporary.resolve("batch/done"));
@@ -252,6 +256,7 @@ class ExportTest {
                         .toArray(String[]::new));
     }
 
+    @Tag("slow")
     @Test
     void notebookIsReplacedWhereItWasRunAndKeptWhereItWasEdited() throws IOException {
         Path run = ExampleRun.write(temporary.resolve("first"));

@@ -27,6 +27,7 @@ import org.quorumsgd.run.SimulationsTable;
 import org.quorumsgd.run.TableSchema;
 import org.quorumsgd.run.TableWriter;
 
+@Tag("slow")
 final class SimulationReportTest {
     private static final String HOSTILE = "</title><script>window.broken = 1</script><img src=x onerror=\"y\"> & 'co'";
     private static final List<Double> GAINS = List.of(0.0, 1.0, 3.0, 10.0, 30.0, 80.0);

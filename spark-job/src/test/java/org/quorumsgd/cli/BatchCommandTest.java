@@ -15,6 +15,7 @@ import java.util.stream.IntStream;
 import org.apache.spark.SparkContext;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorumsgd.driver.ExitCode;
@@ -160,6 +161,7 @@ final class BatchCommandTest {
                 .contains("1 diverged: learning-rate.initial=1e30");
     }
 
+    @Tag("slow")
     @Test
     void aSecondCallDoesExactlyWhatWasKilled() throws Exception {
         configuration = twelve(2000);
@@ -296,6 +298,7 @@ final class BatchCommandTest {
                         line.matches("Invalid run of c: cell [0-9a-f]{12} \\(expected a run that is not also in b\\)"));
     }
 
+    @Tag("slow")
     @Test
     void anInterruptedBatchGoesOnToTheBitsOfAnUndisturbedOne() throws IOException, InterruptedException {
         configuration = Files.writeString(

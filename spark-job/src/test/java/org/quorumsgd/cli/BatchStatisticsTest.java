@@ -15,6 +15,7 @@ import javax.imageio.ImageIO;
 import org.apache.spark.ml.linalg.Vectors;
 import org.apache.spark.sql.SparkSession;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorumsgd.ml.QuorumClassificationModel;
@@ -23,6 +24,7 @@ import org.quorumsgd.ml.QuorumClassificationModel;
  * A run with {@code model.batch-norm-evaluation = batch} on two folders, of dark and of bright images. Normalising a batch of one class
  * removes all that tells the classes apart, and each of two agents would get such batches by taking every other test image.
  */
+@Tag("slow")
 final class BatchStatisticsTest {
     private static final int SIDE = 8;
     private static final String FLAWLESS = "  error              0.0000";

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,6 +26,7 @@ import org.quorumsgd.run.StalenessTable;
 import org.quorumsgd.run.TableSchema;
 
 /** Agents in their own time: interrupted runs go on, and a real clock's order is repeated. */
+@Tag("slow")
 final class ClockResumeTest {
     private static final int AGENTS = 4;
     private static final String COMMON = """

@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.zip.ZipFile;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorumsgd.run.ColumnEffects;
@@ -20,6 +21,7 @@ import org.quorumsgd.run.ColumnEffects.Point;
 import org.quorumsgd.run.EvaluationReport;
 
 final class ColumnEffectsTest {
+    @Tag("slow")
     @Test
     void knownEffectsAndANoisySegmentAreFoundUnderTheUsersValues(@TempDir Path directory) throws IOException {
         Random random = new Random(1);

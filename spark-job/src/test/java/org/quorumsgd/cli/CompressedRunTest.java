@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -17,6 +18,7 @@ final class CompressedRunTest {
     @TempDir
     private Path directory;
 
+    @Tag("slow")
     @ParameterizedTest
     @CsvSource({"qsgd, spread, sharded", "diloco, sharded, spread"})
     void whatAgentsHaveNotToldYetIsInTheCheckpoint(String algorithm, String before, String after)

@@ -12,6 +12,7 @@ import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.core.Appender;
 import org.apache.logging.log4j.core.Logger;
 import org.apache.logging.log4j.core.appender.WriterAppender;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -74,6 +75,7 @@ final class CouplingWarningsTest {
                 .noneMatch(line -> line.contains("lost synchrony"));
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @ValueSource(strings = {"packed", "spread"})
     void inABatchAWarningNamesItsRunAndIsNotLoggedAgainAsAnAlarm(String placement) throws IOException {

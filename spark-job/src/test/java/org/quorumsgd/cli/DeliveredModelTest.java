@@ -22,17 +22,22 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.quorumsgd.predict.TableModel;
 
 /** The model that gets the name {@code last-good} is judged by its predictions. */
+@Tag("slow")
 final class DeliveredModelTest {
     private static final String NIGHTLY = "--set=start.from=last-night";
 
     @TempDir
     private Path directory;
 
+    /** The long tests have the default one. */
+    private String network = "";
+
     private InProcess run(String command, SpoiltSales table, String settings, String... more) throws IOException {
         table.write(directory.resolve("rows.csv"));
         Path file = Files.writeString(
                 directory.resolve("n.conf"),
-                "name = n, agents = 2, effort = fast, model.preset = table, " + table.settings() + ", " + settings);
+                "name = n, agents = 2, effort = fast, model.preset = table, " + network + table.settings() + ", "
+                        + settings);
         return InProcess.run(Stream.concat(
                         Stream.of(
                                 command,
@@ -69,6 +74,7 @@ final class DeliveredModelTest {
 
     @Test
     void aFinalModelThatOnePlaceholderHasRuinedIsNotDelivered() throws IOException {
+        network = "model.hidden = [32], ";
         SpoiltSales table = afterAGoodNight(true);
         double before = table.laterLoss(lastGood());
         InProcess spoilt = night(2, withPlaceholder(table), "");

@@ -13,6 +13,7 @@ import java.util.function.Function;
 import org.apache.commons.io.FileUtils;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorumsgd.driver.ExitCode;
@@ -21,6 +22,7 @@ import org.quorumsgd.run.RunStatus;
 import org.quorumsgd.run.TableReader;
 
 /** Six learning rates, of which the best thirds go on; momentum, dropout and minibatches are drawn across every rung. */
+@Tag("slow")
 final class EarlyStopBatchTest {
     private static final List<String> RATES = List.of("0.003", "0.05", "0.01", "0.1", "0.0003", "0.03");
     private static final String RUNS = """

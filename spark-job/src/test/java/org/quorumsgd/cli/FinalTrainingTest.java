@@ -12,6 +12,7 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.commons.io.FileUtils;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorumsgd.features.Preprocessing;
@@ -20,6 +21,7 @@ import org.quorumsgd.task.Classification;
 import org.quorumsgd.task.Regression;
 import org.quorumsgd.task.Task;
 
+@Tag("slow")
 final class FinalTrainingTest {
     @TempDir
     private Path directory;

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,6 +25,7 @@ final class GuidesTest {
     @TempDir
     private Path work;
 
+    @Tag("slow")
     @Test
     void comparingAlgorithmsEndsWithNineExportedRuns() throws IOException {
         follow("guide-comparing.md");

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorumsgd.run.DeliveredModel;
@@ -21,6 +22,7 @@ final class LimitedRunTest {
     @TempDir
     private Path directory;
 
+    @Tag("slow")
     @Test
     void aRunThatTheClockHasEndedCanBeRepeatedWithItsFinalTraining() throws IOException {
         Training training = Training.of(

@@ -11,6 +11,7 @@ import java.time.LocalDate;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorumsgd.run.EvaluationReport;
@@ -64,6 +65,7 @@ final class LossOverTimeTest {
                 .isCloseTo(report.metrics().get(0).model(), withinPercentage(1e-3));
     }
 
+    @Tag("slow")
     @Test
     void theLinesThatInitSuggestsForATimeColumnSplitByIt(@TempDir Path directory) throws IOException {
         drifting(directory);

@@ -23,6 +23,7 @@ import org.quorumsgd.reading.TableReading;
 import org.quorumsgd.values.ColumnType;
 
 /** A spoilt night fails, and one name stays on the last good model. */
+@Tag("slow")
 final class NightlyGateTest {
     private static final String SALES = "model.loss = poisson, data.time-column = day, selection.refit = true";
     private static final String BRIEF = "rounds = 3";

@@ -8,11 +8,13 @@ import java.nio.file.Path;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.commons.io.FileUtils;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorumsgd.run.RunStatus;
 
 /** A model that is retrained every night from the last one. */
+@Tag("slow")
 final class NightlyModelTest {
     @TempDir
     private Path directory;

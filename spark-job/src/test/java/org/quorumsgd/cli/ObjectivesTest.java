@@ -27,6 +27,7 @@ import org.apache.spark.ml.linalg.Vectors;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,6 +43,7 @@ import org.quorumsgd.run.Summary;
 import org.quorumsgd.task.Classification;
 
 /** Every loss and every role of a column, through training, {@code score}, {@code transform} and the served model. */
+@Tag("slow")
 final class ObjectivesTest {
     private static final int ROWS = 900;
 

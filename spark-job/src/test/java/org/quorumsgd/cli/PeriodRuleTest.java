@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -46,6 +47,7 @@ final class PeriodRuleTest {
         assertThat(rows).anyMatch(row -> row.whole(RoundsTable.LOCAL_STEPS) != 10 && row.number(RoundsTable.PULL) != 1);
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @ValueSource(
             strings = {

@@ -9,6 +9,7 @@ import java.util.Optional;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -65,6 +66,7 @@ final class PlanningTest {
                 .noneMatch(choice -> choice.key().equals("epochs"));
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @CsvSource({"500, 0.2", "200000, 0.1"})
     void theCommandAndAFitChooseTheSame(int rows, double validationFraction) throws IOException {

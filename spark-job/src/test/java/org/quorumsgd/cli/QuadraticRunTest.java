@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -66,6 +67,7 @@ final class QuadraticRunTest {
     }
 
     /** One core, four agents and a deadline of one median: many rounds end before the last agent has had the core. */
+    @Tag("slow")
     @Test
     void runThatGoesOnWithoutLateAgentsSaysSoInItsFiles() throws IOException {
         InProcess train = InProcess.runOn(

@@ -14,6 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Releases 0.4.0 and 0.5.0 have delivered the nights in their archives, with formats 1 and 2 of {@code gate.json}. */
+@Tag("slow")
 final class ReleasedNightsTest {
     @TempDir
     private Path home;

@@ -17,6 +17,7 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.apache.commons.io.FileUtils;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -62,7 +63,7 @@ final class ReleasedRunsTest {
                         runs(SECOND_HOME, "automatic", "quantiles", "threshold"),
                         runs(THIRD_HOME, "ids", "forecast", "continued"),
                         runs(FOURTH_HOME, "ids", "forecast", "continued"),
-                        runs(FIFTH_HOME, "ids", "forecast", "continued"))
+                        runs(FIFTH_HOME, "forecast", "continued"))
                 .flatMap(each -> each);
     }
 
@@ -84,6 +85,12 @@ final class ReleasedRunsTest {
     }
 
     @Test
+    void aRunOfTheLatestReleaseResumesAndPredictsAsItDid() throws IOException {
+        aCheckpointResumesToTheResultOfThatRelease(FIFTH_HOME, "ids");
+        aModelKeepsItsTestRowsAndItsPredictions(FIFTH_HOME, "ids");
+    }
+
+    @Test
     void ensemblesAndRefitsAreExported(@TempDir Path to) throws IOException {
         Path whole = FIFTH_HOME.resolve("whole");
         InProcess exported = InProcess.run("export", whole.toString(), "--to=" + to);
@@ -95,6 +102,7 @@ final class ReleasedRunsTest {
         assertThat(to.resolve("forecast/final.npy")).hasSameBinaryContentAs(whole.resolve("forecast/final/quorum.npy"));
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @MethodSource("runs")
     void aCheckpointResumesToTheResultOfThatRelease(Path home, String name) {
@@ -122,6 +130,7 @@ final class ReleasedRunsTest {
         }
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @CsvSource({
         "target/released-2, automatic, 2",
@@ -145,6 +154,7 @@ final class ReleasedRunsTest {
                 .isEqualTo(whole(home, name).quorumSha256());
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @MethodSource("runs")
     void aModelKeepsItsTestRowsAndItsPredictions(Path home, String name) throws IOException {
@@ -178,6 +188,7 @@ final class ReleasedRunsTest {
     }
 
     /** The run prices has test rows of weight 0, which a new run leaves out. */
+    @Tag("slow")
     @ParameterizedTest
     @CsvSource({"counts, 0", "prices, 19"})
     void aWarmStartInheritsTheTestRows(String name, int weightless) throws IOException {

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorumsgd.driver.ExitCode;
@@ -50,6 +51,7 @@ final class ResumeTest {
         assertResumedEqualsUndisturbed("spread", "packed");
     }
 
+    @Tag("slow")
     @Test
     void passesOverADamagedCheckpoint() throws IOException {
         Path newest = checkpoints().get(1);
@@ -60,6 +62,7 @@ final class ResumeTest {
         assertResumedEqualsUndisturbed("sharded", "spread");
     }
 
+    @Tag("slow")
     @Test
     void beginsAnewWhenNoCheckpointIsIntact() throws IOException {
         for (Path checkpoint : checkpoints()) {

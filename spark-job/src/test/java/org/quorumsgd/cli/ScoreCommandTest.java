@@ -20,6 +20,7 @@ import org.deeplearning4j.nn.conf.NeuralNetConfiguration;
 import org.deeplearning4j.nn.conf.inputs.InputType;
 import org.deeplearning4j.nn.conf.layers.DenseLayer;
 import org.deeplearning4j.nn.conf.layers.OutputLayer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -50,6 +51,7 @@ final class ScoreCommandTest {
     private Path directory;
 
     /** ONNX Runtime adds in another order than the run did; of numbers near 1 that shows in the seventh digit. */
+    @Tag("slow")
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -79,6 +81,7 @@ final class ScoreCommandTest {
         }
     }
 
+    @Tag("slow")
     @Test
     void aNetworkOfOnesOwnGivesTheRunsOwnTestError() throws IOException {
         Path script = Files.copy(Scripts.mlp(), directory.resolve("net.pt"));
@@ -105,6 +108,7 @@ final class ScoreCommandTest {
     }
 
     /** Rows with gaps, categories and dates: those of the run's own test, and the same as a table that the run has not seen. */
+    @Tag("slow")
     @ParameterizedTest
     @ValueSource(strings = {"churn", "revenue"})
     void aTableGivesTheRunsOwnTestErrorHereAndInOnnx(String label) throws Exception {
@@ -183,6 +187,7 @@ final class ScoreCommandTest {
                 });
     }
 
+    @Tag("slow")
     @Test
     void eachNightIsAPartitionThatOnlyItsOwnerReplaces() throws IOException {
         train(FEW_ROUNDS + "model.hidden = [4]");

@@ -16,6 +16,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.commons.io.FileUtils;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,6 +26,7 @@ import org.quorumsgd.run.HeldOutProfile;
 import org.quorumsgd.run.MissingShares;
 
 /** Training has the rows 0 to 599 of a table that goes on, with ten rows a day. */
+@Tag("slow")
 final class ScoreWarningsTest {
     private static final String STRICT = "--fail-on-warnings";
     private static final String EMPTY_PRICE =
@@ -253,11 +255,17 @@ final class ScoreWarningsTest {
                         + runs.resolve("train.csv")
                         + "\", label-column = sold, exposure-column = price, features = [shop] }");
 
-        assertThat(warnings(run, later(Map.of("price", i -> i % 5 == 0 ? "" : 7.5 + i % 7))))
+        assertThat(warnings(
+                        run,
+                        write(
+                                directory.resolve("few.csv"),
+                                600,
+                                15,
+                                Map.of("price", i -> i % 5 == 0 ? "" : 7.5 + i % 7))))
                 .isEqualTo(
                         behaviour == 5
                                 ? List.of()
-                                : List.of("column price is missing in 40 rows, for which there is no prediction"));
+                                : List.of("column price is missing in 3 rows, for which there is no prediction"));
         assertThat(score(run, later(Map.of("price", i -> 10.5, "shop", i -> "s1")), STRICT, "--exempt=shop")
                         .exitCode())
                 .isEqualTo(behaviour == 5 ? 0 : 2);
@@ -265,7 +273,8 @@ final class ScoreWarningsTest {
 
     @ParameterizedTest
     @CsvSource({"0.55, true, 2", "0.55, false, 0", "0.95, true, 0"})
-    void idsThatWereMostlyNewMustReturnIfTheyMatter(double unseen, boolean important, int exitCode) throws IOException {
+    void idsThatWereMostlyNewFailOnlyAStatedLimitAndOnlyIfTheyMatter(double unseen, boolean important, int exitCode)
+            throws IOException {
         Path run = directory.resolve("run");
         FileUtils.copyDirectory(runs.resolve("table").toFile(), run.toFile());
         Files.deleteIfExists(run.resolve("." + HeldOutProfile.FILE + ".crc"));
@@ -276,6 +285,18 @@ final class ScoreWarningsTest {
 
         InProcess scored = score(run, later(Map.of("shop", i -> "S" + i)), "--max-unseen=0.5");
         assertThat(scored.exitCode()).as("%s", scored).isEqualTo(exitCode);
+        assertThat(reported()).isEmpty();
+    }
+
+    @Test
+    void aColumnThatHadGapsAndDoesNotMatterMayLoseHalfOfItsValues() throws IOException {
+        Path data = newOrders(
+                300,
+                Map.of("price", i -> i % 2 == 0 ? "" : 5.25 + i % 11, "weight", i -> i % 2 == 0 ? "" : 100.5 + i % 53));
+        assertThat(warnings(runs.resolve("timed"), data))
+                .singleElement()
+                .asString()
+                .startsWith("column price is missing in 50.0%");
     }
 
     private static Map<Path, Long> files(Path folder) throws IOException {

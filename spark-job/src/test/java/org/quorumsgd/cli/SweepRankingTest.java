@@ -8,11 +8,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorumsgd.run.Summary;
 
 /** What real sweeps over a table say of their winners. */
+@Tag("slow")
 final class SweepRankingTest {
     @TempDir
     private Path directory;

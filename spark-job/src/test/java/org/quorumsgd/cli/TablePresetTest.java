@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -46,6 +47,7 @@ final class TablePresetTest {
         return new RunFiles(directory.resolve(id)).summary();
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
@@ -65,6 +67,7 @@ final class TablePresetTest {
     }
 
     /** Every operation of this run is exactly rounded in a fixed order, so its hash is the same on all processors and JVMs. */
+    @Tag("slow")
     @Test
     void aRunHasOneHashAndOneBestEpochWhereverItRunsAndHoweverItIsInterrupted()
             throws IOException, InterruptedException {

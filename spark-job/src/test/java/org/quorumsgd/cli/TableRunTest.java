@@ -28,6 +28,7 @@ import org.quorumsgd.table.Customers;
 import org.quorumsgd.table.FolderCatalog;
 
 /** Whole runs on tables, from file to model. */
+@Tag("slow")
 final class TableRunTest {
     private static final int ROWS = 3000;
     private static final String CATALOG = "spark.sql.catalog.lake";

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,6 +31,7 @@ final class TrainOnDataTest {
         return new RunFiles(directory.resolve("runs").resolve(id));
     }
 
+    @Tag("slow")
     @Test
     void itGivesTheModelOfInitAndTrainWhateverTheFileIsCalled() throws IOException {
         String data = Files.copy(Path.of(PENGUINS), directory.resolve("my " + "penguins".repeat(9) + ".csv"))
@@ -49,6 +51,7 @@ final class TrainOnDataTest {
                 .isEqualTo(run("two").summary().quorumSha256());
     }
 
+    @Tag("slow")
     @Test
     void aResumedRunKeepsItsAgentsAndRejectsAnotherLabel() throws InterruptedException {
         String[] first = {PENGUINS, "--label=sex", "--set=agents=3", "--set=epochs=120", "--set=placement=spread"};

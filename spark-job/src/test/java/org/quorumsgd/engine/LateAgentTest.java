@@ -12,6 +12,7 @@ import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.scheduler.SparkListener;
 import org.apache.spark.scheduler.SparkListenerEvent;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,6 +42,7 @@ import org.quorumsgd.vector.Vector;
 
 /** One agent's gradient does not come back before the test says so. */
 @Timeout(120)
+@Tag("slow")
 final class LateAgentTest {
     private static final int AGENTS = 5;
     private static final int LATE = 2;

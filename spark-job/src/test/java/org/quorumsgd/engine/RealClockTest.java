@@ -13,6 +13,7 @@ import java.util.concurrent.CountDownLatch;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.scheduler.SparkListener;
 import org.apache.spark.scheduler.SparkListenerEvent;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.quorumsgd.agent.AgentRules;
@@ -38,6 +39,7 @@ import org.quorumsgd.vector.Vector;
 
 /** Commits in the order in which they arrive, and that order once more. */
 @Timeout(180)
+@Tag("slow")
 final class RealClockTest {
     private static final int AGENTS = 4;
     private static final int ROUNDS = 10;

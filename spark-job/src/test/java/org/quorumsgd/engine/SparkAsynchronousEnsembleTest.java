@@ -51,6 +51,7 @@ import org.quorumsgd.schedule.ConstantSchedule;
 import org.quorumsgd.schedule.Schedule;
 import org.quorumsgd.vector.Vector;
 
+@Tag("slow")
 final class SparkAsynchronousEnsembleTest {
     private static final int AGENTS = 5;
     private static final int ROUNDS = 12;

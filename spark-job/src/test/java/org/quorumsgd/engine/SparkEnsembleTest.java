@@ -248,6 +248,7 @@ public final class SparkEnsembleTest {
     }
 
     /** Cuts are due after rounds 2, 4 and 6 (not written), 8 (in memory), 10 and so on. */
+    @Tag("slow")
     @ParameterizedTest
     @ValueSource(ints = {3, 9})
     void aCutThatCannotBeWrittenIsTriedAgainAndChangesNoBit(int roundWithRoom, @TempDir Path checkpoints)
@@ -308,6 +309,7 @@ public final class SparkEnsembleTest {
     }
 
     /** Spark serializes the functions of all rounds since the last cut with every job, and warns from 1,000 KiB on. */
+    @Tag("slow")
     @ParameterizedTest
     @ValueSource(ints = {2_000, 25_000})
     void tasksStaySmallHoweverManyRoundsTheyCarry(int dimension, @TempDir Path checkpoints) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.spark.api.java.JavaSparkContext;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.quorumsgd.random.RandomStreams;
 import org.quorumsgd.schedule.ConstantSchedule;
@@ -17,6 +18,7 @@ import org.quorumsgd.simulate.SimulationRules;
 import org.quorumsgd.simulate.UniformNoise;
 import org.quorumsgd.simulate.WavyDoubleWell;
 
+@Tag("slow")
 final class SparkSimulationsTest {
     private static final SimulationRules RULES = new SimulationRules(
             new WavyDoubleWell(0.02, DoubleWell.DEFAULT, 2.4, 20, 1.2, 35),

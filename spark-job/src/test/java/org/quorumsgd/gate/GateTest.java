@@ -20,6 +20,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -64,6 +65,7 @@ final class GateTest {
                 changed(good, sale -> sale.day() >= from, sale -> sale.labelled(change.applyAsDouble(sale.label()))));
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aRewrittenPastIsRefused(boolean isTimed) {
@@ -78,6 +80,7 @@ final class GateTest {
         assertRefused(relabelled(CHURN, 1, -1, y -> 0), "is the same in all rows");
     }
 
+    @Tag("slow")
     @Test
     void accidentsInTheNewRowsAloneAreRefused() {
         assertRefused(relabelled(SALES, 1, 30, y -> 100 * y), "in the newest rows, the mean size of label");
@@ -328,6 +331,7 @@ final class GateTest {
     }
 
     /** Independent tables are the worst case. Some ten tests at four standard errors refuse under 2 of 2,000, and over 14 with probability 4e-9. */
+    @Tag("slow")
     @Test
     void noiseInSmallTablesIsRarelyRefused() {
         shops.isTimed = false;

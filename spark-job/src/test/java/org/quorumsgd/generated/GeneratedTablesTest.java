@@ -30,6 +30,7 @@ import org.quorumsgd.predict.TableModel;
  * format that can hold it must train to the same bits, and get the same predictions from the last good model. {@code
  * -Dquorum.tables.seeds=7,12} chooses the seeds of the long test.
  */
+@Tag("slow")
 final class GeneratedTablesTest {
     /** Long enough to learn the label, which the gate requires. */
     private static final String SHORT = """
@@ -43,13 +44,13 @@ final class GeneratedTablesTest {
     static IntStream seeds() {
         String chosen = System.getProperty("quorum.tables.seeds");
         return chosen == null
-                ? IntStream.range(0, 100)
+                ? IntStream.concat(IntStream.range(0, 100), IntStream.of(115))
                 : Stream.of(chosen.split(",")).mapToInt(Integer::parseInt);
     }
 
     @ParameterizedTest(name = "seed {0}")
-    @ValueSource(ints = {101, 115})
-    void aFewTablesGoFromInitToTheirScores(int seed) throws IOException {
+    @ValueSource(ints = 101)
+    void aTableGoesFromInitToItsScores(int seed) throws IOException {
         aHundredTablesGoFromInitToTheirScores(seed);
     }
 

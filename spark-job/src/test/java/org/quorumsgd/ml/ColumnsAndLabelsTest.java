@@ -18,6 +18,7 @@ import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,6 +27,7 @@ import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.model.SavedRun;
 
 /** The estimators on the columns and labels that the command line takes. */
+@Tag("slow")
 final class ColumnsAndLabelsTest {
     private static SparkSession spark;
     private static Dataset<Row> rows;

@@ -13,6 +13,7 @@ import org.apache.spark.ml.util.MLWritable;
 import org.apache.spark.sql.SparkSession;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -63,6 +64,7 @@ final class MonotoneTest {
         return estimator;
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @CsvSource({"cross-entropy, alarm", "quantile, prediction_q90", "poisson, prediction"})
     void noInputViolatesAConstraint(String loss, String output) throws IOException {

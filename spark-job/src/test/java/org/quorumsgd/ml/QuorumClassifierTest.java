@@ -29,6 +29,7 @@ import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructType;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorumsgd.config.InvalidInputException;
@@ -119,6 +120,7 @@ final class QuorumClassifierTest {
         assertThat(model.predict(hashed.get(1).getAs(0))).isEqualTo(1);
     }
 
+    @Tag("slow")
     @Test
     void theBestOfSomeGainsPredictsTheSameBitsInALaterApplication(@TempDir Path directory) throws IOException {
         CrossValidatorModel best = PipelineProgram.train(rows);

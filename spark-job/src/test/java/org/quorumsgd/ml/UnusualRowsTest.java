@@ -12,6 +12,7 @@ import java.util.stream.IntStream;
 import org.apache.spark.sql.SparkSession;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorumsgd.predict.Contributions;
@@ -19,6 +20,7 @@ import org.quorumsgd.predict.TableModel;
 import org.quorumsgd.table.LocalSession;
 
 /** A few unusual rows decide neither about forecasts nor about contributions. */
+@Tag("slow")
 final class UnusualRowsTest {
 
     private static SparkSession session;

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import java.util.zip.ZipInputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -34,6 +35,7 @@ import org.quorumsgd.task.Squared;
  * The presets that were released before they had a description keep their initial parameters and their files. The hashes were taken from
  * the released version. Gradients are not pinned, because native kernels round differently on different processors.
  */
+@Tag("slow")
 final class PresetPinsTest {
     /** The hashes are those of the initial vector, its blocks, the ONNX and safetensors files, and Deeplearning4j's JSON. */
     @ParameterizedTest

@@ -22,6 +22,7 @@ import java.util.Objects;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorumsgd.cli.InProcess;
@@ -33,6 +34,7 @@ import org.quorumsgd.predict.Members;
 import org.quorumsgd.task.Regression;
 
 /** An ensemble of the table preset, which is only a description, from training to its files and back. */
+@Tag("slow")
 public final class SavedEnsembleTest {
     private static final List<Map<String, Object>> ROWS = List.of(
             Map.of("city", "Oslo", "shop", "s7", "amount", 12.5, "day", 19_400),

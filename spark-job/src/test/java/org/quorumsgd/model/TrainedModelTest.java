@@ -8,11 +8,13 @@ import org.apache.hadoop.conf.Configuration;
 import org.apache.spark.SparkConf;
 import org.apache.spark.serializer.KryoSerializer;
 import org.apache.spark.serializer.SerializerInstance;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorumsgd.engine.QuorumKryoRegistrator;
 import scala.reflect.ClassTag$;
 
+@Tag("slow")
 final class TrainedModelTest {
     /** Executors get models by broadcast, which in local mode nobody reads. */
     @ParameterizedTest

@@ -13,6 +13,7 @@ import java.util.OptionalDouble;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.apache.spark.SparkConf;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.quorumsgd.config.AutomaticSettings;
 import org.quorumsgd.config.Behaviour;
@@ -34,6 +35,7 @@ import org.quorumsgd.resources.ClusterSize;
 import org.quorumsgd.resources.Processor;
 
 /** The automatic settings of each entry point, workload, cluster and behaviour. A released behaviour's lines must never change. */
+@Tag("slow")
 final class PinnedChoicesTest {
     private static final Map<String, TableSize> TABLES = new TreeMap<>(Map.of(
             "small table", new TableSize(300, 70, 90, true, 0.4, 0.2, List.of()),

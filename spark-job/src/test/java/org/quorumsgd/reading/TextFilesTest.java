@@ -19,6 +19,7 @@ import org.apache.spark.sql.SparkSession;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -166,6 +167,7 @@ final class TextFilesTest {
     }
 
     /** Spark merges filters, and in a wide table evaluates what their conditions share before the first of them. */
+    @Tag("slow")
     @ParameterizedTest
     @ValueSource(ints = {2, 15, 120})
     void noFilterOnTheTypedRowsParsesTheTitleTheHeaderOrTheTotal(int width) throws IOException {
@@ -188,6 +190,7 @@ final class TextFilesTest {
     }
 
     /** The first lines are plain, so only the pass over all rows can find out. */
+    @Tag("slow")
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',

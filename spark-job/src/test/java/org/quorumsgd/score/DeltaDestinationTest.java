@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Delta tables, written by Delta's own connector. */
+@Tag("slow")
 final class DeltaDestinationTest {
     @TempDir
     private static Path warehouse;

@@ -40,6 +40,7 @@ import org.quorumsgd.files.HaltingFileSystem;
 import org.quorumsgd.reading.TaskErrors;
 
 /** Writing scores loses neither old scores nor anything else. */
+@Tag("slow")
 final class ScoreDestinationTest {
     @TempDir
     private static Path warehouse;

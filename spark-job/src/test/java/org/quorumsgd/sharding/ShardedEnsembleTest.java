@@ -150,6 +150,7 @@ final class ShardedEnsembleTest {
         });
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @MethodSource("org.quorumsgd.engine.SparkEnsembleTest#elasticAndOuter")
     void compressedMessagesMatchTheReference(QuorumRules rules) {
@@ -157,6 +158,7 @@ final class ShardedEnsembleTest {
     }
 
     /** Two agents are held on their slots, and five are not. The last round has no delay. */
+    @Tag("slow")
     @ParameterizedTest
     @CsvSource({"2, false", "2, true", "5, false"})
     void delayedRoundsMatchTheReference(int count, boolean compresses) {
@@ -209,6 +211,7 @@ final class ShardedEnsembleTest {
         });
     }
 
+    @Tag("slow")
     @Test
     void innerAndOuterAdamMatchTheReference() {
         assertSameBits(
@@ -370,6 +373,7 @@ final class ShardedEnsembleTest {
     }
 
     /** Nine agents are two questions of gradients, and enough pairs for a rough look. */
+    @Tag("slow")
     @Test
     void metricsOfGradientsAndPairsMatchTheReference() {
         try (Ensemble oracle = new LocalEnsemble(PROBLEM, 9, NESTEROV, EASGD.coupled());

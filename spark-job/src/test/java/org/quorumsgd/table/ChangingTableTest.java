@@ -9,6 +9,7 @@ import org.apache.spark.sql.SparkSession;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,6 +28,7 @@ import org.quorumsgd.table.partition.DealtTable;
 import org.quorumsgd.table.partition.TablePartitioner;
 
 /** What is learnt from ids and days must last, and a warm start must follow the table. */
+@Tag("slow")
 final class ChangingTableTest {
     /** Monthly rows of subscribers, who leave at random and then have no further row. */
     private static final String CHURN = """

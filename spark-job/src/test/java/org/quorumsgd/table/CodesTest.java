@@ -16,6 +16,7 @@ import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.functions;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,6 +35,7 @@ import org.quorumsgd.ml.QuorumRegressor;
 import org.quorumsgd.table.partition.DealtTable;
 
 /** Codes, ids, dates and large numbers in the table preset. */
+@Tag("slow")
 final class CodesTest {
     /** The label follows from a department, a shop, a user and the age. Every fifth row is held out. */
     private static final String SHOPS = """

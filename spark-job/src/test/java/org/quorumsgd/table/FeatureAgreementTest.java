@@ -38,6 +38,7 @@ import org.quorumsgd.table.column.FeatureCoder;
 import org.quorumsgd.table.partition.DealtTable;
 
 /** Training and scoring compute the same features, for random tables in every pair of file formats and for both kinds of preprocessing. */
+@Tag("slow")
 final class FeatureAgreementTest {
     private static final int ROWS = 120;
     private static final List<String> WORDS =

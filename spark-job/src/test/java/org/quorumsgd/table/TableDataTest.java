@@ -27,6 +27,7 @@ import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.util.LongAccumulator;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -327,6 +328,7 @@ final class TableDataTest {
     }
 
     /** A category needs three rows. Each of 2 partitions has more ids than its scan counts, and 7 have that only together. */
+    @Tag("slow")
     @Test
     void aLargeTableIsReadTwiceWhateverItsIdsAndGivesTheSameRowsInAnyPartitions() {
         int rows = 210_000;

@@ -80,6 +80,7 @@ final class RunListenerTest {
         assertThat(out.toString().length() + page).isLessThan(300_000);
     }
 
+    @Tag("slow")
     @Test
     void manyRunsShareTheMemory() throws Exception {
         for (int run = 0; run < 100; run++) {

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.commons.rng.UniformRandomProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.quorumsgd.config.TrainingLoss;
@@ -42,6 +43,7 @@ import org.quorumsgd.task.Regression;
 import org.quorumsgd.task.Squared;
 
 /** ONNX Runtime and the JVM make the same features of random records with gaps, infinities, unseen categories and empty texts. */
+@Tag("slow")
 final class OnnxColumnsTest {
     private static final int ROWS = 3000;
     private static final int DIMENSION = 9;

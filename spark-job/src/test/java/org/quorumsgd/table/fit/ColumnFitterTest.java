@@ -10,6 +10,7 @@ import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -25,6 +26,7 @@ import org.quorumsgd.table.LocalSession;
 import org.quorumsgd.table.TableData;
 
 /** What the table preset makes of each kind of column. */
+@Tag("slow")
 final class ColumnFitterTest {
     private static final String EVERY_KIND = """
             SELECT id % 2 y, sin(id) x, 7 constant, timestamp_seconds(1700000000 + 9001 * id) moment,

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.apache.spark.sql.SparkSession;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorumsgd.config.Configuration;
@@ -23,6 +24,7 @@ import org.quorumsgd.table.select.TablePlan;
 
 final class VocabulariesTest {
     /** Eight classes and three ids leave room for 38,835 values each. The first thousand of the 60,000 have a fourth row. */
+    @Tag("slow")
     @Test
     void onlyValuesWithStatisticsReachTheDriver(@TempDir Path directory) {
         SparkSession session = LocalSession.open();

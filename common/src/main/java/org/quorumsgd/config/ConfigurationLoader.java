@@ -93,6 +93,15 @@ public final class ConfigurationLoader {
         });
     }
 
+    /** Does the same for text that overrides {@code defaults}. */
+    public static Configuration fromText(List<Setting> defaults, String hocon, String origin, List<Setting> overrides) {
+        return Nesting.limited(origin, () -> {
+            ConfigurationLoader loader = new ConfigurationLoader(origin);
+            Optional<Config> text = loader.parse(hocon).map(given -> given.withFallback(Setting.layer(defaults)));
+            return loader.load(text, List.of(), Setting.layer(overrides));
+        });
+    }
+
     /**
      * Reads the overrides of a configuration that is not known yet. Each is checked by itself, but not against the others.
      *

@@ -23,6 +23,8 @@ import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.Problems;
+import org.quorumsgd.config.Setting;
+import org.quorumsgd.plan.FitRequest;
 import org.quorumsgd.plan.Request;
 import org.quorumsgd.python.PythonException;
 import org.quorumsgd.reading.TableOpener;
@@ -59,14 +61,15 @@ public final class PythonFit {
         this.fit = new Fit(rows.sparkSession(), resume != null ? resume : Fit.newId(uid), outputDir);
         this.resumes = resume != null;
         check(rows, outputDir.isPresent(), validationColumn);
-        List<String> keys = new ArrayList<>(List.of(
-                Keys.MODEL_PYTHON.name() + "=" + codePath(), Keys.DATA_TABLE.name() + "=" + TableOpener.DATA_FRAME));
-        String defaults = Keys.DATA_TEST_FRACTION.name() + " = 0\n";
+        List<Setting> source = new ArrayList<>(List.of(
+                Setting.of(Keys.MODEL_PYTHON, Optional.of(codePath().toString())),
+                Setting.of(Keys.DATA_TABLE, Optional.of(TableOpener.DATA_FRAME))));
+        List<Setting> defaults = new ArrayList<>(List.of(FitRequest.NO_TEST_ROWS));
         if (validationColumn != null) {
-            keys.add(Keys.DATA_SPLIT_COLUMN.name() + "=" + SPLIT);
-            defaults += Keys.DATA_VALIDATION_FRACTION.name() + " = 0\n";
+            source.add(Setting.of(Keys.DATA_SPLIT_COLUMN, Optional.of(SPLIT)));
+            defaults.add(Setting.of(Keys.DATA_VALIDATION_FRACTION, 0.0));
         }
-        this.configuration = ConfigurationLoader.fromText(defaults + settings, uid, keys);
+        this.configuration = ConfigurationLoader.fromText(defaults, settings, uid, source);
         this.rows = validationColumn == null
                 ? rows
                 : rows.withColumn(

@@ -15,7 +15,7 @@ import org.quorumsgd.config.Setting;
  * @param hasClasses whether the label's values are classes
  */
 public record FitRequest(List<Setting> stated, boolean hasClasses) {
-    static final Setting NO_TEST_ROWS =
+    public static final Setting NO_TEST_ROWS =
             Setting.of(Keys.DATA_TEST_FRACTION, 0.0, "The caller of fit keeps the test rows.");
 
     /** Returns the settings that are known before a table is read, and throws if they are invalid. */

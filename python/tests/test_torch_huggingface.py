@@ -1,5 +1,6 @@
 """Hugging Face's tasks beside its real Trainer and pipelines, on tiny models and without Spark."""
 
+import copy
 import dataclasses
 import io
 import itertools
@@ -270,6 +271,16 @@ def test_training_arguments_have_the_effect_that_they_have_in_trainer(name, stat
     agent.train()
 
     require_same(agent.module, by_trainer(task, model(), args), model())
+
+
+@pytest.mark.parametrize("name", ["gradient_checkpointing", "activation_checkpointing"])
+def test_checkpointing_has_two_names_and_may_skip_layers(name, tmp_path):
+    task = TASKS["numbers"]
+    task = dataclasses.replace(task, config=copy.deepcopy(task.config))
+    task.config.num_hidden_layers = 2
+    agent = task.agent(task.model(tmp_path), **{name: True, f"{name}_kwargs": {"every_n_layers": 2}})
+
+    assert [layer.gradient_checkpointing for layer in agent.module.base_model.encoder.layer] == [True, False]
 
 
 @pytest.mark.parametrize("name", ["tokens", "causal", "summaries"])

@@ -165,7 +165,7 @@ class HuggingFaceAdapter(Adapter):
         if hasattr(head, "generate") and hasattr(head, "generation_config"):
             checkpoints.set_generation(head, self._args.generation(), self._task.positions)
         if self._args.gradient_checkpointing:
-            head.gradient_checkpointing_enable(self._args.gradient_checkpointing_kwargs)
+            self._args.enable_checkpointing(head)
         if config is not None:
             checkpoints.align_special_tokens(head, self._source.processor)
         module.train()  # from_pretrained has chosen evaluation mode, and not the user.

@@ -25,7 +25,7 @@ HONOURED: dict[str, Any] = {
     "lr_scheduler_kwargs": None,
     "warmup_steps": 0,
     "warmup_ratio": None,
-    "optim": "adamw_torch_fused",
+    "optim": "adamw_torch_fused" if torch.__version__ >= "2.4" else "adamw_torch",  # earlier ones fuse only on a GPU
     "optim_args": None,
     "weight_decay": 0,
     "adam_beta1": 0.9,
@@ -57,6 +57,11 @@ _HARMLESS = re.compile(
     r"|full_determinism|torch_empty_cache_steps|local_rank|accelerator_config|fsdp_config|ignore_data_skip"
     r"|restore_callback_states_from_checkpoint|enable_jit_checkpoint"
 )
+# The names in newer versions of transformers, which take precedence.
+_RENAMED = {
+    "activation_checkpointing": "gradient_checkpointing",
+    "activation_checkpointing_kwargs": "gradient_checkpointing_kwargs",
+}
 _OPTIMIZERS = ("adamw_torch_fused", "adamw_torch", "adafactor", "sgd", "adagrad", "rmsprop")
 _ADVICE = {
     "push_to_hub": "upload what save_pretrained writes",
@@ -70,7 +75,7 @@ def names() -> set[str]:
     """Returns the names of all arguments in the installed transformers."""
     from transformers.training_args_seq2seq import Seq2SeqTrainingArguments
 
-    return {field.name for field in dataclasses.fields(Seq2SeqTrainingArguments)} | HONOURED.keys()
+    return {field.name for field in dataclasses.fields(Seq2SeqTrainingArguments)} | HONOURED.keys() | _RENAMED.keys()
 
 
 def of(args: Any) -> dict[str, Any]:
@@ -98,6 +103,9 @@ def _default(field: dataclasses.Field[Any]) -> Any:
 def honoured(given: Mapping[str, Any]) -> dict[str, Any]:
     """Leaves out the harmless arguments, and refuses those that ask for something which Quorum does not do."""
     plain = {name: value.value if isinstance(value, enum.Enum) else value for name, value in given.items()}
+    for newer, name in _RENAMED.items():
+        if (value := plain.pop(newer, None)) is not None:
+            plain[name] = value
     for name, value in plain.items():
         is_off = not value or (name, value) == ("train_sampling_strategy", "random")
         if name not in HONOURED and not _HARMLESS.fullmatch(name) and not is_off:
@@ -145,6 +153,12 @@ class Arguments(SimpleNamespace):
     @property
     def _metric(self) -> str:
         return str(self.metric_for_best_model or "loss").removeprefix("eval_")
+
+    def enable_checkpointing(self, model: Any) -> None:
+        options = dict(self.gradient_checkpointing_kwargs or {})
+        of_model = {name: options.pop(name) for name in ("every_n_layers", "offload") if name in options}
+        enable = getattr(model, "activation_checkpointing_enable", None) or model.gradient_checkpointing_enable
+        enable(options or None, **of_model)
 
     def optimizer(self, module: nn.Module) -> Any:
         if self.optim == "adamw_torch_fused" and not self.weight_decay:  # Importing Trainer takes seconds.

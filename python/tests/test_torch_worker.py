@@ -2,7 +2,10 @@
 
 import datetime
 import decimal
+import os
 import pickle
+import subprocess
+import sys
 from types import SimpleNamespace
 
 import pyarrow as pa
@@ -324,3 +327,15 @@ def test_predictions_become_columns():
     with pytest.raises(RejectedError, match="Invalid type of prediction: unknown"):
         predictions.to_arrow([[], []], 2, None)
     assert predictions.to_arrow(pa.array([[]], pa.list_(pa.string())), 1, None)[0].type == pa.list_(pa.string())
+
+
+@pytest.mark.long
+def test_a_worker_that_holds_a_lock_of_multiprocessing_ends_silently(tmp_path):
+    # tqdm creates such a lock, and "fork" is not the default on macOS or from Python 3.14 on.
+    code = "import multiprocessing\nlock = multiprocessing.get_context('spawn').RLock()\nprint('locked', flush=True)"
+    (tmp_path / "locking.py").write_text(code)
+    given = {"FALLBACK_PATH": str(tmp_path), "IMPORTS": "locking", "FORKS": "1", "SPARK_FILES": "", "DEVICE": "cpu"}
+    environment = os.environ | {f"QUORUM_{name}": value for name, value in given.items()}
+
+    command = [sys.executable, "-m", "quorumsgd.torch.worker"]
+    assert subprocess.run(command, env=environment, input="", capture_output=True, text=True).stderr == "locked\n"

@@ -35,6 +35,8 @@ def main() -> None:
             fcntl.fcntl(pipe, fcntl.F_SETPIPE_SZ, _PIPE_BYTES)
     # Ctrl-C reaches the whole process group, and the JVM still needs its workers to end the round.
     signal.signal(signal.SIGINT, signal.SIG_IGN)
+    # A worker skips the exit handlers, so multiprocessing's tracker removes its locks, such as tqdm's. That is no leak.
+    sys.warnoptions.append("ignore:resource_tracker:UserWarning")
     sys.path.extend(path for path in os.environ["QUORUM_FALLBACK_PATH"].split(os.pathsep) if path not in sys.path)
     answers.write(_GREETING)
     answers.flush()

@@ -9,7 +9,7 @@ import pyarrow as pa
 import torch
 from torch import Tensor
 
-from quorumsgd.torch import state
+from quorumsgd.torch import since, state
 from quorumsgd.torch.definition import Definition, seed_all
 from quorumsgd.torch.empty_means import EmptyMeans
 from quorumsgd.torch.guard import WriteGuard, changed_parameter
@@ -41,7 +41,7 @@ class Network:
         self.label: str | None = layout["label"]
         self.behaviour: int = layout.get("behaviour") or 1
         self.ignored_label: int = -1 if layout.get("ignoredLabel") is None else layout["ignoredLabel"]
-        self.shapes: dict[str, list[int]] | None = layout["shapes"] if self.behaviour > 1 else None
+        self.shapes: dict[str, list[int]] | None = layout["shapes"] if self.behaviour >= since.TABLE_SHAPES else None
         self.preparer = Preparer(definition.prepare, self.shapes, processes) if definition.prepare else None
         self.scales_loss = bool(layout.get("scalesLoss"))
         self.notes = Notes()
@@ -51,7 +51,7 @@ class Network:
         self._named = dict(self.module.named_parameters())
         self._trained = trained = [tensor["name"] for tensor in layout["parameters"]]
         self.parameters = [self._named[name] for name in trained]
-        self.guard = WriteGuard(dict(zip(trained, self.parameters, strict=True)), self.behaviour > 1)
+        self.guard = WriteGuard(dict(zip(trained, self.parameters, strict=True)), self.behaviour >= since.TRACKED_STATE)
         self._frozen = {name: each for name, each in self._named.items() if name not in trained}
         for name in self._frozen:
             self._named[name].requires_grad_(False)
@@ -66,7 +66,7 @@ class Network:
             if name in persistent and name not in changing
         }
         self._exchanged = {*trained, *changing}
-        self._checksums = state.checksums(self.module, self._exchanged) if self.behaviour > 1 else {}
+        self._checksums = state.checksums(self.module, self._exchanged) if self.behaviour >= since.TRACKED_STATE else {}
         self._bound: Flat | None = None
         self._loaded = Flat(torch.empty(0))
         self._evaluating = definition.adapter.evaluating(self.module)
@@ -142,7 +142,7 @@ class Network:
 
     def reset_buffers(self) -> None:
         """Undoes what an evaluation has changed, so that every minibatch meets the module that is delivered."""
-        if self.behaviour > 1:
+        if self.behaviour >= since.TRACKED_STATE:
             self._copy_buffers()
 
     @torch.no_grad()
@@ -170,7 +170,7 @@ class Network:
         """Rejects changes of trained parameters inside the block, and of anything constant up to its end."""
         with self.guard.fully():
             yield
-        if self.behaviour > 1:
+        if self.behaviour >= since.TRACKED_STATE:
             for name in state.differing(self._checksums, state.checksums(self.module, self._exchanged)):
                 raise RejectedError(
                     f"tensor {name}",
@@ -216,7 +216,7 @@ class Network:
                     raise changed_parameter(name)
                 parameter.data = view
         for name, parameter in self._frozen.items():
-            if parameter.grad is not None and self.behaviour > 1:
+            if parameter.grad is not None and self.behaviour >= since.TRACKED_STATE:
                 raise RejectedError(
                     f"parameter {name}",
                     f"unfrozen at step {rows.step}",

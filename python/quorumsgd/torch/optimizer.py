@@ -12,7 +12,7 @@ from torch import Tensor
 from torch.optim.lr_scheduler import LRScheduler, ReduceLROnPlateau
 from torch.optim.optimizer import _global_optimizer_post_hooks, _global_optimizer_pre_hooks
 
-from quorumsgd.torch import plateau
+from quorumsgd.torch import plateau, since
 from quorumsgd.torch.definition import Definition
 from quorumsgd.torch.epochs import epoch_of
 from quorumsgd.torch.files import VectorFile
@@ -132,8 +132,7 @@ class Stepper:
         network.bind(position)
         if not any(self._rates) and rate != self.first_rate:
             raise RejectedError("learning rate", rate, f"no learning-rate settings, because {self.name} has no rate")
-        # Behaviour 1 saved the scaled rates. Now the groups keep their own, which the user's code may change.
-        own = [_rate(group) for group in groups] if network.behaviour > 1 else self._rates
+        own = [_rate(group) for group in groups] if network.behaviour >= since.OWN_RATES else self._rates
         reference = own[self._first] if self._scheduler else self.first_rate
         scale = rate / reference if reference else 1
         rated = [(group, each) for group, each in zip(groups, own, strict=True) if each]
@@ -150,8 +149,8 @@ class Stepper:
         for group, each in rated:
             if group["lr"] == each * scale:
                 group["lr"] = each
-            elif scale > 1 and network.behaviour > 5:
-                group["lr"] /= scale  # A steered factor must not pile up in a rate that the optimiser decays itself.
+            elif scale > 1 and network.behaviour >= since.STEERED_RATES:
+                group["lr"] /= scale
         self._advance(self._steps + 1)
 
     def couple_momentum(self, position: Flat) -> None:

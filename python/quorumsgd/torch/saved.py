@@ -9,7 +9,7 @@ from pathlib import Path
 import numpy as np
 import torch
 
-from quorumsgd.torch import live_classes
+from quorumsgd.torch import live_classes, since
 from quorumsgd.torch.adapters.base import Run
 from quorumsgd.torch.definition import Definition, require_layout, tensors
 from quorumsgd.torch.rejection import RejectedError
@@ -28,7 +28,8 @@ def load_module(run: str | os.PathLike[str]) -> torch.nn.Module:
 def restore(read: Callable[[str], bytes]) -> torch.nn.Module:
     """Does the same with a function that reads the run's files."""
     module = restore_definition(read).module
-    return _uncompiled(module) if json.loads(read("python.json"))["layout"].get("behaviour", 1) >= 5 else module
+    behaviour = json.loads(read("python.json"))["layout"].get("behaviour", 1)
+    return _uncompiled(module) if behaviour >= since.UNCOMPILED_MODULES else module
 
 
 def save_pretrained(read: Callable[[str], bytes], path: str | os.PathLike[str], *, merge: bool) -> None:

@@ -10,7 +10,7 @@ import pyarrow as pa
 import torch
 from torch import Tensor
 
-from quorumsgd.torch import evaluation, predictions, traits, trial
+from quorumsgd.torch import evaluation, predictions, since, traits, trial
 from quorumsgd.torch.adapters.base import Run
 from quorumsgd.torch.clock import ExchangeClock
 from quorumsgd.torch.definition import Definition, require_layout, tensors
@@ -72,7 +72,9 @@ class Service(Vectors):
     def is_worth_keeping(self) -> bool:
         """Returns whether this worker should go on as an agent, which saves a large model's imports."""
         # Preparing processes would inherit the files and threads that `prepare` has opened in the trial.
-        is_allowed = "_network" not in vars(self) or (self._network.behaviour > 5 and not self._network.preparer)
+        is_allowed = "_network" not in vars(self) or (
+            self._network.behaviour >= since.LEAN_LARGE_MODELS and not self._network.preparer
+        )
         return is_allowed and sum(each.numel() for each in self._definition.module.parameters()) >= LARGE
 
     def build_ahead(self) -> None:
@@ -116,7 +118,9 @@ class Service(Vectors):
         require_layout(self._definition.module, layout)
         self._network = Network(self._definition, layout, self.device, self._processes)
         is_large = sum(each.numel() for each in self._network.parameters) >= LARGE
-        self.sums_quickly = is_large and self._network.behaviour > 5 and self.device.type == "cpu"
+        self.sums_quickly = (
+            is_large and self._network.behaviour >= since.LEAN_LARGE_MODELS and self.device.type == "cpu"
+        )
         if self._network.preparer:
             self._network.preparer.fork()
 

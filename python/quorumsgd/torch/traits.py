@@ -9,6 +9,7 @@ import torch
 from torch import Tensor
 from torch.optim import Optimizer
 
+from quorumsgd.torch import since
 from quorumsgd.torch.definition import seed_all
 from quorumsgd.torch.files import VectorFile
 from quorumsgd.torch.network import Network
@@ -24,9 +25,9 @@ _STEPS = 6
 def of(network: Network, position: Position) -> dict[str, Any]:
     """Steps fresh optimisers on made-up gradients. The position must be reset afterwards."""
     traits: dict[str, Any] = {"adaptive": True, "projects": False, "copies": [], "detached": False}
-    if network.definition.optimizer is None or network.behaviour < 5:
+    if network.definition.optimizer is None or network.behaviour < since.OPTIMIZER_TRAITS:
         return traits
-    if network.behaviour > 5 and is_plain(create(network.definition)):
+    if network.behaviour >= since.KNOWN_TRAITS and is_plain(create(network.definition)):
         return traits | {"adaptive": not isinstance(create(network.definition), torch.optim.SGD)}
     try:
         _Probe(network, position).find(traits)

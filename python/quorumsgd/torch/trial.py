@@ -19,7 +19,17 @@ from torch import Tensor
 from torch.overrides import TorchFunctionMode
 from torch.utils._pytree import tree_leaves
 
-from quorumsgd.torch import evaluation, loss_scale, optimizer, predictions, preparation, requirements, state, traits
+from quorumsgd.torch import (
+    evaluation,
+    loss_scale,
+    optimizer,
+    predictions,
+    preparation,
+    requirements,
+    since,
+    state,
+    traits,
+)
 from quorumsgd.torch.adapters.base import NoPredictionError
 from quorumsgd.torch.definition import Definition, frozen_sha256, require_layout, seed_all, tensors
 from quorumsgd.torch.files import TensorFile, VectorFile
@@ -92,7 +102,8 @@ def run(
         definition = replace(definition, predict=None)
     network = Network(definition, layout, device)
     module = network.module
-    unsaved = state.unsaved(module) if behaviour > 1 else {}
+    tracks_state = behaviour >= since.TRACKED_STATE
+    unsaved = state.unsaved(module) if tracks_state else {}
     position, buffers = Position(network), Flat(joined(module, layout["buffers"]).to(device))
     gradient = zeros(len(position.values), device)
     expected = _outputs(network, batches[1], position, buffers)
@@ -103,18 +114,22 @@ def run(
         rest = _gradient(network, network.minibatch(batches[0]), position, reference.buffers, gradient)
         row_seconds = (time.perf_counter() - began) / batch_size
         reproducible &= _digests(network, gradient, rest) == reference.result
-    if definition.optimizer and behaviour > 1 and not getattr(definition.optimizer, "builds_scheduler", False):
+    if (
+        definition.optimizer
+        and behaviour >= since.OWN_RATES
+        and not getattr(definition.optimizer, "builds_scheduler", False)
+    ):
         optimizer.require_no_hidden_scheduler(definition)
     stepper = optimizer.Stepper(network, 1000) if definition.optimizer else None
     if stepper:
         trained = [each["name"] for each in layout["parameters"]]
         before = state.checksums(module, trained)
         stepper.step(position.reset().perturb(1), gradient, stepper.first_rate)
-        for name in state.differing(before, state.checksums(module, trained)) if behaviour > 1 else ():
+        for name in state.differing(before, state.checksums(module, trained)) if tracks_state else ():
             raise RejectedError(f"tensor {name}", "changed by the optimiser's step", "the loss to update it")
         if not stepper.is_plain:
             stepper.load(VectorFile.of(*stepper.parts()))
-    if behaviour > 1:
+    if tracks_state:
         position.reset(reference.start).perturb(2)
         _gradient(network, network.minibatch(batches[1], 2), position, reference.buffers, gradient)
         changed = state.differing(unsaved, state.unsaved(module))
@@ -124,7 +139,7 @@ def run(
     del gradient
     network.load(position.reset(), buffers, training=False)
     layout |= _predicted(network, batches[0], label)
-    if behaviour > 5:
+    if behaviour >= since.BLUEPRINTS:
         layout["blueprint"] = _blueprint(network, layout, batches[1], position, buffers)
     if definition.adapter.has_columns(definition.predict):
         layout["derivedColumns"] = list(definition.adapter.derived_columns)
@@ -154,7 +169,7 @@ def run(
         "rowSeconds": row_seconds,
         "predicts": definition.predict is not None,
         "reproducible": reproducible,
-        "unsaved": state.differing(unsaved, state.unsaved(module)) if behaviour > 1 else [],
+        "unsaved": state.differing(unsaved, state.unsaved(module)) if tracks_state else [],
         "schedulerInterval": definition.scheduler and (definition.scheduler_interval or "step"),
         "hasMetrics": has_metrics,
         "prepares": definition.prepare is not None,
@@ -200,7 +215,7 @@ def _computes_in_float16(network: Network, batch: pa.RecordBatch, position: Flat
 @torch.no_grad()
 def _outputs(network: Network, batch: pa.RecordBatch, start: Flat, buffers: Flat) -> Tensor:
     """Returns the loss and the predictions in evaluation mode, as one vector."""
-    if network.behaviour == 1:
+    if network.behaviour < since.TRACKED_STATE:
         return torch.empty(0)
     network.load(start, buffers, training=False)
     seed_all(0, network.device)
@@ -230,7 +245,7 @@ def _first_module(
     position = Position(network)
     layout |= _changing(network, batches, position)
     buffers = joined(module, layout["buffers"])
-    if layout["behaviour"] >= 5 and _computes_in_float16(
+    if layout["behaviour"] >= since.LOSS_SCALING and _computes_in_float16(
         Network(definition, layout, device), batches[0], position, buffers
     ):
         layout["scalesLoss"] = True
@@ -329,7 +344,7 @@ def _watch(network: Network, batch: pa.RecordBatch, position: Position, step: in
 
 def _changing(network: Network, batches: list[pa.RecordBatch], position: Position) -> dict[str, Any]:
     """Describes the tensors that are part of an agent's state. Masks, tables and caches stay out of the exchange."""
-    module, later = network.module, network.behaviour > 1
+    module, later = network.module, network.behaviour >= since.TRACKED_STATE
     copies = {name: buffer.clone() for name, buffer in module.named_buffers() if not buffer.is_sparse}
     trained = {id(each) for each in network.parameters}
     frozen = {name: each for name, each in module.named_parameters() if id(each) not in trained and later}
@@ -449,9 +464,11 @@ def _predicted(network: Network, batch: pa.RecordBatch, label: str) -> dict[str,
         and scores.ndim == 2
         and isinstance(classes, Tensor)
         and classes.shape == scores.shape[:1]
-        and (classes.dtype == torch.int64 or (network.behaviour > 2 and targets.are_cast_from(classes)))
+        and (
+            classes.dtype == torch.int64 or (network.behaviour >= since.CAST_LABELS and targets.are_cast_from(classes))
+        )
         and scores.shape[1] > max([1, *(each for each in classes.nan_to_num().tolist() if each != targets.ignored)])
-        and (network.behaviour == 1 or not targets.recode(classes.nan_to_num()))
+        and (network.behaviour < since.KNOWN_LABELS or not targets.recode(classes.nan_to_num()))
     )
     return {"inputs": sorted(inputs), "label": label if classifies else None, "ignoredLabel": targets.ignored}
 

@@ -10,6 +10,7 @@ from typing import Any
 import torch
 from torch import Tensor, nn
 
+from quorumsgd.torch import since
 from quorumsgd.torch.adapters.base import Adapter, autocast, checked_precision, current_run
 from quorumsgd.torch.adapters.huggingface import arguments, checkpoints, classification, padding, recognition
 from quorumsgd.torch.adapters.huggingface.as_given import AsGiven
@@ -77,7 +78,7 @@ def from_transformers(
         collator,
         options,
         arguments.of(args),
-        _training_keywords(others, known) if others and current_run().behaviour > 5 else {},
+        _training_keywords(others, known) if others and current_run().behaviour >= since.TRANSFORMERS_TRAINER else {},
         stated,
     )
     functions = ("model", "prepare", "loss", "predict", "optimizer", "scheduler")
@@ -122,7 +123,7 @@ class HuggingFaceAdapter(Adapter):
         stated: dict[str, Any],
     ) -> None:
         super().__init__(model, processor, inputs, labels, collator, options, args, keywords, stated)
-        self._is_released = self.run.behaviour < 6
+        self._is_released = self.run.behaviour < since.TRANSFORMERS_TRAINER
         if hasattr(processor, "pad") and (getattr(processor, "pad_token", "") is None or "padding_side" in options):
             processor = copy.deepcopy(processor)
             processor.pad_token = processor.pad_token or processor.eos_token or processor.unk_token  # GPT-2 has none.

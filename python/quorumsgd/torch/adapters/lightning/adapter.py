@@ -13,6 +13,7 @@ import torch
 from torch import Tensor, nn
 from torch.optim.lr_scheduler import ReduceLROnPlateau
 
+from quorumsgd.torch import since
 from quorumsgd.torch.adapters.base import Adapter, autocast, checked_precision, uncompiled
 from quorumsgd.torch.adapters.lightning import memory
 from quorumsgd.torch.adapters.lightning.optimizers import Follower, configured
@@ -124,7 +125,7 @@ class LightningAdapter(Adapter):
 
     def evaluating(self, module: nn.Module) -> list[nn.Module]:
         """A Trainer leaves every part in the mode that it finds."""
-        if self.run.behaviour < 6 or not module.training:
+        if self.run.behaviour < since.LIGHTNING_TRAINER or not module.training:
             return super().evaluating(module)
         idle = {name: part for name, part in module.named_modules() if not part.training}
         outer = [name for name in idle if name.rpartition(".")[0] not in idle]
@@ -137,7 +138,7 @@ class LightningAdapter(Adapter):
         return list(idle.values())
 
     def keep_evaluating(self, parts: list[nn.Module]) -> None:
-        if self.run.behaviour < 6:
+        if self.run.behaviour < since.LIGHTNING_TRAINER:
             super().keep_evaluating(parts)
         for part in parts:
             part.training = False  # eval() would also reach a new head inside it.
@@ -217,7 +218,7 @@ class LightningAdapter(Adapter):
 
     def _index(self, rows: Rows) -> int:
         """Returns batch_idx."""
-        if self.run.behaviour < 6:
+        if self.run.behaviour < since.LIGHTNING_TRAINER:
             return rows.step
         epoch_steps = self.length[1]
         return rows.step - first_step(epoch_of(rows.step, epoch_steps), epoch_steps) + rows._index
@@ -243,7 +244,8 @@ class LightningAdapter(Adapter):
         of_epoch = {reported(name) for name in self._of_epoch(module, logs, trainer)}
         self.has_metrics |= bool(of_epoch)
         # Lightning ignores what the step returns, which may be an accuracy.
-        returned = result.get("loss") if isinstance(result, Mapping) else result if self.run.behaviour < 6 else None
+        bare = result if self.run.behaviour < since.LIGHTNING_TRAINER else None
+        returned = result.get("loss") if isinstance(result, Mapping) else bare
         is_mean = all(how == "mean" for name, how in logs.reductions.items() if reported(name) == _LOSS)
         loss = parts.pop(_LOSS, returned)
         parts = {name: value for name, value in parts.items() if name not in of_epoch}
@@ -252,7 +254,8 @@ class LightningAdapter(Adapter):
 
     def _of_epoch(self, module: Any, logs: Logs, trainer: Trainer) -> set[str]:
         """Returns the logged names that `metrics` reports."""
-        knows_time = self.run.behaviour > 5 and bool(trainer.read & {"current_epoch", "global_step"})
+        reads_time = bool(trainer.read & {"current_epoch", "global_step"})
+        knows_time = reads_time and self.run.behaviour >= since.LIGHTNING_TRAINER
         is_whole = knows_time or self._has_validation_hooks(module)
         return {name for name, how in logs.reductions.items() if is_whole or how != "mean"} | logs.objects.keys()
 

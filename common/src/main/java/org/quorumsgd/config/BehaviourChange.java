@@ -4,8 +4,7 @@ package org.quorumsgd.config;
  * What each {@link Behaviour} has changed. Code asks {@link Behaviour#has} for a change by its name, and only this table knows the versions.
  * Stored runs depend on every released row.
  *
- * <p>Python workers compare the number of the behaviour themselves, and changes that lie only there have no row. Examples from behaviour 6
- * are the adapters' defaults, and that the traits of PyTorch's unmodified Adam, AdamW and SGD are known instead of measured.
+ * <p>Saved PyTorch models also load without Java, so the changes inside Python workers are listed in {@code quorumsgd/torch/since.py}.
  */
 public enum BehaviourChange {
     /** The split of a table does not depend on its features, and a warm start inherits it. */

@@ -25,6 +25,9 @@ def test_maven_leaves_out_what_has_passed_in_that_module_on_these_sources(tmp_pa
     run(f"bin/passed-tests add {record}; bin/passed-tests options {record}")
 
     assert run("tail -qn +2 {a,b}/target/passed.txt") == "p/GoodTest.java"
+    run(f"echo early >{record}/python; bin/passed-tests begin core; echo late >>{record}/python")
+    run(f"touch edit; bin/passed-tests add {record}; rm edit")
+    assert run(f"cat {record}/{{java,python}}").splitlines() == ["./a p/GoodTest.java", "early"]
     changes = ("", "touch new;", "echo more >a/pom.xml;")
     records = [run(f"{change} bin/passed-tests begin core") for change in changes]
     assert records[0] == record

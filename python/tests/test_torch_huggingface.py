@@ -1,5 +1,6 @@
 """Hugging Face's tasks beside its real Trainer and pipelines, on tiny models and without Spark."""
 
+import contextvars
 import copy
 import dataclasses
 import io
@@ -17,6 +18,7 @@ from one_agent import Agent
 from PIL import Image
 
 from quorumsgd.torch import from_transformers, preparation
+from quorumsgd.torch.adapters.base import BUILDING, Run
 from quorumsgd.torch.adapters.huggingface import arguments, padding
 from quorumsgd.torch.definition import seed_all
 from quorumsgd.torch.rejection import RejectedError
@@ -328,6 +330,16 @@ def test_a_language_model_of_behaviour_5_has_no_predictions_as_in_its_release(tm
     found = Agent(from_transformers(task.model(tmp_path), task.processor(), label=None), task.columns, 5).findings
 
     assert (found["predicts"], found["warnings"]) == (False, [])
+
+
+def test_behaviour_5_keeps_its_optimizer_where_the_default_is_not_fused(tmp_path, monkeypatch):
+    monkeypatch.setitem(arguments.HONOURED, "optim", "adamw_torch")  # as with PyTorch 2.3
+    task, context = TASKS["numbers"], contextvars.copy_context()
+    context.run(BUILDING.set, Run(5))
+
+    parts = context.run(from_transformers, task.model(tmp_path), task.processor())
+
+    assert [group["fused"] for group in parts["optimizer"](parts["model"]()).param_groups] == [True]
 
 
 def predictions_of_library(name, directory, columns):

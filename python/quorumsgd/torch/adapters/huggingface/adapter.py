@@ -128,8 +128,9 @@ class HuggingFaceAdapter(Adapter):
             processor = copy.deepcopy(processor)
             processor.pad_token = processor.pad_token or processor.eos_token or processor.unk_token  # GPT-2 has none.
             processor.padding_side = options.get("padding_side") or processor.padding_side
-        # Until behaviour 5, the tokenizer got the training arguments and ignored them.
-        self._args = arguments.Arguments(stated if self._is_released else args | keywords | stated)
+        # Until behaviour 5, the tokenizer got the training arguments and ignored them, and AdamW was always fused.
+        given = {"optim": "adamw_torch_fused"} if self._is_released else args | keywords
+        self._args = arguments.Arguments(given | stated)
         self._source = Source(processor, inputs, labels, collator, options, self.run)
         self._precision = "bfloat16" if self._args.bf16 else "float16" if self._args.fp16 else "float32"
         self.label = labels[0] if labels and not self._is_released else None

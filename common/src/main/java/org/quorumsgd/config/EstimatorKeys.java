@@ -45,8 +45,13 @@ public final class EstimatorKeys {
             Keys.DATA_JITTER,
             Keys.DATA_AUGMENTATION_MULTIPLIERS);
 
-    private static final Configuration DEFAULTS = ConfigurationLoader.fromText(
-            "model.preset = table, data { format = table, table = rows, test-fraction = 0 }", "estimator", List.of());
+    private static final Configuration DEFAULTS = ConfigurationLoader.from(
+            List.of(
+                    Setting.of(Keys.MODEL_PRESET, ModelPreset.TABLE),
+                    Setting.of(Keys.DATA_FORMAT, DataFormat.TABLE),
+                    Setting.of(Keys.DATA_TABLE, Optional.of("rows")),
+                    Setting.of(Keys.DATA_TEST_FRACTION, 0.0)),
+            List.of());
 
     private static final Set<Key<?>> AUTOMATIC = automaticKeys();
 

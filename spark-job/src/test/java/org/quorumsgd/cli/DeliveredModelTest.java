@@ -11,11 +11,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Random;
+import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 import org.apache.commons.io.FileUtils;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -163,6 +165,7 @@ final class DeliveredModelTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     @Tag("long")
+    @Timeout(value = 30, unit = TimeUnit.MINUTES)
     void noRandomAccidentDeliversAWorseModelSilently(boolean counts) throws IOException {
         SpoiltSales table = afterAGoodNight(counts);
         double before = table.laterLoss(lastGood());

@@ -10,12 +10,14 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -44,12 +46,12 @@ final class GeneratedTablesTest {
     static IntStream seeds() {
         String chosen = System.getProperty("quorum.tables.seeds");
         return chosen == null
-                ? IntStream.concat(IntStream.range(0, 100), IntStream.of(115))
+                ? IntStream.range(0, 100)
                 : Stream.of(chosen.split(",")).mapToInt(Integer::parseInt);
     }
 
     @ParameterizedTest(name = "seed {0}")
-    @ValueSource(ints = 101)
+    @ValueSource(ints = {101, 115})
     void aTableGoesFromInitToItsScores(int seed) throws IOException {
         aHundredTablesGoFromInitToTheirScores(seed);
     }
@@ -57,6 +59,7 @@ final class GeneratedTablesTest {
     @Tag("long")
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
+    @Timeout(value = 30, unit = TimeUnit.MINUTES)
     void aHundredTablesGoFromInitToTheirScores(int seed) {
         GeneratedTable table = new GeneratedTable(seed);
         try {

@@ -12,6 +12,7 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.StringWriter;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
@@ -49,7 +50,7 @@ final class RunListenerTest {
 
     @Tag("long")
     @Test
-    void hundredThousandRoundsOf64AgentsStaySmallAndAreAnsweredWithinASecond() throws Exception {
+    void hundredThousandRoundsOf64AgentsStaySmall() throws Exception {
         listener.onOtherEvent(Rounds.started("r", 64, 100_000));
         double highest = Double.NEGATIVE_INFINITY;
         for (int round = 1; round <= 100_000; round++) {
@@ -74,7 +75,8 @@ final class RunListenerTest {
         RunJson.writeRun(out, reader.run("r").orElseThrow(), reader, reader.rounds("r", 0, ALL), 300);
 
         int page = 0;
-        for (PageFile file : PageFile.values()) {
+        // A run's page does not load the files of a batch's.
+        for (PageFile file : EnumSet.complementOf(EnumSet.of(PageFile.BATCH_SCRIPT, PageFile.BATCH_STYLE))) {
             page += file.text().getBytes(UTF_8).length;
         }
         assertThat(out.toString().length() + page).isLessThan(300_000);

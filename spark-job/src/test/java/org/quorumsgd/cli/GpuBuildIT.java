@@ -6,9 +6,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.quorumsgd.driver.ExitCode;
 
@@ -22,6 +24,7 @@ final class GpuBuildIT {
     private static Path directory;
 
     @BeforeAll
+    @Timeout(value = 31, unit = TimeUnit.MINUTES)
     static void buildACopyOfTheCheckoutAndTheArchive() {
         String script = """
         mkdir "$1"/{checkout,cuda}

@@ -285,6 +285,14 @@ def test_checkpointing_has_two_names_and_may_skip_layers(name, tmp_path):
     assert [layer.gradient_checkpointing for layer in agent.module.base_model.encoder.layer] == [True, False]
 
 
+def test_an_option_of_checkpointing_that_an_older_transformers_lacks_is_refused_by_name(tmp_path, monkeypatch):
+    monkeypatch.setattr(hf.PreTrainedModel, "gradient_checkpointing_enable", lambda self, options=None: None)
+    task, keywords = TASKS["numbers"], {"gradient_checkpointing_kwargs": {"every_n_layers": 2}}
+
+    with pytest.raises(RejectedError, match="Invalid every_n_layers in gradient_checkpointing_kwargs: 2"):
+        task.agent(task.model(tmp_path), gradient_checkpointing=True, **keywords)
+
+
 @pytest.mark.parametrize("name", ["tokens", "causal", "summaries"])
 def test_micro_batches_count_by_their_tokens(name, tmp_path):
     task = TASKS[name]

@@ -2,6 +2,7 @@
 
 import dataclasses
 import enum
+import inspect
 import math
 import re
 from collections.abc import Mapping
@@ -158,6 +159,12 @@ class Arguments(SimpleNamespace):
         options = dict(self.gradient_checkpointing_kwargs or {})
         of_model = {name: options.pop(name) for name in ("every_n_layers", "offload") if name in options}
         enable = getattr(model, "activation_checkpointing_enable", None) or model.gradient_checkpointing_enable
+        for name, value in of_model.items():
+            try:
+                inspect.signature(enable).bind(None, **{name: value})
+            except TypeError:
+                expected = "none, because this model does not take it in the installed transformers"
+                raise RejectedError(f"{name} in gradient_checkpointing_kwargs", value, expected) from None
         enable(options or None, **of_model)
 
     def optimizer(self, module: nn.Module) -> Any:

@@ -33,7 +33,8 @@ def test_the_package_from_a_git_url_has_both_jars_and_trains(tmp_path: Path) -> 
     author = ["-c", "user.name=test", "-c", "user.email=test@example.org"]
     run("git", "-C", copy, *author, "commit", "-q", "--no-gpg-sign", "-m", "The working tree")
     options = ["--no-build-isolation", "--no-deps", "--no-index", "--no-cache-dir", f"--target={site}"]
-    run(sys.executable, "-m", "pip", "install", *options, f"git+{copy.as_uri()}#subdirectory=python")
+    url = copy.as_uri().replace("file://", "file://localhost")  # Older versions of pip require a host.
+    run(sys.executable, "-m", "pip", "install", *options, f"quorumsgd @ git+{url}#subdirectory=python")
 
     lib = site / "quorumsgd" / "lib"
     assert run(sys.executable, "-c", FIT).splitlines()[-1] == str(lib)

@@ -9,6 +9,7 @@ import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigResolveOptions;
 import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValue;
+import com.typesafe.config.ConfigValueFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -99,6 +100,19 @@ public final class ConfigurationLoader {
             ConfigurationLoader loader = new ConfigurationLoader(origin);
             Optional<Config> text = loader.parse(hocon).map(given -> given.withFallback(Setting.layer(defaults)));
             return loader.load(text, List.of(), Setting.layer(overrides));
+        });
+    }
+
+    /**
+     * Loads the nested values of a manifest, below {@code settings}, below the user's {@code overrides}.
+     *
+     * @throws InvalidInputException with every problem found
+     */
+    public static Configuration fromRecord(
+            Map<String, ?> recorded, String origin, List<Setting> settings, List<String> overrides) {
+        return Nesting.limited(origin, () -> {
+            Config values = Setting.layer(settings).withFallback(ConfigValueFactory.fromMap(recorded, origin));
+            return new ConfigurationLoader(origin).loadOne(Optional.of(values), overrides);
         });
     }
 

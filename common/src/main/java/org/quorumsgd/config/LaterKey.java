@@ -61,6 +61,16 @@ public enum LaterKey {
         return valueIn(settings).equals(former);
     }
 
+    /** Returns {@link #valueIn} as a setting. */
+    public Setting settingIn(Map<String, ?> settings) {
+        return Setting.recorded(Keys.find(key).orElseThrow(), valueIn(settings));
+    }
+
+    /** Returns the setting that gives the former behaviour. */
+    public Setting formerSetting() {
+        return settingIn(Map.of());
+    }
+
     /** Returns the override that gives the former behaviour. */
     public String formerOverride() {
         return key + "=" + former;

@@ -45,6 +45,11 @@ public final class Setting {
                 reason);
     }
 
+    /** Returns the choice that a manifest names. It is checked when it is loaded. */
+    static Setting recorded(Key<?> key, String label) {
+        return new Setting(key, ConfigValueFactory.fromAnyRef(label, "the settings"), label, "");
+    }
+
     /** Returns a setting that takes whatever value another key ends up with. */
     public static <T> Setting following(Key<Optional<T>> key, Key<T> other, String reason) {
         String text = "${" + other.name() + "}";
@@ -79,6 +84,11 @@ public final class Setting {
 
     public Key<?> key() {
         return key;
+    }
+
+    /** Returns the value as it is written after {@code --set KEY=}. */
+    public String text() {
+        return text;
     }
 
     /** Returns whether the configuration has this value, which must not refer to another key. */

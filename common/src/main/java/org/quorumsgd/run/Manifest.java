@@ -21,6 +21,7 @@ import org.quorumsgd.config.ClockName;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.LaterKey;
 import org.quorumsgd.config.Secrets;
+import org.quorumsgd.config.Setting;
 
 /**
  * What a run is made of, enough to repeat it: {@code manifest.json}. Credentials, which it does not take to repeat it, are masked.
@@ -99,15 +100,22 @@ public record Manifest(
         return Behaviour.in(configuration);
     }
 
-    /** Returns the overrides that give the behaviour version and each {@link LaterKey} the value with which the run began. */
-    public List<String> readingOverrides() {
-        Stream<String> keys = Stream.of(LaterKey.values())
+    /** Returns the settings that give the behaviour version and each {@link LaterKey} the value with which the run began. */
+    public List<Setting> readingSettings() {
+        Stream<Setting> keys = Stream.of(LaterKey.values())
                 .filter(later -> later.affects(configuration))
-                .map(later -> later.key() + "=" + later.valueIn(configuration));
+                .map(later -> later.settingIn(configuration));
         return configuration.containsKey(Keys.BEHAVIOUR.name())
                 ? keys.toList()
-                : Stream.concat(keys, Stream.of(Keys.BEHAVIOUR.name() + "=" + Behaviour.V1.number()))
+                : Stream.concat(keys, Stream.of(Setting.of(Keys.BEHAVIOUR, Behaviour.V1.number())))
                         .toList();
+    }
+
+    /** Returns {@link #readingSettings} as arguments of {@code --set}. */
+    public List<String> readingOverrides() {
+        return readingSettings().stream()
+                .map(setting -> setting.key().name() + "=" + setting.text())
+                .toList();
     }
 
     public Manifest {

@@ -64,9 +64,7 @@ record RunData(String source, Map<String, String> definition, Map<String, String
 
     static RunData of(Manifest manifest) {
         Map<String, String> settings = new TreeMap<>(ConfigurationText.flat(manifest.configuration()));
-        manifest.readingOverrides().stream()
-                .map(override -> override.split("=", 2))
-                .forEach(pair -> settings.put(pair[0], pair[1]));
+        manifest.readingSettings().forEach(setting -> settings.put(setting.key().name(), setting.text()));
         settings.entrySet().removeIf(setting -> setting.getValue().equals(DEFAULTS.get(setting.getKey())));
         boolean isTable = isTable(manifest);
         boolean hasTime = settings.containsKey(Keys.DATA_TIME_COLUMN.name());

@@ -54,13 +54,13 @@ public record FormerBehaviour(Optional<Behaviour> version, Set<LaterKey> keys) {
     /** Returns the configuration of a run with the former values. */
     public Configuration appliedTo(Configuration given) {
         Configuration configuration = version.map(given::withBehaviour).orElse(given);
-        List<String> overrides = keys.stream()
+        List<Setting> overrides = keys.stream()
                 .filter(key -> key.affects(configuration.asMap()))
-                .map(LaterKey::formerOverride)
+                .map(LaterKey::formerSetting)
                 .toList();
         // Rendering would fix the values that the table preset chooses, and no release had that preset.
         return overrides.isEmpty() || !configuration.chosenKeys().isEmpty()
                 ? configuration
-                : ConfigurationLoader.from(Setting.allOf(configuration), ConfigurationLoader.settings(overrides));
+                : ConfigurationLoader.from(Setting.allOf(configuration), overrides);
     }
 }

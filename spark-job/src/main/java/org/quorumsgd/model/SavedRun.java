@@ -1,6 +1,5 @@
 package org.quorumsgd.model;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -82,12 +81,8 @@ public record SavedRun(
             throw invalid(path, "a run with its " + MANIFEST);
         }
         Manifest manifest = Manifest.fromJson(MANIFEST, bytes(directory, MANIFEST));
-        String json = new ObjectMapper().writeValueAsString(manifest.configuration());
-        Configuration configuration = ConfigurationLoader.fromText(
-                json,
-                path + "/" + MANIFEST,
-                Stream.concat(manifest.readingOverrides().stream(), overrides.stream())
-                        .toList());
+        Configuration configuration = ConfigurationLoader.fromRecord(
+                manifest.configuration(), path + "/" + MANIFEST, manifest.readingSettings(), overrides);
         Preprocessing preparation = directory.has(Preprocessing.FILE)
                 ? Preprocessing.fromJson(
                         new String(bytes(directory, Preprocessing.FILE), StandardCharsets.UTF_8),

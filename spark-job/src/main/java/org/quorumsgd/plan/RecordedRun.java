@@ -1,7 +1,5 @@
 package org.quorumsgd.plan;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -77,8 +75,7 @@ public final class RecordedRun {
     }
 
     /** Adds a problem for each key whose value would give another result than the run had. */
-    static void check(Manifest manifest, Configuration given, String same, Problems problems)
-            throws JsonProcessingException {
+    static void check(Manifest manifest, Configuration given, String same, Problems problems) {
         Configuration before = configuration(manifest);
         Configuration configuration = given.withBehaviour(before.behaviour()).withChoicesOf(before);
         for (Key<?> key : Keys.all()) {
@@ -91,10 +88,10 @@ public final class RecordedRun {
     }
 
     /** Returns the configuration with the behaviour version, the table preset's choices, the order of rows and the way of reading that the run started with; earlier versions always stored that order. */
-    static Configuration asBegun(Manifest manifest, Configuration given) throws JsonProcessingException {
+    static Configuration asBegun(Manifest manifest, Configuration given) {
         Configuration before = configuration(manifest);
         Configuration configuration = given.withBehaviour(manifest.behaviour()).withChoicesOf(before);
-        List<Setting> kept = new ArrayList<>(ConfigurationLoader.settings(manifest.readingOverrides()));
+        List<Setting> kept = new ArrayList<>(manifest.readingSettings());
         if (configuration.value(Keys.DATA_FORMAT) == DataFormat.TABLE) {
             kept.add(Setting.of(
                     Keys.SHUFFLE, before.states(Keys.SHUFFLE) ? before.value(Keys.SHUFFLE) : Shuffle.STORED));
@@ -104,14 +101,13 @@ public final class RecordedRun {
     }
 
     /** What the run of the manifest was begun with. */
-    public static Configuration configuration(Manifest manifest) throws JsonProcessingException {
-        String json = new ObjectMapper().writeValueAsString(manifest.configuration());
-        return ConfigurationLoader.fromText(json, "manifest.json", List.of()).withBehaviour(manifest.behaviour());
+    public static Configuration configuration(Manifest manifest) {
+        return ConfigurationLoader.fromRecord(manifest.configuration(), "manifest.json", List.of(), List.of())
+                .withBehaviour(manifest.behaviour());
     }
 
     /** A run that has come to its end has dropped its checkpoints: nothing is left to go on from. */
-    static void checkLength(Manifest manifest, Experiment experiment, Problems problems)
-            throws JsonProcessingException {
+    static void checkLength(Manifest manifest, Experiment experiment, Problems problems) {
         Configuration before = configuration(manifest);
         for (Key<? extends Optional<?>> limit : List.of(Keys.TIME_LIMIT_SECONDS, Keys.STOP_AFTER_ROUND)) {
             if (manifest.status() == RunStatus.DONE

@@ -24,6 +24,7 @@ from torch import nn
 from torch.nn import functional
 
 from quorumsgd import QuorumWarning
+from quorumsgd._keys import KEYS
 from quorumsgd.torch import QuorumTorch, from_lightning, from_transformers
 from quorumsgd.torch.adapters import base
 
@@ -205,3 +206,7 @@ def test_a_lightning_module_trains_with_its_scheduler_and_logs(spark, by_value):
     assert evaluated.validation_epoch.tolist() == last_step_begins.astype(int).tolist()
     assert list(trained.module().state_dict()) == ["layers.weight", "layers.bias"]
     assert len(trained.transform(rows.drop("label")).first().prediction) == 10
+
+
+def test_an_adapter_outside_a_run_has_the_behaviour_of_new_runs():
+    assert base.current_run().behaviour == next(key.default for key in KEYS if key.name == "behaviour")

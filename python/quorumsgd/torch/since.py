@@ -5,6 +5,9 @@ Stored runs depend on every released row.
 
 from typing import Final
 
+# The behaviour of new runs.
+LATEST: Final = 6
+
 # A column's shape follows from the whole table, and not from each minibatch.
 TABLE_SHAPES: Final = 2
 # The tensors and attributes that training or an evaluation changes are found, and then exchanged, reset or refused.

@@ -8,6 +8,7 @@ from typing import Any, NamedTuple
 import torch
 from torch import Tensor, nn
 
+from quorumsgd.torch import since
 from quorumsgd.torch.rejection import RejectedError
 from quorumsgd.torch.rows import Rows
 
@@ -17,7 +18,7 @@ _PRECISIONS = {"float32": None, "bfloat16": torch.bfloat16, "float16": torch.flo
 class Run(NamedTuple):
     """What is known of the run for which a model is built. Its fields are those of Layout.java."""
 
-    behaviour: int = 6
+    behaviour: int = since.LATEST
     shapes: Mapping[str, Sequence[int]] | None = None
     # Only for a module whose trained values follow.
     blueprint: str | None = None

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -16,13 +17,27 @@ final class SettingTest {
                 "model.preset = table, data.table = t, start.from = \"runs/a #1\"",
                 "model.preset = table, data { table = t, label-column = \"null\", features = [\"a\\\"b\", \"007\", \"${x}\"] }"
             })
-    void settingsAndTheirFileGiveTheSameConfiguration(String file) {
+    void settingsTheirFileAndTheirRecordGiveTheSameConfiguration(String file) {
         Configuration configuration = ConfigurationLoader.fromText(file, "test", List.of());
         List<Setting> all = Setting.allOf(configuration);
 
         assertThat(ConfigurationLoader.from(all, List.of())).isEqualTo(configuration);
         assertThat(ConfigurationLoader.fromText(Setting.render(all), "test", List.of()))
                 .isEqualTo(configuration);
+        assertThat(ConfigurationLoader.fromRecord(configuration.asMap(), "test", List.of(), List.of()))
+                .isEqualTo(configuration);
+    }
+
+    @Test
+    void aRecordYieldsToSettingsAndTheseToOverrides() {
+        Configuration configuration = ConfigurationLoader.fromRecord(
+                Map.of("seed", 7, "agents", 2, "epochs", 1),
+                "test",
+                List.of(Setting.of(Keys.AGENTS, 3), Setting.of(Keys.EPOCHS, 2.0)),
+                List.of("epochs=5"));
+
+        assertThat(configuration)
+                .isEqualTo(ConfigurationLoader.fromText("seed = 7, agents = 3, epochs = 5", "test", List.of()));
     }
 
     @Test

@@ -7,7 +7,7 @@ import pyarrow as pa
 import torch
 from test_torch_worker import table
 
-from quorumsgd.torch import pickling, predictions
+from quorumsgd.torch import pickling, predictions, since
 from quorumsgd.torch.columns import RAGGED
 from quorumsgd.torch.service import Service
 from quorumsgd.torch.trial import joined
@@ -34,7 +34,7 @@ def stream(rows):
 
 
 class Agent:
-    def __init__(self, parts, columns, behaviour=6, batch_size=8):
+    def __init__(self, parts, columns, behaviour=since.LATEST, batch_size=8):
         self.rows = pa.record_batch(columns)
         run = {"behaviour": behaviour, "shapes": shapes_of(self.rows)}
         self._build = "model.pkl", pickling.dumps(parts), [], 1, run

@@ -6,7 +6,7 @@ Stored runs depend on every released row.
 from typing import Final
 
 # The behaviour of new runs.
-LATEST: Final = 6
+LATEST: Final = 7
 
 # A column's shape follows from the whole table, and not from each minibatch.
 TABLE_SHAPES: Final = 2

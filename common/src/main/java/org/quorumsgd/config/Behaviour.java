@@ -18,10 +18,12 @@ public enum Behaviour {
     /** That of release 0.5. */
     V5,
     /** That of release 0.6. */
-    V6;
+    V6,
+    /** That of the next release. Its rules may still change. */
+    V7;
 
     /** The version of new runs. */
-    public static final Behaviour LATEST = V6;
+    public static final Behaviour LATEST = V7;
 
     /** Returns the version in settings that are nested as in a manifest. Settings without one have the first version. */
     public static Behaviour in(Map<String, ?> settings) {

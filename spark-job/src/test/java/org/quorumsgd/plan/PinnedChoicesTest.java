@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -114,7 +115,7 @@ final class PinnedChoicesTest {
     @Test
     void releasedBehavioursChooseWhatTheyDid() throws IOException {
         List<String> lines = new ArrayList<>();
-        for (Behaviour behaviour : List.of(Behaviour.V1, Behaviour.V2, Behaviour.V3, Behaviour.V4, Behaviour.V5)) {
+        for (Behaviour behaviour : EnumSet.range(Behaviour.V1, Behaviour.V6)) {
             for (Cluster cluster : clusters()) {
                 for (boolean isFit : List.of(false, true)) {
                     String entry = (isFit ? "fit" : "command") + ", " + cluster.name + " cluster, ";

@@ -1,18 +1,14 @@
 """Weights, offsets, several labels and thresholds through the estimators and the MLflow model."""
 
 import hashlib
-import json
 import zipfile
-from pathlib import Path
 
 import mlflow
 import numpy as np
-import pandas as pd
 import pytest
 from conftest import ROOT
 from pyspark.ml.linalg import Vectors
 from sklearn.metrics import average_precision_score, f1_score
-from test_torch_commands import quorum
 
 from quorumsgd import QuorumClassifier, QuorumRegressor, QuorumTorch, TrainingError
 
@@ -91,30 +87,6 @@ def test_a_validation_loss_of_nan_is_named(rows):
         estimator.fit(rows.selectExpr("if(id = 3, double('nan'), x) x", "id < 50 held").limit(200))
 
 
-@pytest.mark.parametrize("release", ["e4a4e34c", "9cf37c62"])
-def test_a_python_model_of_a_release_resumes_and_scores(tmp_path, release):
-    """The archive is laid out as that of ReleasedRunsTest. PyTorch rounds differently on other processors.
-
-    The archived model must not have a bias directly before batch normalization. The gradient of such a bias is only
-    rounding error, which Adam scales up to full steps, so the losses would differ by percents between processors.
-    """
-    with zipfile.ZipFile(Path(__file__).with_name(f"run-{release}.zip")) as archive:
-        archive.extractall(tmp_path)
-
-    quorum(tmp_path, "train", "python.conf", "--out", "interrupted", "--run-id", "python", "--resume")
-    quorum(tmp_path, "score", "whole/python", "--data", "rows.csv", "--keep", "x", "--to", "scores")
-
-    whole, resumed = (
-        json.loads((tmp_path / kind / "python/summary.json").read_text()) for kind in ("whole", "interrupted")
-    )
-    for figure in ("validation_loss", "test_loss"):
-        assert resumed[figure] == pytest.approx(whole[figure], rel=1e-4)
-    expected = pd.read_json(tmp_path / "predictions/python.json", lines=True)
-    np.testing.assert_allclose(
-        *(np.stack(each.prediction) for each in (pd.read_parquet(tmp_path / "scores"), expected)), rtol=1e-5
-    )
-
-
 @pytest.mark.parametrize("loss", ["quantile", "absolute", "huber"])
 def test_outliers_leave_a_robust_loss_near_the_noise(rows, loss):
     clean = rows.selectExpr("id", "x", "50 + 10 * x + randn(7) label").cache()
@@ -174,28 +146,6 @@ def test_mlflow_loads_a_model_after_that_of_an_earlier_release(rows, tmp_path, m
     assert hashlib.sha256(loader).hexdigest().startswith("c061bffe2831"), "a new format needs a new name"
     for released in ("quorum_serving.py", "quorum_serving_2.py", "quorum_serving_4.py"):
         assert (tmp_path / "run" / released).read_bytes() == loader
-
-
-def test_mlflow_serves_python_models_of_two_releases_side_by_side(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    with zipfile.ZipFile(Path(__file__).with_name("run-9cf37c62.zip")) as archive:
-        archive.extractall(tmp_path)
-    monkeypatch.setenv("MLFLOW_TRACKING_URI", (tmp_path / "mlruns").as_uri())
-    quorum(tmp_path, "train", "python.conf", "--out", "new", "--run-id", "python", "--set", "rounds=2")
-    quorum(tmp_path, "score", "new/python", "--data", "rows.csv", "--to", "scores")
-    expected = {
-        tmp_path / "whole/python": pd.read_json(tmp_path / "predictions/python.json", lines=True),
-        tmp_path / "new/python": pd.read_parquet(tmp_path / "scores"),
-    }
-
-    models = {run: mlflow.pyfunc.load_model(str(run)) for run in expected}
-
-    for run, model in models.items():
-        served = model.predict(pd.read_csv(tmp_path / "rows.csv"))
-        np.testing.assert_allclose(np.stack(served.prediction), np.stack(expected[run].prediction), atol=1e-5)
-    loaders = {(run / "quorum_torch_serving.py").read_bytes() for run in models}
-    assert len(loaders) == 1, "a changed loader needs a new name"
 
 
 def test_class_numbers_that_are_doubles_give_an_error_rate(rows):

@@ -48,6 +48,16 @@ def test_a_released_run_predicts_what_it_did(release: str, run: str, tmp_path: P
     np.testing.assert_allclose(predicted.prediction, expected.prediction, rtol=1e-4, atol=1e-4)
 
 
+def test_a_released_run_with_structs_predicts_what_it_did_and_knows_their_fields(tmp_path: Path) -> None:
+    predictor = load_predictor(unpack("9ab00f5a", tmp_path) / "whole/structs")
+    rows = pd.read_json(tmp_path / "structs.json", lines=True)
+    expected = pd.read_json(tmp_path / "predictions/structs.json", lines=True)
+
+    np.testing.assert_allclose(predictor.predict(rows).probability_yes, np.stack(expected.probability)[:, 1], atol=1e-4)
+    with pytest.raises(InvalidInputError, match="column order: a struct with only unknown fields"):
+        predictor.predict(rows.assign(order=[{"data": each} for each in rows.order]))
+
+
 def test_an_unfinished_refit_is_refused(tmp_path: Path) -> None:
     run = unpack("9cf37c62", tmp_path) / "whole/quantiles"
     shutil.rmtree(run / "final")

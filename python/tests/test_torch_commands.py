@@ -39,6 +39,7 @@ def home(tmp_path_factory):
 
 
 def quorum(home, *arguments, spark=("--master", "local[2]"), expected=0):
+    """The word `then` separates commands that share one JVM. The first that fails ends it."""
     spark_home = os.environ.get("SPARK_HOME", os.path.dirname(pyspark.__file__))
     scala = "2.12" if pyspark.__version__.startswith("3.") else "2.13"
     environment = os.environ | {"SPARK_HOME": spark_home, "SPARK_SCALA_VERSION": scala, "PYTHONPATH": ""}
@@ -47,7 +48,7 @@ def quorum(home, *arguments, spark=("--master", "local[2]"), expected=0):
         f"{spark_home}/bin/spark-submit",
         *options,
         "--class",
-        "org.quorumsgd.cli.Quorum",
+        "org.quorumsgd.cli.Rehearsal" if "then" in arguments else "org.quorumsgd.cli.Quorum",
         jars.path(),
         *arguments,
     ]

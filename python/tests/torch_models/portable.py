@@ -37,3 +37,8 @@ def parts():
         "predict": predict,
         "optimizer": lambda model: torch.optim.AdamW(model.parameters(), lr=0.002, fused=True),
     }
+
+
+def noisy():
+    """Its loss draws random numbers, so its result also depends on the seed of each step."""
+    return parts() | {"loss": lambda model, rows: loss(model, rows) * (0.5 + torch.rand(()))}

@@ -45,6 +45,8 @@ final class ReleasedRunsTest {
 
     private static final Path FIFTH_HOME = Path.of("target", "released-17e971a6");
 
+    private static final Path SIXTH_HOME = Path.of("target", "released-9ab00f5a");
+
     static void unpack(String commit, Path home) throws IOException {
         FileUtils.deleteDirectory(home.toFile());
         try (ZipInputStream zip =
@@ -63,7 +65,8 @@ final class ReleasedRunsTest {
                         runs(SECOND_HOME, "automatic", "quantiles", "threshold"),
                         runs(THIRD_HOME, "ids", "forecast", "continued"),
                         runs(FOURTH_HOME, "ids", "forecast", "continued"),
-                        runs(FIFTH_HOME, "forecast", "continued"))
+                        runs(FIFTH_HOME, "ids", "forecast", "continued"),
+                        runs(SIXTH_HOME, "ids", "forecast", "continued"))
                 .flatMap(each -> each);
     }
 
@@ -78,6 +81,7 @@ final class ReleasedRunsTest {
         unpack("d4c0c626", THIRD_HOME);
         unpack("3dc2554d", FOURTH_HOME);
         unpack("17e971a6", FIFTH_HOME);
+        unpack("9ab00f5a", SIXTH_HOME);
         // A manifest names a folder of images by its absolute path.
         Path manifest = HOME.resolve("interrupted/resnet/manifest.json");
         String images = "file:" + HOME.resolve("images").toAbsolutePath();
@@ -86,8 +90,8 @@ final class ReleasedRunsTest {
 
     @Test
     void aRunOfTheLatestReleaseResumesAndPredictsAsItDid() throws IOException {
-        aCheckpointResumesToTheResultOfThatRelease(FIFTH_HOME, "ids");
-        aModelKeepsItsTestRowsAndItsPredictions(FIFTH_HOME, "ids");
+        aCheckpointResumesToTheResultOfThatRelease(SIXTH_HOME, "structs");
+        aModelKeepsItsTestRowsAndItsPredictions(SIXTH_HOME, "structs");
     }
 
     @Test
@@ -138,7 +142,8 @@ final class ReleasedRunsTest {
         "target/released-2, threshold, 2",
         "target/released-d4c0c626, ids, 3",
         "target/released-3dc2554d, ids, 4",
-        "target/released-17e971a6, ids, 5"
+        "target/released-17e971a6, ids, 5",
+        "target/released-9ab00f5a, structs, 6"
     })
     void aNewRunWithAnEarlierBehaviourHasTheResultOfThatRelease(Path home, String name, int behaviour) {
         Path out = home.resolve("again");
@@ -168,10 +173,9 @@ final class ReleasedRunsTest {
         InProcess scored = InProcess.run(
                 "score",
                 run,
-                "--data=" + home.resolve(isImages ? "images" : "rows.csv"),
+                "--data=" + home.resolve(isImages ? "images" : name.equals("structs") ? "structs.json" : "rows.csv"),
                 "--keep=" + (isImages ? "label" : "x"),
-                "--contributions="
-                        + List.of(THIRD_HOME, FOURTH_HOME, FIFTH_HOME).contains(home),
+                "--contributions=" + !List.of(HOME, SECOND_HOME).contains(home),
                 "--to=" + scores);
         assertThat(scored.exitCode()).as("%s", scored).isZero();
         List<String> expected = Files.readAllLines(home.resolve("predictions").resolve(name + ".json"));

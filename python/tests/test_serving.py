@@ -67,7 +67,8 @@ def _flat(scored: pd.DataFrame, prediction: str) -> pd.DataFrame:
 
 def _quorum(directory: Path, *arguments: str) -> None:
     submit = [Path(pyspark.__file__).parent / "bin" / "spark-submit", "--master", "local[2]"]
-    options = ["--conf", "spark.ui.enabled=false", "--class", "org.quorumsgd.cli.Quorum", jars.path()]
+    main = "org.quorumsgd.cli.Rehearsal" if "then" in arguments else "org.quorumsgd.cli.Quorum"
+    options = ["--conf", "spark.ui.enabled=false", "--class", main, jars.path()]
     environment = {name: value for name, value in os.environ.items() if name != "MLFLOW_TRACKING_URI"}
     subprocess.run([*submit, *options, *arguments], cwd=directory, env=environment, check=True, timeout=300)
 
@@ -220,8 +221,8 @@ def test_a_model_of_a_csv_file_takes_what_pandas_reads_from_it(tmp_path: Path) -
     (tmp_path / "t.conf").write_text(
         'data { format = table, path = t.csv, features = ["*", "!id"] }, model.preset = table, agents = 2, epochs = 5'
     )
-    _quorum(tmp_path, "train", "t.conf", "--run-id", "r", "--set", 'data.options=["nullValue=-999"]')
-    _quorum(tmp_path, "score", "runs/r", "--data", "t.csv", "--to", "scores")
+    train = "train", "t.conf", "--run-id", "r", "--set", 'data.options=["nullValue=-999"]'
+    _quorum(tmp_path, *train, "then", "score", "runs/r", "--data", "t.csv", "--to", "scores")
     expected = _flat(pd.read_parquet(tmp_path / "scores").astype({"id": int}), "prediction")
     pyfunc = mlflow.pyfunc.load_model(str(tmp_path / "runs" / "r"))
     _assert_same(pyfunc.predict(pd.read_csv(tmp_path / "t.csv", keep_default_na=False, na_values=[""])), expected)

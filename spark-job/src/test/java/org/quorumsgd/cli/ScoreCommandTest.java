@@ -50,6 +50,9 @@ final class ScoreCommandTest {
     @TempDir
     private Path directory;
 
+    @TempDir
+    private static Path tables;
+
     /** ONNX Runtime adds in another order than the run did; of numbers near 1 that shows in the seventh digit. */
     @Tag("slow")
     @ParameterizedTest
@@ -127,7 +130,7 @@ final class ScoreCommandTest {
                         label));
         assertThat(score("--keep", "label,numbers", "--to", path("scores")).out())
                 .containsAll(verdict(summary));
-        assertThat(score("--data", path("test.parquet"), "--to", path("scores.csv"))
+        assertThat(score("--data", customers("test.parquet", 200), "--to", path("scores.csv"))
                         .out())
                 .containsAll(verdict(summary));
         try (SparkSession spark = session()) {
@@ -159,7 +162,7 @@ final class ScoreCommandTest {
     @ParameterizedTest
     @ValueSource(strings = {"run-0.1", "script-0.1", "table-0.1"})
     void runsOfTheFirstVersionAreStillScored(String name) throws IOException {
-        FileUtils.copyDirectory(new File("src/test/resources/org/quorumsgd/cli/" + name), new File(path("run")));
+        copyRun(name);
         Summary summary = new RunFiles(directory.resolve("run")).summary();
         Path rows = directory.resolve("run/test.csv");
         InProcess scored = Files.exists(rows) ? score("--data", rows.toString()) : score();
@@ -168,7 +171,7 @@ final class ScoreCommandTest {
 
     @Test
     void aTableThatIsNotThereIsOneLine() throws IOException {
-        FileUtils.copyDirectory(new File("src/test/resources/org/quorumsgd/cli/table-0.1"), new File(path("run")));
+        copyRun("table-0.1");
         String rows = path("run/test.csv");
         String missing = path("missing.csv");
         assertThat(InProcess.run("score", path("run"), "--data", missing)).satisfies(refused -> {
@@ -190,7 +193,7 @@ final class ScoreCommandTest {
     @Tag("slow")
     @Test
     void eachNightIsAPartitionThatOnlyItsOwnerReplaces() throws IOException {
-        train(FEW_ROUNDS + "model.hidden = [4]");
+        copyRun("run-0.1");
         String to = path("nights");
         score("--to", to, "--partition", "night=1");
         score("--to", to, "--partition", "night=2");
@@ -228,11 +231,18 @@ final class ScoreCommandTest {
         }
     }
 
-    private String customers(String file, int rows) throws IOException {
-        try (SparkSession spark = session()) {
-            Customers.of(spark, rows, 1).write().parquet(path(file));
+    private void copyRun(String name) throws IOException {
+        FileUtils.copyDirectory(new File("src/test/resources/org/quorumsgd/cli/" + name), new File(path("run")));
+    }
+
+    private static String customers(String file, int rows) throws IOException {
+        Path table = tables.resolve(file);
+        if (!Files.exists(table)) {
+            try (SparkSession spark = session()) {
+                Customers.of(spark, rows, 1).write().parquet(table.toString());
+            }
         }
-        return path(file);
+        return table.toString();
     }
 
     private String path(String name) {

@@ -49,7 +49,7 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
 
 
 def pytest_keyboard_interrupt() -> None:
-    print(f"\n[ERROR] Interrupted in {os.environ.get('PYTEST_CURRENT_TEST', 'no test')}", flush=True)
+    print(f"\n[ERROR] Interrupted in {os.environ.get('PYTEST_CURRENT_TEST', 'no test')}", file=sys.stderr, flush=True)
 
 
 @pytest.fixture(scope="session")

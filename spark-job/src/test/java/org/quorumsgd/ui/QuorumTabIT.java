@@ -73,13 +73,19 @@ final class QuorumTabIT {
     }
 
     @Test
-    void hundredThousandRoundsOf64AgentsAreOnePageOfLessThan300KilobytesWithinASecond() throws IOException {
+    void hundredThousandRoundsOf64AgentsAreOnePageOfLessThan300Kilobytes() throws IOException {
         browser.open(tab + "run/?id=many");
         browser.await("document.querySelectorAll('#quorum .uplot').length >= 7");
         assertThat(browser.text("[data-tile=rounds]")).isEqualTo("100,000 / 100,000");
         assertThat(browser.text("[data-tile=\"most often slowest\"]")).isEqualTo("agent 1 (100 %)");
         assertThat(browser.evaluate(TRANSFERRED).asInt()).isBetween(60_000, 300_000);
         browser.screenshot(SCREENSHOTS.resolve("many-rounds.png"));
+    }
+
+    /** The long tests run after all others, which would take most of the processor. */
+    @Tag("long")
+    @Test
+    void hundredThousandRoundsOf64AgentsLoadWithinASecond() throws IOException {
         double least = Double.POSITIVE_INFINITY;
         for (int load = 0; load < 3; load++) {
             browser.open(tab + "run/?id=many");

@@ -1,12 +1,8 @@
 """Weights, offsets, several labels and thresholds through the estimators and the MLflow model."""
 
-import hashlib
-import zipfile
-
 import mlflow
 import numpy as np
 import pytest
-from conftest import ROOT
 from pyspark.ml.linalg import Vectors
 from sklearn.metrics import average_precision_score, f1_score
 
@@ -131,21 +127,6 @@ def test_the_threshold_finds_the_rarer_class_and_a_warm_start_keeps_it(rows, cap
 def test_the_positive_class_is_named_in_the_type_of_the_label(rows):
     estimator = QuorumClassifier(features_col=["x"], positive_class=False, **SMALL)
     assert estimator.fit(rows.selectExpr("x", "x > 0 label")).positive_class is False
-
-
-def test_mlflow_loads_a_model_after_that_of_an_earlier_release(rows, tmp_path, monkeypatch):
-    with zipfile.ZipFile(ROOT / "spark-job/src/test/resources/org/quorumsgd/cli/runs-e4a4e34c.zip") as archive:
-        archive.extractall(tmp_path)
-    monkeypatch.setenv("MLFLOW_TRACKING_URI", (tmp_path / "mlruns").as_uri())
-    mlflow.pyfunc.load_model(str(tmp_path / "whole/prices"))
-    sized = rows.selectExpr("if(x > 0, '2.50', 'large') size", "x label")
-    assert_served_alike(QuorumRegressor(features_col=["size"], **SMALL).fit(sized), sized, tmp_path, monkeypatch)
-
-    assert "loader_module: quorum_serving_5\n" in (tmp_path / "run/MLmodel").read_text()
-    loader = (tmp_path / "run/quorum_serving_5.py").read_bytes()
-    assert hashlib.sha256(loader).hexdigest().startswith("c061bffe2831"), "a new format needs a new name"
-    for released in ("quorum_serving.py", "quorum_serving_2.py", "quorum_serving_4.py"):
-        assert (tmp_path / "run" / released).read_bytes() == loader
 
 
 def test_class_numbers_that_are_doubles_give_an_error_rate(rows):

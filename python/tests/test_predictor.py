@@ -1,17 +1,20 @@
 """A table's model predicts on pandas DataFrames without Spark."""
 
+import hashlib
 import shutil
 import subprocess
 import sys
 import zipfile
 from pathlib import Path
 
+import mlflow
 import numpy as np
 import pandas as pd
 import pytest
 from conftest import ROOT
+from test_objectives import SMALL, assert_served_alike
 
-from quorumsgd import InvalidInputError, load_predictor
+from quorumsgd import InvalidInputError, QuorumRegressor, load_predictor
 
 AFTER_STOP = """
 import numpy as np, quorumsgd
@@ -56,6 +59,21 @@ def test_a_released_run_with_structs_predicts_what_it_did_and_knows_their_fields
     np.testing.assert_allclose(predictor.predict(rows).probability_yes, np.stack(expected.probability)[:, 1], atol=1e-4)
     with pytest.raises(InvalidInputError, match="column order: a struct with only unknown fields"):
         predictor.predict(rows.assign(order=[{"data": each} for each in rows.order]))
+
+
+def test_mlflow_loads_a_model_after_that_of_an_earlier_release(spark, tmp_path, monkeypatch):
+    unpack("e4a4e34c", tmp_path)
+    monkeypatch.setenv("MLFLOW_TRACKING_URI", (tmp_path / "mlruns").as_uri())
+    mlflow.pyfunc.load_model(str(tmp_path / "whole/prices"))
+    rows = spark.range(0, 2000, 1, 1).selectExpr("randn(1) label")
+    sized = rows.selectExpr("if(label > 0, '2.50', 'large') size", "label")
+    assert_served_alike(QuorumRegressor(features_col=["size"], **SMALL).fit(sized), sized, tmp_path, monkeypatch)
+
+    assert "loader_module: quorum_serving_5\n" in (tmp_path / "run/MLmodel").read_text()
+    loader = (tmp_path / "run/quorum_serving_5.py").read_bytes()
+    assert hashlib.sha256(loader).hexdigest().startswith("c061bffe2831"), "a new format needs a new name"
+    for released in ("quorum_serving.py", "quorum_serving_2.py", "quorum_serving_4.py"):
+        assert (tmp_path / "run" / released).read_bytes() == loader
 
 
 def test_an_unfinished_refit_is_refused(tmp_path: Path) -> None:

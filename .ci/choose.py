@@ -14,6 +14,7 @@ import sys
 import textwrap
 from collections.abc import Iterable
 from dataclasses import dataclass
+from functools import cached_property
 from pathlib import Path
 from typing import NoReturn
 
@@ -22,12 +23,12 @@ ROOT = Path(__file__).resolve().parents[1]
 TURNS = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "quorum" / "turns"
 
 # All times are seconds of a whole run on the machine of .ci/tests.
-BUILD_AND_CHECKS = 14 * 60
+BUILD_AND_CHECKS = 9 * 60
 BUDGET = 42 * 60
 BUDGET_WITH_CHANGES = 62 * 60
-# The rotation gets these even after a broad change.
-LONG_ROTATION = 4 * 60
+# The rotation gets this even after a broad change.
 LEAST_ROTATION = 2 * 60
+LONG_TESTS_OF_ALL = 4 * 60
 
 RECENT_SECONDS = 3 * 3600
 TEST_FILE = re.compile(r"(?:/src/test/java/.*/(\w+(?:Test|IT))\.java|^python/tests/(test_\w+\.py))$")
@@ -68,6 +69,10 @@ def git(*arguments: str) -> list[str]:
 def package_of(path: str) -> str:
     match = PACKAGE.search(path)
     return match[1].replace("/", ".") if match else ""
+
+
+def is_of_tests(path: str) -> bool:
+    return "/src/test/" in path or path.startswith("python/tests/")
 
 
 def is_about(subject: str, path: str) -> bool:
@@ -111,10 +116,23 @@ class Suite:
         short = [each for each in self.tests if each.kind != "long"]
         found = [each for each in self.tests if path in self.sources.get(each.file, [])]
         found += [each for each in short if any(is_about(subject, path) for subject in each.subjects)]
-        if "/src/test/" in path or path.startswith("python/tests/"):
-            helper = re.compile(rf"\b{re.escape(Path(path).stem)}\b")
-            found += [each for each in short if helper.search(self.text(each.file))]
-        return found
+        users = self._users(path) if is_of_tests(path) else set()
+        return found + [each for each in short if users.intersection(self.sources.get(each.file, []))]
+
+    def _users(self, helper: str) -> set[str]:
+        """Returns the test files that name a helper, or else the nearest that use it through other helpers."""
+        reached = {helper}
+        while True:
+            names = re.compile(rf"\b({'|'.join(re.escape(Path(each).stem) for each in reached)})\b")
+            more = {path for path, text in self._test_code.items() if path not in reached and names.search(text)}
+            if not more or TEST_FILE.search(helper) or any(map(TEST_FILE.search, more)):
+                return more
+            reached |= more
+
+    @cached_property
+    def _test_code(self) -> dict[str, str]:
+        code = [path for path in self.paths if is_of_tests(path) and path.endswith((".java", ".py"))]
+        return {path: (ROOT / path).read_text(encoding="utf-8") for path in code}
 
     def kinds_in_source(self, file: str) -> set[str]:
         text = self.text(file)
@@ -151,11 +169,13 @@ def turns() -> list[str]:
     return TURNS.read_text().split() if TURNS.exists() else []
 
 
-def changes() -> tuple[str, list[str]]:
+def changes(suite: Suite) -> tuple[str, list[str]]:
     """Returns the commit with which the checkout is compared, and the files that differ."""
+    # A stray file, such as the log of this run, must not pass for the whole change.
+    untracked = [path for path in git("ls-files", "-o", "--exclude-standard") if suite.of_change(path)]
 
     def since(base: str) -> list[str]:
-        return git("diff", "--name-only", "--no-renames", base, "--") + git("ls-files", "-o", "--exclude-standard")
+        return git("diff", "--name-only", "--no-renames", base, "--") + untracked
 
     if stated := os.environ.get("QUORUM_TEST_BASE"):
         bases = git("merge-base", "HEAD", stated) or invalid(f"QUORUM_TEST_BASE: {stated} (expected a commit)")
@@ -172,7 +192,7 @@ def changes() -> tuple[str, list[str]]:
 
 def of_changes(suite: Suite) -> list[Tests]:
     """Each changed folder gets the same share of any start of this list, and its quickest tests come first."""
-    base, paths = changes()
+    base, paths = changes(suite)
     print(f"{len(paths)} files have changed since {base}. QUORUM_TEST_BASE chooses another commit.", file=sys.stderr)
     by_folder: dict[str, set[Tests]] = {}
     for path in paths:
@@ -224,14 +244,15 @@ def for_ci(suite: Suite, *, everything: bool) -> list[Tests]:
     always = [each for each in timed if each.kind == "other" and (everything or "always" in each.subjects)]
     fixed = BUILD_AND_CHECKS + cost(each for each in suite.tests if each.kind == "core")
     wanted = [] if everything else [each for each in of_changes(suite) if each in timed and each not in always]
-    changed = fitting(wanted, BUDGET_WITH_CHANGES - fixed - cost(always) - LONG_ROTATION - LEAST_ROTATION)
-    free = BUDGET - fixed - cost(always + changed)
+    changed = fitting(wanted, BUDGET_WITH_CHANGES - fixed - cost(always) - LEAST_ROTATION)
 
     waiting = in_turn(each for each in timed if each not in always + changed)
-    long = [each for each in waiting if each.kind == "long"]
+    long, other = ([each for each in waiting if each.kind == kind] for kind in ("long", "other"))
+    free = max(LEAST_ROTATION, BUDGET - fixed - cost(always + changed))
     # The first in line may take more than the usual share, or the longest would never have their turn.
-    turn = fitting(long, max(LONG_ROTATION, min(cost(long[:1]), free)))
-    turn += fitting((each for each in waiting if each.kind == "other"), max(LEAST_ROTATION, free - cost(turn)))
+    long_share = cost(long[:1]) if free / 3 < cost(long[:1]) <= free else free / 3
+    turn = fitting(long, LONG_TESTS_OF_ALL if everything else long_share)
+    turn += fitting(other, max(free - cost(turn), cost(other[:1])))
 
     chosen = always + changed + turn
     report("Always, after core and the checks", always)

@@ -1,5 +1,7 @@
 """.ci/choose.py in a small repository. What it leaves out by mistake would never fail."""
 
+import importlib
+import math
 import os
 import shutil
 import subprocess
@@ -15,7 +17,8 @@ FILES = {
     f"{MAIN}/gate/Gate.java": "",
     f"{MAIN}/data/image/Pixels.java": "",
     f"{TEST}/gate/GateTest.java": "class",
-    f"{TEST}/cli/Nights.java": "",
+    f"{TEST}/cli/Nights.java": "Clock",
+    f"{TEST}/cli/Clock.java": "",
     f"{TEST}/cli/NightTest.java": f'{SLOW} Nights\n    @Tag("long")',
     f"{TEST}/cli/ImagesIT.java": SLOW,
     f"{TEST}/cli/ReleasedTest.java": SLOW,
@@ -70,6 +73,7 @@ def clone(tmp_path):
         (f"{MAIN}/data/image/New.java", {"ImagesIT"}),
         (f"{MAIN}/database/New.java", set()),
         (f"{TEST}/cli/Nights.java", {"NightTest"}),
+        (f"{TEST}/cli/Clock.java", {"NightTest"}),
         (f"{TEST}/cli/ImagesIT.java", {"ImagesIT"}),
         ("python/quorumsgd/torch/worker.py", {"test_worker.py"}),
     ],
@@ -84,6 +88,7 @@ def test_without_a_base_the_commits_of_three_hours_count_as_the_change(clone):
     for path, hour in (("gate/Gate", 1), ("data/image/Pixels", 5), ("other/Other", 7)):
         clone.append(f"{MAIN}/{path}.java")
         clone.commit(f"2020-01-02T0{hour}:00:00Z")
+    clone.append("ci.log")
 
     assert clone.choose("changed")[0] == {"ImagesIT"}
     assert clone.choose("changed", QUORUM_TEST_BASE="HEAD~3")[0] == {"ImagesIT", "GateTest", "NightTest"}
@@ -124,6 +129,19 @@ def test_every_file_has_its_turn(clone):
     assert all("ReleasedTest" in each and len(each) < 10 for each in runs)
     assert set.union(*runs) == short | {"NightTest:long"}
     assert clone.choose("all")[0] == short
+
+
+def test_every_file_of_this_repository_has_its_turn(monkeypatch):
+    monkeypatch.syspath_prepend(ROOT / ".ci")
+    choose = importlib.import_module("choose")
+    monkeypatch.setattr(choose, "of_changes", lambda suite: [])
+    monkeypatch.setattr(choose, "turns", lambda: passed)
+    suite, passed = choose.Suite(), []
+
+    for _ in range(20):
+        passed += [each.name for each in choose.for_ci(suite, everything=False)]
+
+    assert set(passed) == {each.name for each in suite.tests if each.kind != "core" and each.seconds < math.inf}
 
 
 @pytest.mark.parametrize(

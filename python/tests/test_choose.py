@@ -79,6 +79,7 @@ def clone(tmp_path):
     ],
 )
 def test_a_change_selects_its_tests(clone, path, expected):
+    clone.commit("2020-01-02T00:00:00Z")
     clone.append(path)
 
     assert clone.choose("changed")[0] == expected

@@ -62,7 +62,8 @@ def test_a_released_run_with_structs_predicts_what_it_did_and_knows_their_fields
 
 
 def test_mlflow_loads_a_model_after_that_of_an_earlier_release(spark, tmp_path, monkeypatch):
-    unpack("e4a4e34c", tmp_path)
+    with zipfile.ZipFile(ROOT / "spark-job/src/test/resources/org/quorumsgd/cli/runs-e4a4e34c.zip") as archive:
+        archive.extractall(tmp_path)  # with its loader
     monkeypatch.setenv("MLFLOW_TRACKING_URI", (tmp_path / "mlruns").as_uri())
     mlflow.pyfunc.load_model(str(tmp_path / "whole/prices"))
     rows = spark.range(0, 2000, 1, 1).selectExpr("randn(1) label")

@@ -15,14 +15,13 @@ class Channel:
         self._requests: Any = requests
         self._answers: Any = answers
 
-    def serve(self, service: object) -> bool:
-        """Calls methods of the service. Returns true after an empty line, and false at the end of the input."""
-        while (line := self._requests.readline()).strip():
+    def serve(self, service: object) -> None:
+        """Calls methods of the service until the input ends."""
+        while line := self._requests.readline():
             function, answered, *arguments = json.loads(line)
             result = getattr(service, function)(*map(self._argument, arguments))
             if answered:
                 self._answer(result)
-        return bool(line)
 
     def _argument(self, value: Any) -> Any:
         if isinstance(value, dict) and isinstance(value.get("floats"), int):

@@ -9,30 +9,25 @@ import signal
 import sys
 import threading
 import traceback
-import warnings
 from contextlib import suppress
 from typing import BinaryIO
 
+from quorumsgd.torch import forks
 from quorumsgd.torch.rejection import RejectedError
 
 _PIPE_BYTES = 1 << 20
 _GREETING = b"quorum worker\n"
-# The exit code of a forked worker that the executor has ended in good order.
-_RELEASED = 86
 
 
 def main() -> None:
     if os.name != "posix":
         sys.exit(f"Invalid operating system: {sys.platform} (expected Linux or macOS; on Windows, use WSL)")
-    import fcntl
 
     # The protocol gets its own descriptors, so that the user's code can print.
-    requests, answers = os.fdopen(os.dup(0), "rb"), os.fdopen(os.dup(1), "wb")
+    requests: BinaryIO = os.fdopen(os.dup(0), "rb")
+    answers: BinaryIO = os.fdopen(os.dup(1), "wb")
     os.dup2(os.open(os.devnull, os.O_RDONLY), 0)
     os.dup2(2, 1)
-    for pipe in (requests, answers):
-        with suppress(AttributeError, OSError):
-            fcntl.fcntl(pipe, fcntl.F_SETPIPE_SZ, _PIPE_BYTES)
     # Ctrl-C reaches the whole process group, and the JVM still needs its workers to end the round.
     signal.signal(signal.SIGINT, signal.SIG_IGN)
     # A worker skips the exit handlers, so multiprocessing's tracker removes its locks, such as tqdm's. That is no leak.
@@ -41,62 +36,58 @@ def main() -> None:
     answers.write(_GREETING)
     answers.flush()
     try:
+        _import()
+        if "QUORUM_FORKS" in os.environ:
+            requests, answers = forks.serve(requests, answers)
         _serve(requests, answers)
     except BaseException as error:
         if "does not have a deterministic implementation" in str(error):
             expected = "one with a deterministic form on this device; python.reproducible = false allows others"
             error = RejectedError("operator", str(error).split()[0], expected)
         report = {"invalid": str(error)} if isinstance(error, RejectedError) else {"traceback": _traceback(error)}
+        # The executor reads the report only after it has written its calls, and both may exceed their pipes.
+        threading.Thread(target=requests.read, daemon=True).start()
         with suppress(BrokenPipeError):
             answers.write(json.dumps(report).encode() + b"\n")
             answers.flush()
     os._exit(0)
 
 
-def _serve(requests: BinaryIO, answers: BinaryIO) -> None:
+def _import() -> None:
     gc.disable()  # Importing PyTorch creates many objects and no garbage.
     try:
-        from quorumsgd.torch.channel import Channel
-        from quorumsgd.torch.service import Service
+        for name in ("channel", "service"):
+            importlib.import_module(f"quorumsgd.torch.{name}")
     except ModuleNotFoundError as error:
         raise RejectedError(
             "Python",
             f"{sys.executable} has no module {error.name}",
             "one with torch, numpy and pyarrow on every executor; spark.pyspark.python or PYSPARK_PYTHON names it",
         ) from error
-    forks = "QUORUM_FORKS" in os.environ
-    if forks:
+    if "QUORUM_FORKS" in os.environ:
         # Every optimizer and pyarrow import the first two when they are first used.
         for name in ("torch._dynamo", "pandas", *os.environ.get("QUORUM_IMPORTS", "").split()):
             with suppress(Exception):
                 importlib.import_module(name)
+    _show_spark_files()
     gc.freeze()
     gc.enable()
-    _show_spark_files()
-    if forks:
-        _fork_workers(answers)
+
+
+def _serve(requests: BinaryIO, answers: BinaryIO) -> None:
+    import fcntl
+
+    from quorumsgd.torch.channel import Channel
+    from quorumsgd.torch.service import Service
+
+    for pipe in (requests, answers):
+        with suppress(AttributeError, OSError):
+            fcntl.fcntl(pipe, fcntl.F_SETPIPE_SZ, _PIPE_BYTES)
     threading.Thread(target=_exit_on_hang_up, args=(requests,), daemon=True).start()
     threads = int(os.environ["OMP_NUM_THREADS"])
     processes = int(os.environ.get("QUORUM_PREPARERS", "0")) if sys.platform == "linux" else 0
     service = Service(os.environ["QUORUM_DEVICE"], threads, os.environ["QUORUM_DETERMINISM"], processes)
-    if Channel(requests, answers).serve(service):
-        os._exit(_RELEASED)
-
-
-def _fork_workers(answers: BinaryIO) -> None:
-    """Returns in one fresh copy of this process after another, and ends as the first that is not released does."""
-    while True:
-        with warnings.catch_warnings():
-            warnings.simplefilter("ignore", DeprecationWarning)  # the only other thread is that of Arrow's allocator
-            worker = os.fork()
-        if worker == 0:
-            importlib.invalidate_caches()
-            return
-        code = os.waitstatus_to_exitcode(os.waitpid(worker, 0)[1])
-        if code != _RELEASED:
-            os._exit(code if code >= 0 else 128 - code)
-        answers.write(_GREETING)
-        answers.flush()
+    Channel(requests, answers).serve(service)
 
 
 def _show_spark_files() -> None:

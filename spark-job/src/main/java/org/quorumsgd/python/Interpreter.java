@@ -48,7 +48,7 @@ public record Interpreter(
     private static final String EXECUTABLE = "quorum.python.executable";
 
     private static final String PATH = "quorum.python.path";
-    /** The variable that asks a {@link WorkerProcess} to fork its workers. */
+    /** The variable that makes a Python process a {@link ForkServer}. */
     static final String FORKS = "QUORUM_FORKS";
 
     private static final String PREPARERS = "QUORUM_PREPARERS";
@@ -174,7 +174,7 @@ public record Interpreter(
         if (gpu.isPresent() && (device.equals("auto") || device.endsWith("?"))) {
             return device.equals("auto") ? "cuda" : "cuda?";
         }
-        // Scoring is forked only if it needs a library, and can then take over the process of a fit.
+        // Scoring is forked only if it needs a library, and can then share the fork server of a fit.
         return device.equals("auto") || (device.equals("cpu?") && environment.containsKey(IMPORTS)) ? "cpu" : device;
     }
 

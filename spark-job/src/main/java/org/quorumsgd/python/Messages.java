@@ -74,12 +74,6 @@ final class Messages {
         out.flush();
     }
 
-    /** Writes the empty line that ends a worker. */
-    void end() throws IOException {
-        out.write('\n');
-        out.flush();
-    }
-
     private void write(float[] values) throws IOException {
         for (int begin = 0; begin < values.length; begin += CHUNK_FLOATS) {
             int length = Math.min(CHUNK_FLOATS, values.length - begin);

@@ -36,7 +36,7 @@ final class ReadyWorker {
         Waiting found = waiting;
         waiting = null;
         if (found != null && !(found.trial.equals(trial) && found.worker.isAlive())) {
-            found.worker.kill();
+            found.worker.close();
             return Optional.empty();
         }
         return Optional.ofNullable(found).map(Waiting::worker);
@@ -50,7 +50,7 @@ final class ReadyWorker {
         worker.begin("build_ahead");
         Waiting kept = new Waiting(trial, worker, new Object());
         synchronized (ReadyWorker.class) {
-            take(trial).ifPresent(Worker::kill);
+            take(trial).ifPresent(Worker::close);
             waiting = kept;
         }
         CompletableFuture.delayedExecutor(WAITING_SECONDS, TimeUnit.SECONDS).execute(() -> expire(kept));
@@ -59,7 +59,7 @@ final class ReadyWorker {
 
     private static synchronized void expire(Waiting kept) {
         if (kept.equals(waiting)) {
-            take(kept.trial).ifPresent(Worker::kill);
+            take(kept.trial).ifPresent(Worker::close);
         }
     }
 }

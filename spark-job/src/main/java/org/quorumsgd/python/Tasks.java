@@ -56,7 +56,7 @@ final class Tasks {
                         return here(interpreter, trial, task, rows, work);
                     }
                     if (!builds || !isFirst) {
-                        WorkerProcess.importAhead(interpreter);
+                        ForkServer.importAhead(interpreter);
                     }
                     return new Answer<T>(null, List.of());
                 })
@@ -64,9 +64,9 @@ final class Tasks {
         return results(answers.subList(0, 1)).get(0);
     }
 
-    /** Lets so many {@link WorkerProcess}es begin to import PyTorch, without waiting for them. */
+    /** Lets the executors of so many tasks begin to import PyTorch, without waiting for them. */
     static void importAhead(JavaSparkContext context, Interpreter interpreter, int tasks) {
-        each(context, tasks).foreach(task -> WorkerProcess.importAhead(interpreter));
+        each(context, tasks).foreach(task -> ForkServer.importAhead(interpreter));
     }
 
     private static JavaRDD<Integer> each(JavaSparkContext context, int tasks) {

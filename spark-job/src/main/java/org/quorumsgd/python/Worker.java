@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CancellationException;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.spark.SparkEnv;
@@ -22,21 +22,14 @@ import org.quorumsgd.vector.StoredVector;
 import org.quorumsgd.vector.Vector;
 
 /**
- * A Python process that runs {@code worker.py} and is called through its standard input and output. It ends as soon as its input is
+ * A Python process that runs {@code worker.py} and is called through two pipes. It ends as soon as its input is
  * closed, so also with this JVM, and after any exception. Calls are done in the order in which they are made.
  */
 final class Worker implements AutoCloseable {
-    /** A call that fails leaves the worker {@code CALLED}. */
-    private enum State {
-        WAITING,
-        CALLED,
-        CLOSED
-    }
-
     private final WorkerProcess process;
     private final Messages messages;
     private final Optional<String> gpu;
-    private final AtomicReference<State> state = new AtomicReference<>(State.WAITING);
+    private final AtomicBoolean isClosed = new AtomicBoolean();
 
     private Worker(Interpreter interpreter) {
         gpu = WorkerGpus.take(interpreter.gpus());
@@ -59,7 +52,6 @@ final class Worker implements AutoCloseable {
         Worker worker = ReadyWorker.take(trial).orElseGet(() -> new Worker(interpreter));
         boolean prepared = false;
         try {
-
             T result = prepare.apply(worker);
             prepared = true;
             return result;
@@ -77,7 +69,6 @@ final class Worker implements AutoCloseable {
             return;
         }
         write(function, false, sendable(arguments, List.of()));
-        state.compareAndSet(State.CALLED, State.WAITING);
     }
 
     /** Does the same, but the call begins now, and not with the next one that is awaited. */
@@ -95,9 +86,7 @@ final class Worker implements AutoCloseable {
         List<FileVector> files = new ArrayList<>();
         try {
             write(function, true, sendable(arguments, files));
-            T result = read(type);
-            state.compareAndSet(State.CALLED, State.WAITING);
-            return result;
+            return read(type);
         } finally {
             files.forEach(FileVector::close);
         }
@@ -151,7 +140,7 @@ final class Worker implements AutoCloseable {
     }
 
     private void write(String function, boolean answered, @Nullable Object... arguments) {
-        if (state.compareAndExchange(State.WAITING, State.CALLED) == State.CLOSED) {
+        if (isClosed.get()) {
             throw lost();
         }
         try {
@@ -177,15 +166,7 @@ final class Worker implements AutoCloseable {
     }
 
     private RuntimeException lost() {
-        return state.get() == State.CLOSED
-                ? new CancellationException("The Python worker was stopped")
-                : process.lost();
-    }
-
-    /** Closes it without letting a call that has {@link #begin begun} finish. */
-    void kill() {
-        state.compareAndSet(State.WAITING, State.CALLED);
-        close();
+        return isClosed.get() ? new CancellationException("The Python worker was stopped") : process.lost();
     }
 
     boolean isAlive() {
@@ -195,15 +176,9 @@ final class Worker implements AutoCloseable {
     /** Ends the process, even in the middle of another thread's call. */
     @Override
     public void close() {
-        State before = state.getAndSet(State.CLOSED);
-        if (before == State.CLOSED) {
-            return;
-        }
-        if (before == State.WAITING) {
-            process.release();
-        } else {
+        if (!isClosed.getAndSet(true)) {
             process.kill();
+            gpu.ifPresent(WorkerGpus::giveBack);
         }
-        gpu.ifPresent(WorkerGpus::giveBack);
     }
 }

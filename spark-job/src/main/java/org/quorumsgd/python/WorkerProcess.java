@@ -5,19 +5,13 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.quorumsgd.agent.LostObjectiveException;
 import org.quorumsgd.config.InvalidInputException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The process behind a {@link Worker}. Importing PyTorch takes seconds, so for training on a CPU under Linux it only imports, and forks one worker
- * after another. None of them sees what an earlier one has done.
- */
+/** A Python process that runs {@code worker.py}, with its messages and its output. */
 final class WorkerProcess {
     private static final Logger LOG = LoggerFactory.getLogger(WorkerProcess.class);
     private static final String GREETING = "quorum worker";
@@ -25,37 +19,37 @@ final class WorkerProcess {
     private static final int EXIT_SECONDS = 5;
     private static final int KILLED = 137;
 
-    private static final IdleWorkers<WorkerProcess> IDLE =
-            new IdleWorkers<>(WorkerProcess::isAlive, WorkerProcess::kill);
-
-    private final ProcessBuilder command;
+    private final String executable;
     private final Process process;
     private final Messages messages;
     private final Thread printer = new Thread(this::print, "quorum-python-output");
     private final Deque<String> lastLines = new ArrayDeque<>();
 
-    private WorkerProcess(ProcessBuilder command) {
-        this.command = command;
-        try {
-            process = command.start();
-        } catch (IOException e) {
-            throw InvalidInputException.of(
-                    "Invalid Python: " + command.command().get(0)
-                            + " (expected an executable on every executor; spark.pyspark.python or PYSPARK_PYTHON names it)");
-        }
+    private WorkerProcess(ProcessBuilder command, Process process) {
+        this.executable = command.command().get(0);
+        this.process = process;
         messages = new Messages(process.getInputStream(), process.getOutputStream());
         printer.setDaemon(true);
         printer.start();
     }
 
-    /** Returns a process whose worker has had no call yet. */
+    /** Returns a new worker, from a {@link ForkServer} if the command asks for that. */
     static WorkerProcess of(ProcessBuilder command) {
-        Optional<WorkerProcess> idle = IDLE.take(key(command));
-        if (idle.isPresent() && idle.get().greets()) {
-            return idle.get();
+        return command.environment().containsKey(Interpreter.FORKS)
+                ? new WorkerProcess(command, ForkServer.fork(command))
+                : start(command);
+    }
+
+    /** Returns as soon as the command runs Quorum's code, and so before it has imported PyTorch. */
+    static WorkerProcess start(ProcessBuilder command) {
+        WorkerProcess started;
+        try {
+            started = new WorkerProcess(command, command.start());
+        } catch (IOException e) {
+            throw InvalidInputException.of(
+                    "Invalid Python: " + command.command().get(0)
+                            + " (expected an executable on every executor; spark.pyspark.python or PYSPARK_PYTHON names it)");
         }
-        idle.ifPresent(WorkerProcess::kill);
-        WorkerProcess started = new WorkerProcess(command);
         if (!started.greets()) {
             RuntimeException lost = started.lost();
             started.kill();
@@ -64,32 +58,11 @@ final class WorkerProcess {
         return started;
     }
 
-    /** Lets a process import PyTorch for the next worker, if that will be forked from it. */
-    static void importAhead(Interpreter interpreter) {
-        try {
-            if (interpreter.forks()) {
-                of(interpreter.command(interpreter.gpus().stream().findFirst())).release();
-            }
-        } catch (InvalidInputException | LostObjectiveException e) {
-            LOG.debug("The next worker will report this", e);
-        }
-    }
-
-    private static Object key(ProcessBuilder command) {
-        return List.of(command.command(), Map.copyOf(command.environment()));
-    }
-
-    static boolean forks(ProcessBuilder command) {
-        return command.environment().containsKey(Interpreter.FORKS);
-    }
-
     /** Skips what a wrapper script or a site's start-up code has printed. */
     private boolean greets() {
         try {
             for (String line = messages.line(); !line.endsWith(GREETING); line = messages.line()) {
-                if (!line.startsWith("{\"")) { // The next process will report that error.
-                    System.err.println(line);
-                }
+                System.err.println(line);
             }
             return true;
         } catch (IOException e) {
@@ -101,24 +74,7 @@ final class WorkerProcess {
         return messages;
     }
 
-    /** Ends a worker that is between two calls. */
-    void release() {
-        try {
-            if (forks(command)) {
-                messages.end();
-                IDLE.giveBack(key(command), this);
-                return;
-            }
-        } catch (IOException e) {
-            LOG.debug("A Python worker has ended already", e);
-        }
-        kill();
-    }
-
     void kill() {
-        if (forks(command)) {
-            process.descendants().forEach(ProcessHandle::destroyForcibly);
-        }
         process.destroyForcibly();
     }
 
@@ -134,8 +90,7 @@ final class WorkerProcess {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        String message =
-                "The Python worker " + process.pid() + " (" + command.command().get(0) + ") ended unexpectedly";
+        String message = "The Python worker " + process.pid() + " (" + executable + ") ended unexpectedly";
         if (!process.isAlive()) {
             message += " with exit code " + process.exitValue()
                     + (process.exitValue() == KILLED ? "; it was killed, perhaps for lack of memory" : "");

@@ -10,6 +10,7 @@ from quorumsgd.torch import nullable
 
 # In the shape of a column: its arrays at this depth differ in length, or some are null.
 RAGGED = -1
+_NUMBERS = {each.id for each in (pa.int32(), pa.int64(), pa.float32(), pa.float64())}
 
 
 def values(column: pa.Array, device: torch.device, shape: Sequence[int] | None) -> Any:
@@ -19,6 +20,8 @@ def values(column: pa.Array, device: torch.device, shape: Sequence[int] | None) 
     behaviour 1, whose minibatches each decide for themselves.
     """
     kind = column.type
+    if kind.id in _NUMBERS and not column.null_count:
+        return _tensor(column, device)
     if not _is_numeric(kind):
         plain = column.to_pylist()
         return [_with_dicts(each, kind) for each in plain] if _has_map(kind) else plain
@@ -29,6 +32,10 @@ def values(column: pa.Array, device: torch.device, shape: Sequence[int] | None) 
     elif column.null_count and not pa.types.is_floating(kind):
         filled = values(column.fill_null(pa.scalar(0).cast(kind)), device, shape)
         return nullable.of(filled, values(column.is_null(), device, shape))
+    return _tensor(column, device)
+
+
+def _tensor(column: pa.Array, device: torch.device) -> torch.Tensor:
     array = column.to_numpy(zero_copy_only=False)
     # The copy also gives the values PyTorch's alignment, on which the rounding of some kernels depends.
     dtype = {"f": torch.float32, "b": torch.bool}.get(array.dtype.kind, torch.int64)

@@ -11,6 +11,7 @@ import torch
 from torch.utils._pytree import tree_map
 
 from quorumsgd.torch import columns
+from quorumsgd.torch.gather import Gather
 
 
 class Prepared(NamedTuple):
@@ -119,27 +120,25 @@ class Table:
     def __init__(self) -> None:
         self._batches: list[pa.RecordBatch] = []
         self._begins = np.zeros(1, dtype=np.int64)
+        self._gather: Gather | None = None
 
     def add(self, stream: Any) -> "Table":
         """Appends the rows of a stream, which is bytes or a memory map."""
         self._batches.extend(pa.ipc.open_stream(stream))
         self._begins = np.cumsum([0, *(batch.num_rows for batch in self._batches)])
+        self._gather = None
         return self
 
     def __len__(self) -> int:
         return int(self._begins[-1])
 
     def take(self, rows: Sequence[int]) -> pa.RecordBatch:
-        # pyarrow's Table.take would first copy all batches into one.
         positions = np.asarray(rows, dtype=np.int64)
-        batches = np.searchsorted(self._begins, positions, side="right") - 1
-        within = positions - self._begins[batches]
-        if (batches == batches[0]).all():
-            return self._batches[batches[0]].take(within)
-        slices = [
-            self._batches[batch].slice(row, 1) for batch, row in zip(batches.tolist(), within.tolist(), strict=True)
-        ]
-        return pa.Table.from_batches(slices).combine_chunks().to_batches()[0]
+        if len(self._batches) == 1:
+            return self._batches[0].take(positions)
+        batches = self._begins.searchsorted(positions, side="right") - 1
+        self._gather = self._gather or Gather(self._batches)
+        return self._gather.take(batches, positions - self._begins[batches])
 
     def minibatches(self, size: int) -> Iterator[pa.RecordBatch]:
         for begin in range(0, len(self), size):

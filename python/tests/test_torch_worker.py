@@ -130,6 +130,19 @@ def test_a_late_write_to_a_large_model_is_rejected(written, begins_round):
         parameters["weight"][written] = 9
 
 
+def test_a_write_to_one_value_of_a_small_model_is_rejected_at_any_step():
+    position = torch.ones(1003)
+    parameters = dict(zip(("bias", "weight"), position.split([3, 1000]), strict=True))
+    guard = WriteGuard(parameters, True)
+    for _ in range(9):
+        position.mul_(0.5)  # as the optimiser does between two passes
+        with guard.step(position):
+            pass
+
+    with pytest.raises(RejectedError, match="weight: changed by the forward pass"), guard.step(position):
+        parameters["weight"][77] = 0
+
+
 def test_the_clock_counts_moves_and_the_slowing_of_delayed_steps(monkeypatch):
     clock = ExchangeClock(CPU)
 

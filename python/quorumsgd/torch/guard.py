@@ -1,6 +1,6 @@
 """Notices a forward pass that writes to trained parameters through `.data`, which leaves no other trace."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from functools import cached_property
 from itertools import accumulate
@@ -19,13 +19,15 @@ _SAMPLES = 32
 class WriteGuard:
     """Compares each parameter's norm before and after a pass.
 
-    For a large model, that is done at the first steps and once a round. Other steps compare a few values of each
-    parameter.
+    For a small model on the CPU, a copy of the bytes shows more quickly that nothing has changed. A large model is
+    compared at the first steps and once a round. Its other steps compare a few values of each parameter.
     """
 
     def __init__(self, parameters: dict[str, Tensor], is_active: bool) -> None:
         self._names, self._parameters, self._is_active = list(parameters), list(parameters.values()), is_active
+        self._lengths = [each.numel() for each in self._parameters]
         self._full_steps = _FIRST_STEPS
+        self._copy = bytearray()
 
     def check_next_step_fully(self) -> None:
         self._full_steps = max(1, self._full_steps)
@@ -33,7 +35,7 @@ class WriteGuard:
     def norms(self) -> Tensor:
         if not self._is_active:
             return self._parameters[0].new_empty(0)
-        return torch.stack(torch._foreach_norm([each.detach() for each in self._parameters])).view(torch.int32)
+        return _norms([each.detach() for each in self._parameters])
 
     @contextmanager
     def fully(self) -> Iterator[None]:
@@ -45,7 +47,17 @@ class WriteGuard:
     def step(self, position: Tensor) -> Iterator[None]:
         """`position` is the vector of which the parameters are views."""
         self._full_steps -= 1
-        if self._full_steps >= 0 or len(position) < LARGE or not self._is_active:
+        is_small = len(position) < LARGE
+        if is_small and position.is_cpu and self._is_active:
+            values = position.numpy().data.cast("B")
+            if len(self._copy) != len(values):
+                self._copy = bytearray(len(values))
+            memoryview(self._copy)[:] = values
+            yield
+            if self._copy != values:  # Only a changed norm counts, as on other devices.
+                before = torch.frombuffer(self._copy, dtype=torch.float32)
+                self._reject(_norms(before.split(self._lengths)) != _norms(position.split(self._lengths)))
+        elif self._full_steps >= 0 or is_small or not self._is_active:
             with self.fully():
                 yield
         else:
@@ -57,14 +69,18 @@ class WriteGuard:
     @cached_property
     def _sampled(self) -> Tensor:
         """Evenly spaced coordinates, of shape (parameters, samples)."""
-        lengths = [each.numel() for each in self._parameters]
-        starts = torch.tensor([0, *accumulate(lengths[:-1])])
-        offsets = (torch.tensor(lengths)[:, None] - 1) * torch.arange(_SAMPLES) // (_SAMPLES - 1)
+        starts = torch.tensor([0, *accumulate(self._lengths[:-1])])
+        offsets = (torch.tensor(self._lengths)[:, None] - 1) * torch.arange(_SAMPLES) // (_SAMPLES - 1)
         return (starts[:, None] + offsets).to(self._parameters[0].device)
 
     def _reject(self, changed: Tensor) -> None:
         for index in changed.nonzero().flatten().tolist():
             raise changed_parameter(self._names[index])
+
+
+def _norms(tensors: Sequence[Tensor]) -> Tensor:
+    """Returns their bits, so that NaN equals itself."""
+    return torch.stack(torch._foreach_norm(list(tensors))).view(torch.int32)
 
 
 def changed_parameter(name: str) -> RejectedError:

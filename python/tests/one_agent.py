@@ -38,7 +38,7 @@ class Agent:
         self.rows = pa.record_batch(columns)
         run = {"behaviour": behaviour, "shapes": shapes_of(self.rows)}
         self._build = "model.pkl", pickling.dumps(parts), [], 1, run
-        tried = self.worker()
+        tried = self.worker().building
         self.settings = tried.settings()["values"]
         self.batch_size = self.settings.get("batch-size", batch_size)
         found = tried.trial(stream(self.rows.slice(0, 16)), self.batch_size, "label", run["shapes"], behaviour)
@@ -46,48 +46,51 @@ class Agent:
         assert self.findings["reproducible"], self.findings["unsaved"]
         self.layout = self.findings["layout"]
         self.service = self.worker()
-        self.service.adopt(self.layout)
-        self.service._tables["training"] = table(self.rows)
-        self.network = self.service._network
+        self.service.building.adopt(self.layout)
+        self.service.building.tables["training"] = table(self.rows)
+        self.network = self.service.building.network
         self.module, self.adapter = self.network.module, self.network.definition.adapter
-        self.service.copy(POSITION, joined(self.module, self.layout["parameters"]))
-        self.service.copy(BUFFERS, joined(self.module, self.layout["buffers"]))
-        self.service.zeros(GRADIENT, len(self.service.values(POSITION)))
+        self.service.vectors.copy(POSITION, joined(self.module, self.layout["parameters"]))
+        self.service.vectors.copy(BUFFERS, joined(self.module, self.layout["buffers"]))
+        self.service.vectors.zeros(GRADIENT, len(self.service.vectors.values(POSITION)))
         if self.layout.get("scalesLoss"):
-            self.service.copy(BUFFERS, torch.cat([self.service.values(BUFFERS), torch.zeros(2)]))
+            self.service.vectors.copy(BUFFERS, torch.cat([self.service.vectors.values(BUFFERS), torch.zeros(2)]))
 
     def worker(self):
         service = Service("cpu", 1)
-        service.build(*self._build)
+        service.building.build(*self._build)
         return service
 
     def train(self, epochs=None):
         """Returns the losses."""
         service, per_epoch = self.service, self.rows.num_rows // self.batch_size
         steps = math.ceil(per_epoch * (epochs or self.settings["epochs"]))
-        service.plan(steps, per_epoch)
-        factors, losses = service.schedule().tolist(), []
+        service.building.plan(steps, per_epoch)
+        factors, losses = service.updates.schedule().tolist(), []
         every = per_epoch if self.findings["schedulerInterval"] == "epoch" else 1
         for step in range(steps):
             rows = [step % per_epoch * self.batch_size + row for row in range(self.batch_size)]
-            losses.append(service.gradient(rows, step, 1000 * step, POSITION, BUFFERS, GRADIENT))
-            norm, limit = math.sqrt(service.dot(GRADIENT, GRADIENT)), self.settings.get("gradient.clip-norm", math.inf)
+            losses.append(service.gradients.gradient(rows, step, 1000 * step, POSITION, BUFFERS, GRADIENT))
+            norm, limit = (
+                math.sqrt(service.vectors.dot(GRADIENT, GRADIENT)),
+                self.settings.get("gradient.clip-norm", math.inf),
+            )
             if norm > limit:
-                service.scale(GRADIENT, limit / norm, 0, 1 << 30)
-            service.step(POSITION, GRADIENT, self.findings["learningRate"] * factors[step // every])
-        service.at_step(steps)
-        service.restore(POSITION, BUFFERS)
+                service.vectors.scale(GRADIENT, limit / norm)
+            service.updates.step(POSITION, GRADIENT, self.findings["learningRate"] * factors[step // every])
+        service.inference.at_step(steps)
+        service.inference.restore(POSITION, BUFFERS)
         return losses
 
     def validate(self):
         """Returns the loss, its parts and the metrics on all rows."""
-        self.service.restore(POSITION, BUFFERS)
-        total, _, count, parts = self.service.evaluate("training", self.batch_size, 0)
+        self.service.inference.restore(POSITION, BUFFERS)
+        total, _, count, parts = self.service.inference.evaluate("training", self.batch_size, 0)
         means = {name: value / weight for name, (value, weight) in parts.items()}
-        metrics = self.service.metrics("training", self.batch_size, 0) if self.findings["hasMetrics"] else {}
+        metrics = self.service.inference.metrics("training", self.batch_size, 0) if self.findings["hasMetrics"] else {}
         assert not means.keys() & metrics.keys()
         return {"loss": total / count} | means | metrics
 
     def transform(self, columns):
-        self.service.restore(POSITION, BUFFERS)
+        self.service.inference.restore(POSITION, BUFFERS)
         return predictions.of(self.network, [pa.record_batch(columns)], None)[0].to_pydict()

@@ -147,7 +147,7 @@ def test_a_run_of_behaviour_5_keeps_the_functions_of_its_release(tmp_path):
 
     assert now.train(2) == before.train(2)
     assert now.settings == {}
-    assert torch.equal(now.service.save_optimizer(), before.service.save_optimizer())
+    assert torch.equal(now.service.updates.save_optimizer(), before.service.updates.save_optimizer())
     assert now.transform(task.columns) == before.transform(task.columns)
 
 

@@ -389,7 +389,7 @@ def test_a_pipeline_on_the_saved_folder_agrees_with_transform(name, lora, tmp_pa
     )
     agent.train()
     found = agent.transform(new_rows(name))
-    restored = agent.worker()._definition  # as a saved run is, without a pass of training
+    restored = agent.worker().building.definition  # as a saved run is, without a pass of training
     restored.module.load_state_dict(agent.module.state_dict())
 
     restored.adapter.save_pretrained(restored.module, tmp_path / "tuned", merge=True)

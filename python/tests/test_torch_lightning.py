@@ -229,7 +229,7 @@ def plateau(**entries):
 def test_a_plateau_monitors_what_validation_logs(kind, name, monitor):
     agent = Agent(from_lightning(type("Other", (kind,), plateau(monitor=name, frequency=2)), pairs), COLUMNS)
 
-    described = agent.service.plateau()
+    described = agent.service.updates.plateau()
 
     assert (described["monitor"], described["everyEpochs"]) == (monitor, 2)
     assert monitor in agent.validate()

@@ -22,6 +22,7 @@ from quorumsgd.torch.guard import LARGE, WriteGuard
 from quorumsgd.torch.optimizer import Stepper
 from quorumsgd.torch.rejection import RejectedError
 from quorumsgd.torch.rows import Rows, Table
+from quorumsgd.torch.service import Service
 from quorumsgd.torch.vectors import Flat, Vectors
 
 CPU = torch.device("cpu")
@@ -322,6 +323,18 @@ def test_a_restored_optimiser_takes_the_same_steps(name):
     assert torch.equal(after(second, half_way, gradients[2:]), end)
     first.load(torch.empty(0))
     assert torch.equal(after(first, position, gradients), end)
+
+
+def test_a_worker_that_builds_its_model_anew_forgets_the_optimiser():
+    building, layout = Service("cpu", 1).building, tried()[1]["layout"]
+    building.build("model.pkl", pickling.dumps(digits.awkward()), [], 1, {"behaviour": 2, "shapes": {}})
+    building.adopt(layout)
+    first = building.stepper
+
+    building.build_ahead()
+    building.adopt(layout)
+
+    assert building.stepper is not first
 
 
 def test_functions_that_name_pytorchs_special_modules_can_be_pickled():

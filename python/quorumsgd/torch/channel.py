@@ -1,6 +1,7 @@
 """The messages between an executor and its worker; Messages.java describes the format."""
 
 import json
+from collections.abc import Callable, Mapping
 from typing import Any, BinaryIO
 
 import torch
@@ -15,11 +16,11 @@ class Channel:
         self._requests: Any = requests
         self._answers: Any = answers
 
-    def serve(self, service: object) -> None:
-        """Calls methods of the service until the input ends."""
+    def serve(self, functions: Mapping[str, Callable[..., Any]]) -> None:
+        """Calls the functions until the input ends."""
         while line := self._requests.readline():
             function, answered, *arguments = json.loads(line)
-            result = getattr(service, function)(*map(self._argument, arguments))
+            result = functions[function](*map(self._argument, arguments))
             if answered:
                 self._answer(result)
 

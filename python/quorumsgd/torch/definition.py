@@ -17,6 +17,7 @@ import torch
 from torch import Tensor, nn
 
 from quorumsgd.torch.adapters.base import BUILDING, Adapter, Run
+from quorumsgd.torch.layout import Layout
 from quorumsgd.torch.rejection import RejectedError
 from quorumsgd.torch.rows import Rows
 
@@ -148,7 +149,7 @@ def frozen_sha256(module: nn.Module, exchanged: Collection[str]) -> str:
     return digest.hexdigest()
 
 
-def require_layout(module: nn.Module, layout: Mapping[str, Any]) -> None:
+def require_layout(module: nn.Module, layout: Layout) -> None:
     """Rejects a module that is not the one which a Layout.java describes."""
     found = tensors(module)
     exchanged = {tensor["name"]: tensor["shape"] for tensor in layout["parameters"] + layout["buffers"]}

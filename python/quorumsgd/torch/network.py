@@ -13,6 +13,7 @@ from quorumsgd.torch import since, state
 from quorumsgd.torch.definition import Definition, seed_all
 from quorumsgd.torch.empty_means import EmptyMeans
 from quorumsgd.torch.guard import WriteGuard, changed_parameter
+from quorumsgd.torch.layout import Layout
 from quorumsgd.torch.loss_scale import LossScale
 from quorumsgd.torch.notes import Notes, numbers_of
 from quorumsgd.torch.preparation import Preparer
@@ -31,23 +32,21 @@ class Network:
     so every call is a function of its arguments and can be repeated in another process.
     """
 
-    def __init__(
-        self, definition: Definition, layout: Mapping[str, Any], device: torch.device, processes: int = 0
-    ) -> None:
+    def __init__(self, definition: Definition, layout: Layout, device: torch.device, processes: int = 0) -> None:
         """`processes` run the user's `prepare`; without any, this one does."""
         self.definition = definition
         self.module = definition.module.to(device)
         self.device = device
         self.label: str | None = layout["label"]
         self.behaviour: int = layout.get("behaviour") or 1
-        self.ignored_label: int = -1 if layout.get("ignoredLabel") is None else layout["ignoredLabel"]
+        self.ignored_label: int = -1 if (ignored := layout.get("ignoredLabel")) is None else ignored
         self.shapes: dict[str, list[int]] | None = layout["shapes"] if self.behaviour >= since.TABLE_SHAPES else None
         self.preparer = Preparer(definition.prepare, self.shapes, processes) if definition.prepare else None
         self.scales_loss = bool(layout.get("scalesLoss"))
         self.notes = Notes()
         # The other numbers that the last call of the loss has returned; None if it returns no dict.
         self.parts: dict[str, Any] | None = None
-        self._directions: list[dict[str, Any]] = layout.get("directions") or []
+        self._directions = layout.get("directions") or []
         self._named = dict(self.module.named_parameters())
         self._trained = trained = [tensor["name"] for tensor in layout["parameters"]]
         self.parameters = [self._named[name] for name in trained]
@@ -155,7 +154,7 @@ class Network:
         views = dict(zip(self._buffers, _views(result, self._buffer_shapes), strict=True))
         for direction in self._directions:
             view = views[self._place(direction["name"])]
-            view.copy_(torch.nn.functional.normalize(view, dim=direction["axes"]))
+            view.copy_(torch.nn.functional.normalize(view, dim=direction["axes"]))  # type: ignore[arg-type]
         if iterated := [self._place(each["name"]) for each in self._directions if each["iterated"]]:
             self.load(parameters, result, training=True)
             seed_all(0, self.device)
@@ -242,8 +241,11 @@ class Network:
         gradient.unused = frozenset(index for index, each in enumerate(self.parameters) if each.grad is None)
         storages = set()
         for index, parameter in enumerate(self.parameters):
-            values = torch.zeros_like(parameter) if parameter.grad is None else parameter.grad.detach().to_dense()
-            parameter.grad = None
+            values, parameter.grad = parameter.grad, None
+            if values is None:
+                values = torch.zeros_like(parameter)
+            elif values.requires_grad or values.layout != torch.strided:
+                values = values.detach().to_dense()
             if gradient.parts is None:
                 self.views(gradient)[index].copy_(values)
             else:  # Gradients that share memory would be clipped twice.

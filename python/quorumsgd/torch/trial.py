@@ -34,6 +34,7 @@ from quorumsgd.torch.adapters.base import NoPredictionError
 from quorumsgd.torch.definition import Definition, frozen_sha256, require_layout, seed_all, tensors
 from quorumsgd.torch.files import TensorFile, VectorFile
 from quorumsgd.torch.guard import changed_parameter
+from quorumsgd.torch.layout import Described, Direction, Findings, Layout
 from quorumsgd.torch.network import Network
 from quorumsgd.torch.notes import Notes
 from quorumsgd.torch.position import Position
@@ -53,7 +54,7 @@ def versions() -> dict[str, str]:
     return {"python": ".".join(platform.python_version_tuple()[:2]), "pytorch": str(torch.__version__)}
 
 
-def joined(module: torch.nn.Module, described: list[dict[str, Any]]) -> Tensor:
+def joined(module: torch.nn.Module, described: list[Described]) -> Tensor:
     """Returns the values of some of a module's tensors as one float32 vector on the CPU."""
     found = tensors(module)
     parts = [found[tensor["name"]].detach().reshape(-1).float().cpu() for tensor in described]
@@ -86,12 +87,11 @@ def run(
     shapes: dict[str, list[int]] | None = None,
     behaviour: int = 2,
     processes: int = 0,
-) -> tuple[Network, dict[str, Any]]:
+) -> tuple[Network, Findings]:
     """Returns the network, with its initial values, and the findings."""
     half = max(1, len(sample) // 2)
     batches = [sample.take([(first + row % half) % len(sample) for row in range(batch_size)]) for first in (0, half)]
-    given = {"behaviour": behaviour, "shapes": shapes or {}}
-    layout, reference, failed_guess = _first_module(build(), device, batches, given)
+    layout, reference, failed_guess = _first_module(build(), device, batches, behaviour, shapes or {})
     gc.collect()  # Two modules may not fit on the device.
 
     # This module starts with another minibatch, as a worker does that replaces a lost one.
@@ -138,7 +138,7 @@ def run(
         )
     del gradient
     network.load(position.reset(), buffers, training=False)
-    layout |= _predicted(network, batches[0], label)
+    _describe_predictions(network, batches[0], label, layout)
     if behaviour >= since.BLUEPRINTS:
         layout["blueprint"] = _blueprint(network, layout, batches[1], position, buffers)
     if definition.adapter.has_columns(definition.predict):
@@ -150,11 +150,8 @@ def run(
         raise RejectedError("name of a metric", min(twice), "another one than that of a part of the loss")
     worker_bytes = _peak_bytes() + _preparing_bytes(network, batches[0], processes)
     has_metrics = definition.metrics is not None or definition.adapter.has_metrics
-    of_optimizer = {
-        "optimiser": stepper.name if stepper else None,
-        "learningRate": stepper.first_rate if stepper else 0,
-        "optimiserFloats": sum(map(len, stepper.parts())) if stepper else 0,
-    }
+    optimizer_name, rate = (stepper.name, stepper.first_rate) if stepper else (None, 0)
+    optimizer_floats = sum(map(len, stepper.parts())) if stepper else 0
     del reference, stepper  # The next step needs their memory.
     found = traits.of(network, position)
     network.load(position.reset(), buffers, training=False)
@@ -164,13 +161,15 @@ def run(
         "name": type(module).__name__,
         "device": torch.cuda.get_device_name(device) if device.type == "cuda" else device.type,
         "frozen": sum(parameter.numel() for parameter in module.parameters()) - len(position.values),
-        **of_optimizer,
+        "optimiser": optimizer_name,
+        "learningRate": rate,
+        "optimiserFloats": optimizer_floats,
         "workerBytes": worker_bytes,
         "rowSeconds": row_seconds,
         "predicts": definition.predict is not None,
         "reproducible": reproducible,
         "unsaved": state.differing(unsaved, state.unsaved(module)) if tracks_state else [],
-        "schedulerInterval": definition.scheduler and (definition.scheduler_interval or "step"),
+        "schedulerInterval": (definition.scheduler_interval or "step") if definition.scheduler else None,
         "hasMetrics": has_metrics,
         "prepares": definition.prepare is not None,
         "hasParts": network.parts is not None,
@@ -231,19 +230,27 @@ class _Reference(NamedTuple):
 
 
 def _first_module(
-    definition: Definition, device: torch.device, batches: list[pa.RecordBatch], given: dict[str, Any]
-) -> tuple[dict[str, Any], _Reference, str | None]:
+    definition: Definition,
+    device: torch.device,
+    batches: list[pa.RecordBatch],
+    behaviour: int,
+    shapes: dict[str, list[int]],
+) -> tuple[Layout, _Reference, str | None]:
     """Returns the layout of a module, its initial values and its result for a minibatch, and why it cannot predict."""
     module = definition.module
-    layout: dict[str, Any] = given | {
+    layout: Layout = {
+        "behaviour": behaviour,
+        "shapes": shapes,
         "seed": definition.seed,
         "parameters": _trained(definition),
         "buffers": [],
+        "frozenSha256": "",
         "label": None,
+        "inputs": [],
     }
     network = Network(definition, layout, device)
     position = Position(network)
-    layout |= _changing(network, batches, position)
+    layout["buffers"], layout["directions"] = _changing(network, batches, position)
     buffers = joined(module, layout["buffers"])
     if layout["behaviour"] >= since.LOSS_SCALING and _computes_in_float16(
         Network(definition, layout, device), batches[0], position, buffers
@@ -272,9 +279,7 @@ def _failed_guess(network: Network, batch: pa.RecordBatch) -> str | None:
     return None
 
 
-def _blueprint(
-    network: Network, layout: dict[str, Any], batch: pa.RecordBatch, position: Flat, buffers: Flat
-) -> str | None:
+def _blueprint(network: Network, layout: Layout, batch: pa.RecordBatch, position: Flat, buffers: Flat) -> str | None:
     """Returns the adapter's blueprint if the module that it describes computes what this one does."""
     definition, rebuilt = network.definition, copy.copy(network.definition.adapter)
     try:
@@ -305,7 +310,7 @@ def _digests(network: Network, gradient: Flat, rest: list[Tensor]) -> list[int]:
     return [state.digest(each) for each in (gradient.parts or network.views(gradient)) + rest]
 
 
-def _trained(definition: Definition) -> list[dict[str, Any]]:
+def _trained(definition: Definition) -> list[Described]:
     """Describes the parameters that require a gradient and, if there is an optimiser, belong to it."""
     named = dict(definition.module.named_parameters())
     chosen = {id(parameter) for parameter in named.values()}
@@ -342,7 +347,9 @@ def _watch(network: Network, batch: pa.RecordBatch, position: Position, step: in
             raise changed_parameter(names.get(id(parameter), "that was replaced"))
 
 
-def _changing(network: Network, batches: list[pa.RecordBatch], position: Position) -> dict[str, Any]:
+def _changing(
+    network: Network, batches: list[pa.RecordBatch], position: Position
+) -> tuple[list[Described], list[Direction]]:
     """Describes the tensors that are part of an agent's state. Masks, tables and caches stay out of the exchange."""
     module, later = network.module, network.behaviour >= since.TRACKED_STATE
     copies = {name: buffer.clone() for name, buffer in module.named_buffers() if not buffer.is_sparse}
@@ -356,7 +363,7 @@ def _changing(network: Network, batches: list[pa.RecordBatch], position: Positio
     for step in range(_WATCHED_STEPS if later else 1):
         _watch(network, batches[step % 2], position, step)
     found = tensors(module)
-    directions: list[dict[str, Any]] = [
+    directions: list[Direction] = [
         {"name": name, "axes": axes}
         for name, initial in before.items()
         if later and name in found and (axes := state.unit_axes(initial, found[name].to(initial.device)))
@@ -373,7 +380,7 @@ def _changing(network: Network, batches: list[pa.RecordBatch], position: Positio
         for direction, one, other in zip(directions, moved(batches[0]), moved(batches[1]), strict=True):
             direction["iterated"] = state.same_bits(one, other)
     network.bind(position.reset())
-    return {"buffers": changing, "directions": directions}
+    return changing, directions
 
 
 def _is_dense(tensor: Tensor) -> bool:
@@ -381,10 +388,10 @@ def _is_dense(tensor: Tensor) -> bool:
     return tensor.layout == torch.strided and type(tensor.detach()) is Tensor
 
 
-def _described(module: torch.nn.Module, before: Mapping[str, Tensor]) -> list[dict[str, Any]]:
+def _described(module: torch.nn.Module, before: Mapping[str, Tensor]) -> list[Described]:
     """Describes what differs from these values or may do so later, and restores it."""
     persistent = module.state_dict()
-    changing = []
+    changing: list[Described] = []
     parameters = {name: each for name, each in module.named_parameters() if name in before}
     for name, buffer in (dict(module.named_buffers()) | parameters).items():
         initial = before.get(name)
@@ -438,10 +445,10 @@ class _Targets(TorchFunctionMode):
         return bool(alike) and not any(((each == labels) | (each == self.ignored)).all() for each in alike)
 
 
-def _predicted(network: Network, batch: pa.RecordBatch, label: str) -> dict[str, Any]:
-    """Describes the columns that `predict` reads, and the label if it returns a score for each of its classes."""
+def _describe_predictions(network: Network, batch: pa.RecordBatch, label: str, layout: Layout) -> None:
+    """Sets the columns that `predict` reads, and the label if it returns a score for each of its classes."""
     if network.definition.predict is None:
-        return {"inputs": []}
+        return
     batch = batch.slice(0, network.definition.at_once(batch.num_rows))
     of_loss, targets = network.rows(batch)._ready(), _Targets()
     with torch.no_grad(), targets:
@@ -470,7 +477,8 @@ def _predicted(network: Network, batch: pa.RecordBatch, label: str) -> dict[str,
         and scores.shape[1] > max([1, *(each for each in classes.nan_to_num().tolist() if each != targets.ignored)])
         and (network.behaviour < since.KNOWN_LABELS or not targets.recode(classes.nan_to_num()))
     )
-    return {"inputs": sorted(inputs), "label": label if classifies else None, "ignoredLabel": targets.ignored}
+    layout["inputs"], layout["ignoredLabel"] = sorted(inputs), targets.ignored
+    layout["label"] = label if classifies else None
 
 
 def _peak_bytes() -> int:

@@ -1,11 +1,13 @@
 """An agent's flat vectors on the worker's device, with the operations of Vector.java."""
 
 import math
+import sys
 from collections.abc import Iterable, Iterator
 from functools import cached_property
 
 import torch
 from torch import Tensor
+from torch._utils import _flatten_dense_tensors
 
 from quorumsgd.torch.files import VectorFile
 
@@ -73,6 +75,9 @@ class Vectors:
     def values(self, x: Operand) -> Tensor:
         return self.flat(x).values
 
+    def holds(self, flat: Flat) -> bool:
+        return flat in self._held.values()
+
     def zeros(self, y: int, length: int) -> None:
         self._held[y] = zeros(length, self.device)
 
@@ -93,7 +98,7 @@ class Vectors:
         self.values(y).copy_(source.values)
         self._held[y].unused = source.unused
 
-    def scale(self, y: int, a: float, begin: int, end: int) -> None:
+    def scale(self, y: int, a: float, begin: int = 0, end: int = sys.maxsize) -> None:
         for part in self._held[y].parts or [self.values(y)]:
             part.view(-1)[max(begin, 0) : max(end, 0)].mul_(a)
             begin, end = begin - part.numel(), end - part.numel()
@@ -137,7 +142,7 @@ class Vectors:
         if isinstance(x, int) and x == y and (parts := self._held[y].parts):
             blocks = (block for part in parts for block in _short_blocks(part.view(-1)))
             return self._quick_squares(blocks) or self._squares(parts)
-        return self._dot(self.values(y), self.values(x)).item()
+        return self.dot_on_device(self.values(y), self.values(x)).item()
 
     def _quick_squares(self, blocks: Iterable[Tensor]) -> float | None:
         """Returns None if the sum must be taken in double precision."""
@@ -146,6 +151,9 @@ class Vectors:
 
     def _squares(self, parts: list[Tensor]) -> float:
         """Sums in the blocks of the joined vector, and so with its rounding."""
+        if sum(map(Tensor.numel, parts)) < _SHORT_SUM:  # One copy takes less time than a pass over the parts.
+            joined = _flatten_dense_tensors(parts)
+            return self.dot_on_device(joined, joined).item()
         block = torch.empty(self._block, dtype=torch.float64, device="cpu")
         doubles, total, filled = block.numpy(), 0.0, 0
         for part in parts:
@@ -173,7 +181,7 @@ class Vectors:
     def same_bits(self, y: int, x: Operand) -> bool:
         return torch.equal(self.values(y).view(torch.int32), self.values(x).view(torch.int32))
 
-    def _dot(self, y: Tensor, x: Tensor) -> Tensor:
+    def dot_on_device(self, y: Tensor, x: Tensor) -> Tensor:
         total = torch.zeros((), dtype=torch.float64, device=self.device)
         for begin in range(0, len(y), self._block):
             block = y[begin : begin + self._block].double()

@@ -87,7 +87,7 @@ def _serve(requests: BinaryIO, answers: BinaryIO) -> None:
     threads = int(os.environ["OMP_NUM_THREADS"])
     processes = int(os.environ.get("QUORUM_PREPARERS", "0")) if sys.platform == "linux" else 0
     service = Service(os.environ["QUORUM_DEVICE"], threads, os.environ["QUORUM_DETERMINISM"], processes)
-    Channel(requests, answers).serve(service)
+    Channel(requests, answers).serve(service.functions())
 
 
 def _show_spark_files() -> None:

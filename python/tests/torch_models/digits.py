@@ -86,11 +86,11 @@ def _disturb(directory, step):
         if action == "raise":
             raise ArithmeticError(f"a mistake at step {step}")
         if action != "hang":
-            os.kill({"worker": os.getpid(), "jvm": _jvm()}[action], signal.SIGKILL)
+            os.kill({"worker": os.getpid(), "jvm": jvm()}[action], signal.SIGKILL)
         time.sleep(600)
 
 
-def _jvm():
+def jvm():
     pid = os.getppid()
     while Path(f"/proc/{pid}/comm").read_text().strip() != "java":
         pid = int(Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()[1])

@@ -1,6 +1,7 @@
 package org.quorumsgd.agent;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.coupling.ElasticPull;
@@ -79,9 +80,9 @@ public final class AgentRound {
         CommonSignal signal = sent.ofAgent(state.agent(), state.position().length());
         Residence here = objective.residence();
         AgentState at = here.arrive(state);
-        Optional<StepSums> onDevice = here.beginSums();
-        if (onDevice.isPresent()) {
-            try (StepSums sums = onDevice.get()) {
+        Optional<StepSums> begun = here.beginSums();
+        if (begun.isPresent()) {
+            try (StepSums sums = begun.get()) {
                 PartialRound done = steps(
                         state, PartialRound.before(at), plan.localSteps(), plan, signal, rules, objective, here, sums);
                 if (done.divergence() != null || Double.isFinite(done.lossSum() + done.gradientNormSum())) {
@@ -163,14 +164,13 @@ public final class AgentRound {
             }
             Ranges support = GradientSupport.of(gradient, objective.blocks(), found.written());
             double gradientNorm = sums == null ? support.norm(gradient) : 0;
-            Divergence early = firstNonFinite(step, "training loss", loss, "gradient norm", gradientNorm);
-            if (early != null) {
-                Divergence where = early.in(NonFiniteBlocks.of(here.readable(gradient), objective.blocks()));
-                return new PartialRound(state, loss, gradientNorm, where);
+            if (!Double.isFinite(loss) || !Double.isFinite(gradientNorm)) {
+                return diverged(state, step, loss, gradientNorm, here.readable(gradient), objective);
             }
             if (sums == null) {
                 clip.apply(gradient, gradientNorm, support);
             } else {
+                loss = sums.addReturnedLoss(loss);
                 sums.addAndClip(gradient, clip);
             }
             double learningRate = rules.learningRate().at(step) * plan.learningRateFactor(state.agent());
@@ -196,18 +196,29 @@ public final class AgentRound {
             lossSum += loss;
             gradientNormSum += gradientNorm;
         }
-        SpareGradient.giveBack(gradient, objective.blocks());
         if (sums != null) {
             StepSums.Totals totals = sums.read();
+            if (sums.stepsBeforeDivergence().isPresent()) {
+                long step = at.step() + sums.stepsBeforeDivergence().getAsInt();
+                return diverged(state, step, totals.loss(), totals.gradientNorm(), here.readable(gradient), objective);
+            }
             lossSum += totals.loss();
             gradientNormSum += totals.gradientNorm();
         }
+        SpareGradient.giveBack(gradient, objective.blocks());
         here.endSteps();
         return new PartialRound(
                 moments.finish(state.agent(), state.step() + until, position, statistics),
                 lossSum,
                 gradientNormSum,
                 null);
+    }
+
+    private static PartialRound diverged(
+            AgentState state, long step, double loss, double gradientNorm, Vector gradient, Objective objective) {
+        Divergence first =
+                Objects.requireNonNull(firstNonFinite(step, "training loss", loss, "gradient norm", gradientNorm));
+        return new PartialRound(state, loss, gradientNorm, first.in(NonFiniteBlocks.of(gradient, objective.blocks())));
     }
 
     /** @param start the position before the round, in the objective's memory */

@@ -108,7 +108,7 @@ public interface Residence {
     /** Tells an optimiser in this memory that an exchange has set the position. It may move it back within its bounds. */
     default void follow(Vector position) {}
 
-    /** Begins the sums of a round, if reading a number would wait for a device. */
+    /** Begins the sums of a round, if reading a number would wait for a device or another process. */
     default Optional<StepSums> beginSums() {
         return Optional.empty();
     }

@@ -84,7 +84,8 @@ public final class PackedEnsemble implements Ensemble {
     private AgentReport advance(int agent, PrefetchingObjective objective, RoundPlan plan, CommonSignal signal) {
         objective.beginRound();
         long begin = System.nanoTime();
-        RoundResult result = AgentRound.run(states.get(agent), plan, signal, rules, objective);
+        RoundResult result =
+                objective.onOneThread(() -> AgentRound.run(states.get(agent), plan, signal, rules, objective));
         double seconds = objective.workSeconds(System.nanoTime() - begin);
         states.set(agent, result.state());
         return AgentReport.of(result, coupled, seconds, place);

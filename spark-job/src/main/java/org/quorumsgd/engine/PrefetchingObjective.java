@@ -129,7 +129,7 @@ final class PrefetchingObjective implements Objective {
         Prefetched ready = prefetched;
         prefetched = null;
         if (ready == null || !ready.answers(step, parameters, statistics)) {
-            double loss = compute(() -> objective.gradient(step, parameters, statistics, gradient));
+            double loss = takeTurn(() -> objective.gradient(step, parameters, statistics, gradient));
             if (ready != null) {
                 ready.free();
             }
@@ -145,7 +145,7 @@ final class PrefetchingObjective implements Objective {
     @Override
     public SparseGradient sparseGradient(long step, Vector parameters, Vector statistics, Vector gradient) {
         return prefetched == null
-                ? compute(() -> objective.sparseGradient(step, parameters, statistics, gradient))
+                ? takeTurn(() -> objective.sparseGradient(step, parameters, statistics, gradient))
                 : Objective.super.sparseGradient(step, parameters, statistics, gradient);
     }
 
@@ -197,6 +197,18 @@ final class PrefetchingObjective implements Objective {
         closed = true;
         abort();
         busy.whenComplete((done, failure) -> objective.close());
+    }
+
+    /** A gradient that has a thread only for itself keeps that until its worker is done, or more agents would compute than there are cores. */
+    private <T> T takeTurn(Supplier<T> gradient) {
+        if (Thread.currentThread().equals(holder)) {
+            return compute(gradient);
+        }
+        return compute(() -> {
+            T result = gradient.get();
+            objective.residence().awaitDevice();
+            return result;
+        });
     }
 
     private <T> T compute(Supplier<T> work) {

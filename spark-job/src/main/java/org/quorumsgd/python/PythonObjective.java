@@ -105,15 +105,13 @@ final class PythonObjective implements Objective {
             String function, int[] rows, long step, long key, Vector parameters, Vector statistics, Vector gradient) {
         WorkerVector buffers = statistics instanceof WorkerVector here ? here : residence.copyOf(statistics);
         WorkerVector result = gradient instanceof WorkerVector here ? here : residence.zeros(gradient.length());
-        double loss = worker.ask(
-                Double.class,
-                function,
-                rows,
-                step,
-                key,
-                residence.operand(parameters),
-                buffers.number(),
-                result.number());
+        Object[] arguments = {rows, step, key, residence.operand(parameters), buffers.number(), result.number()};
+        double loss = 0;
+        if (residence.isSumming()) {
+            worker.send(function, arguments);
+        } else {
+            loss = worker.ask(Double.class, function, arguments);
+        }
         bringBack(buffers, statistics);
         bringBack(result, gradient);
         return loss;

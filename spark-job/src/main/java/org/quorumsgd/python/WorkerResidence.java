@@ -41,6 +41,7 @@ final class WorkerResidence implements Residence {
     private final boolean isTimed;
 
     private @Nullable Kept kept;
+    private @Nullable WorkerSums sums;
 
     private boolean inFiles;
 
@@ -247,8 +248,13 @@ final class WorkerResidence implements Residence {
 
     @Override
     public Optional<StepSums> beginSums() {
-        // A round with sums may have to be repeated, which needs its first state in host memory.
-        return kept != null && kept.left != Leaving.ALL ? Optional.empty() : WorkerSums.begin(worker);
+        // A repetition needs the round's first state in host memory.
+        sums = new WorkerSums(worker, kept == null || kept.left == Leaving.ALL);
+        return Optional.of(sums);
+    }
+
+    boolean isSumming() {
+        return sums != null && sums.isOpen();
     }
 
     /** Lets the model's own optimiser take one step. */

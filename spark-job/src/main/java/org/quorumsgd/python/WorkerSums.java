@@ -1,39 +1,58 @@
 package org.quorumsgd.python;
 
-import java.util.Optional;
+import java.util.OptionalInt;
 import org.quorumsgd.agent.StepSums;
 import org.quorumsgd.optimise.GradientClip;
 import org.quorumsgd.vector.Vector;
 
-/** The sums of one round on a worker's device. */
+/** The sums of one round in a worker ({@code sums.py}). While they are open, no call awaits an answer, so the worker has its steps ahead. */
 final class WorkerSums implements StepSums {
     private final Worker worker;
-    private boolean isRead;
+    private boolean isOpen = true;
+    private double returnedLoss;
+    private OptionalInt stepsBeforeDivergence = OptionalInt.empty();
 
-    private WorkerSums(Worker worker) {
+    record Answer(double loss, double gradientNorm, int finiteSteps, boolean hasDiverged) {}
+
+    /** @param canBeRepeated whether a device may leave the search for a step that is not finite to a second pass */
+    WorkerSums(Worker worker, boolean canBeRepeated) {
         this.worker = worker;
+        worker.send("begin_sums", canBeRepeated);
     }
 
-    /** Returns nothing if the worker wants each step checked at once, as on a CPU. */
-    static Optional<StepSums> begin(Worker worker) {
-        return worker.ask(Boolean.class, "begin_sums") ? Optional.of(new WorkerSums(worker)) : Optional.empty();
+    boolean isOpen() {
+        return isOpen;
+    }
+
+    /** The worker adds it, because the order of a sum decides its rounding. */
+    @Override
+    public double addReturnedLoss(double loss) {
+        returnedLoss = loss;
+        return 0;
     }
 
     @Override
     public void addAndClip(Vector gradient, GradientClip clip) {
-        worker.send("add_and_clip", ((WorkerVector) gradient).number(), clip.norm());
+        worker.send("add_and_clip", returnedLoss, ((WorkerVector) gradient).number(), clip.norm());
     }
 
     @Override
     public Totals read() {
-        isRead = true;
-        double[] sums = worker.ask(double[].class, "end_sums");
-        return new Totals(sums[0], sums[1]);
+        isOpen = false;
+        Answer answer = worker.ask(Answer.class, "end_sums");
+        stepsBeforeDivergence = answer.hasDiverged ? OptionalInt.of(answer.finiteSteps) : OptionalInt.empty();
+        return new Totals(answer.loss, answer.gradientNorm);
+    }
+
+    @Override
+    public OptionalInt stepsBeforeDivergence() {
+        return stepsBeforeDivergence;
     }
 
     @Override
     public void close() {
-        if (!isRead) {
+        if (isOpen) {
+            isOpen = false;
             worker.send("end_sums");
         }
     }

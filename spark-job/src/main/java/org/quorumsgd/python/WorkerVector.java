@@ -88,7 +88,7 @@ final class WorkerVector implements Vector {
 
     @Override
     public void moveTowards(Vector target, float a) {
-        worker.send("move_towards", number, operand(target), a);
+        worker.send("pull", number, operand(target), a);
     }
 
     @Override

@@ -1,0 +1,63 @@
+"""What a trial finds out about a model. Layout.java and Trial.java describe each field."""
+
+from typing import Any, TypedDict
+
+
+class Described(TypedDict):
+    name: str
+    shape: list[int]
+
+
+class _Vector(TypedDict):
+    name: str
+    axes: list[int]
+
+
+class Direction(_Vector, total=False):
+    iterated: bool
+
+
+class _FirstLayout(TypedDict):
+    seed: int
+    parameters: list[Described]
+    buffers: list[Described]
+    frozenSha256: str
+    label: str | None
+    inputs: list[str]
+
+
+class Layout(_FirstLayout, total=False):
+    """Earlier versions of python.json lack the fields of this class."""
+
+    behaviour: int
+    shapes: dict[str, list[int]] | None
+    ignoredLabel: int | None
+    directions: list[Direction] | None
+    scalesLoss: bool
+    blueprint: str | None
+    derivedColumns: list[str]
+    requirements: list[str]
+
+
+class Findings(TypedDict):
+    layout: Layout
+    versions: dict[str, str]
+    name: str
+    device: str
+    frozen: int
+    optimiser: str | None
+    learningRate: float
+    optimiserFloats: int
+    workerBytes: int
+    rowSeconds: float
+    predicts: bool
+    reproducible: bool
+    unsaved: list[str]
+    schedulerInterval: str | None
+    hasMetrics: bool
+    prepares: bool
+    hasParts: bool
+    metricNames: list[str] | None
+    traits: dict[str, Any]
+    embeddings: list[str]
+    warnings: list[str]

@@ -1,0 +1,118 @@
+"""Builds and tries the model, and maps its rows."""
+
+import gc
+from functools import cached_property, partial
+from typing import Any
+
+import pyarrow as pa
+import torch
+
+from quorumsgd.torch import since, trial
+from quorumsgd.torch.adapters.base import Run
+from quorumsgd.torch.definition import Definition, require_layout, tensors
+from quorumsgd.torch.files import VectorFile
+from quorumsgd.torch.guard import LARGE
+from quorumsgd.torch.layout import Described, Findings, Layout
+from quorumsgd.torch.network import Network
+from quorumsgd.torch.optimizer import Stepper
+from quorumsgd.torch.rejection import RejectedError
+from quorumsgd.torch.rows import Table
+from quorumsgd.torch.vectors import Vectors
+
+
+class Building:
+    """Holds the model, its optimiser and the tables for the other parts. `network` exists after `trial` or `adopt`."""
+
+    network: Network
+
+    def __init__(self, vectors: Vectors, processes: int) -> None:
+        """`processes` run the user's `prepare`."""
+        self._vectors, self.processes = vectors, processes
+        self._build: partial[Definition] | None = None
+        # The steps of the run, and those of an epoch.
+        self._length: tuple[int, float] = 1, 1
+        self.tables: dict[str, Table] = {}
+
+    def require_versions(self, expected: dict[str, str]) -> None:
+        if trial.versions() != expected:
+            raise RejectedError("versions on an executor", trial.versions(), f"{expected}, as on the others")
+
+    def device_type(self) -> str:
+        return self._vectors.device.type
+
+    def build(self, reference: str, content: bytes, arguments: list[str], seed: int, run: dict[str, Any]) -> None:
+        """Names the model. One that has been built ahead is kept."""
+        given = reference, content, arguments, seed, Run(**run)
+        if self._build is None or self._build.args != given:
+            self._forget()
+        self._build = partial(Definition.build, *given)
+
+    def _forget(self) -> None:
+        for name in ("definition", "network", "stepper"):
+            vars(self).pop(name, None)
+
+    def is_worth_keeping(self) -> bool:
+        """Returns whether this worker should go on as an agent, which saves a large model's imports."""
+        # Preparing processes would inherit the files and threads that `prepare` has opened in the trial.
+        is_allowed = "network" not in vars(self) or (
+            self.network.behaviour >= since.LEAN_LARGE_MODELS and not self.network.preparer
+        )
+        return is_allowed and sum(each.numel() for each in self.definition.module.parameters()) >= LARGE
+
+    def build_ahead(self) -> None:
+        """Replaces a module that has been used, so that an agent meets what it would in a fresh worker."""
+        if "network" in vars(self):
+            self._forget()
+            torch.compiler.reset()  # The shapes that it has seen decide its kernels.
+            gc.collect()
+        self.definition = self._unused_definition()
+
+    @cached_property
+    def definition(self) -> Definition:
+        return self._unused_definition()
+
+    def settings(self) -> dict[str, dict[str, Any]]:
+        return self.definition.adapter.settings(self.definition.module)
+
+    def size(self) -> dict[str, Any]:
+        return trial.size(self.definition, self._vectors.device)
+
+    def _unused_definition(self) -> Definition:
+        """Gives away the module that `size` has built, or builds another."""
+        assert self._build is not None
+        return vars(self).pop("definition", None) or self._build()
+
+    def trial(
+        self, sample: bytes, batch_size: int, label: str, shapes: dict[str, list[int]], behaviour: int
+    ) -> Findings:
+        rows, device = Table().add(sample), self._vectors.device
+        self.network, findings = trial.run(
+            self._unused_definition, device, rows, batch_size, label, shapes, behaviour, self.processes
+        )
+        self.definition = self.network.definition
+        return findings
+
+    def write_initial(self, file: VectorFile, described: list[Described]) -> None:
+        found = tensors(self.definition.module)
+        file.write(found[tensor["name"]] for tensor in described)
+
+    def adopt(self, layout: Layout) -> None:
+        require_layout(self.definition.module, layout)
+        self.network = network = Network(self.definition, layout, self._vectors.device, self.processes)
+        is_large = sum(each.numel() for each in network.parameters) >= LARGE
+        self._vectors.sums_quickly = (
+            is_large and network.behaviour >= since.LEAN_LARGE_MODELS and network.device.type == "cpu"
+        )
+        if network.preparer:
+            network.preparer.fork()
+
+    def plan(self, steps: int, epoch_steps: float) -> None:
+        """Tells the length of the run, which a scheduler may need."""
+        self._length = self.definition.adapter.length = steps, epoch_steps
+
+    @cached_property
+    def stepper(self) -> Stepper:
+        return Stepper(self.network, *self._length)
+
+    def map_rows(self, name: str, path: str) -> int:
+        return len(self.tables.setdefault(name, Table()).add(pa.memory_map(path)))

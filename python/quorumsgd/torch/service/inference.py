@@ -1,0 +1,58 @@
+"""Evaluates a model and computes its predictions."""
+
+import pyarrow as pa
+from torch import Tensor
+
+from quorumsgd.torch import evaluation, predictions
+from quorumsgd.torch.files import VectorFile
+from quorumsgd.torch.notes import Notes
+from quorumsgd.torch.rows import Table
+from quorumsgd.torch.service.building import Building
+from quorumsgd.torch.vectors import Flat, Operand, Vectors
+
+
+class Inference:
+    """Works on the model that `restore` has loaded. `name` is that of a mapped table."""
+
+    def __init__(self, vectors: Vectors, building: Building) -> None:
+        self._vectors, self._building = vectors, building
+
+    def restore(self, parameters: Operand, buffers: Operand) -> None:
+        self._building.network.load(self._visiting(parameters), self._vectors.flat(buffers), training=False)
+
+    def _visiting(self, parameters: Operand) -> Flat:
+        """Returns the parameters of a model to evaluate, in the memory of the last such model if that is still held."""
+        last = self._building.network.bound
+        if isinstance(parameters, VectorFile) and last is not None and not self._vectors.holds(last):
+            return Flat(parameters.read(last.values))  # It is bound anew, because cuDNN moves recurrent weights.
+        return self._vectors.flat(parameters)
+
+    def at_step(self, step: int) -> None:
+        """Tells the step of the model whose metrics follow."""
+        self._building.definition.adapter.evaluated_step = step
+
+    def settled(self, parameters: Operand, buffers: Operand, sample: bytes, batch_size: int) -> Tensor:
+        batch = next(Table().add(sample).minibatches(self._building.definition.at_once(batch_size)))
+        return self._building.network.settled(self._visiting(parameters), self._vectors.flat(buffers), batch).values
+
+    def evaluate(self, name: str, batch_size: int, key: int) -> tuple[float, int, int, dict[str, tuple[float, float]]]:
+        """Returns the sums of an evaluation, and the parts of its loss."""
+        notes, table = Notes(), self._building.tables[name]
+        return *evaluation.sums(self._building.network, table, batch_size, key, notes), notes.take()
+
+    def early_metrics(self, name: str, batch_size: int, key: int) -> dict[str, tuple[float, float]]:
+        found = evaluation.early_metrics(self._building.network, self._building.tables[name], batch_size, key)
+        return {name: (value, 1) for name, value in found.items()}
+
+    def metrics(self, name: str, batch_size: int, key: int) -> dict[str, float]:
+        return evaluation.metrics(self._building.network, self._building.tables[name], batch_size, key)
+
+    def predict(self, stream: bytes, batch_size: int, schema_stream: bytes | None) -> bytes:
+        """Returns the predictions for some rows. Without a schema, the first minibatch decides their types."""
+        schema = None if schema_stream is None else pa.ipc.open_stream(schema_stream).schema
+        results = predictions.of(self._building.network, Table().add(stream).minibatches(batch_size), schema)
+        sink = pa.BufferOutputStream()
+        with pa.ipc.new_stream(sink, results[0].schema) as writer:
+            for result in results:
+                writer.write_batch(result)
+        return bytes(sink.getvalue())

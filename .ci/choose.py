@@ -23,7 +23,7 @@ ROOT = Path(__file__).resolve().parents[1]
 TURNS = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "quorum" / "turns"
 
 # All times are seconds of a whole run on the machine of .ci/tests.
-BUILD_AND_CHECKS = 9 * 60
+BUILD_AND_CHECKS = 12 * 60
 BUDGET = 42 * 60
 BUDGET_WITH_CHANGES = 62 * 60
 # The rotation gets this even after a broad change.

@@ -25,7 +25,7 @@ import org.quorumsgd.engine.AssignedGpu;
  */
 public record Predictions(Broadcast<Sent> sent, Interpreter interpreter, StructType values) implements Serializable {
     private static final Cleaner CLEANER = Cleaner.create();
-    private static final IdleWorkers<Worker> IDLE = new IdleWorkers<>(Worker::isAlive, Worker::close);
+    private static final IdleWorkers IDLE = new IdleWorkers();
 
     @DefaultSerializer(JavaSerializer.class) // Kryo by itself cannot make lists that do not change
     record Sent(TrainedModule trained, UUID id) implements Serializable {

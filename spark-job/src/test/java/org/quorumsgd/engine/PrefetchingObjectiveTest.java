@@ -16,6 +16,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.quorumsgd.agent.AgentState;
 import org.quorumsgd.agent.Objective;
+import org.quorumsgd.agent.Residence;
 import org.quorumsgd.optimise.Nesterov;
 import org.quorumsgd.problem.NoisyQuadratic;
 import org.quorumsgd.random.RandomStreams;
@@ -66,6 +67,47 @@ final class PrefetchingObjectiveTest {
                 }))
                 .isInstanceOf(CancellationException.class);
         assertThat(calls).filteredOn("gradient 3"::equals).hasSize(2);
+    }
+
+    @Test
+    void aGradientKeepsItsThreadUntilItsWorkerIsDoneUnlessTheWholeRoundHoldsOne() {
+        Residence worker = new Residence() {
+            @Override
+            public AgentState arrive(AgentState state) {
+                return state;
+            }
+
+            @Override
+            public AgentState leave(AgentState next) {
+                return next;
+            }
+
+            @Override
+            public void awaitDevice() {
+                calls.add("await");
+            }
+
+            @Override
+            public long crossedBytes() {
+                return 0;
+            }
+        };
+        PrefetchingObjective prefetching = new PrefetchingObjective(
+                new ForwardingObjective(noted(QUADRATIC.open(0))) {
+                    @Override
+                    public Residence residence() {
+                        return worker;
+                    }
+                },
+                work -> {
+                    work.run();
+                    calls.add("thread is free");
+                });
+
+        ask(prefetching, STATE, STATE.position().zeros());
+        prefetching.onOneThread(() -> ask(prefetching, STATE, STATE.position().zeros()));
+
+        assertThat(calls).containsExactly("gradient 3", "await", "thread is free", "gradient 3", "thread is free");
     }
 
     /** As after a replay of the agent from an older state. */

@@ -235,6 +235,8 @@ final class ScoreDestinationTest {
                     return scores;
                 }))
                 .hasMessageStartingWith("Invalid value of column id: 2.5 (expected a value of the table's type int");
+        assertThatThrownBy(() -> to(scores, APPEND, "night=2").write(spark.sql("select 5000000000 id, 0.5f share")))
+                .hasStackTraceContaining("Invalid value of column id: 5000000000");
         assertThatThrownBy(() -> to(scores, APPEND, "night=2").write(spark.sql("select array(1) id")))
                 .hasMessageStartingWith("Invalid type of column id: array<int> (expected int");
         assertThat(lines(spark.read().parquet(scores.toString()))).containsExactly("1 0.5 1", "2 0.1 2", "null 0.1 2");

@@ -87,3 +87,12 @@ def test_rows_that_are_not_taken_stay_on_the_disk(tmp_path):
     assert table.take([5, 9000]).to_pylist() == batch.slice(0, 2).to_pylist()
     assert resident_kilobytes() - before < 20_000  # of 80,000
     assert pa.total_allocated_bytes() - allocated < 20_000_000
+
+
+def test_year_month_intervals_do_not_stop_a_gather(spark, tmp_path):
+    months = "make_ym_interval(0, int(id))"
+    frame = spark.range(0, 4, 1, 2).selectExpr("id", f"{months} m", f"array({months}) a", f"map(id, {months}) k")
+
+    taken = Table().add(mapped(tmp_path / "rows", frame._collect_as_arrow())).take([3, 0])
+
+    assert taken.to_pylist() == [{"id": each, "m": each, "a": [each], "k": [(each, each)]} for each in (3, 0)]

@@ -87,7 +87,7 @@ class _Column:
         self._validity, *self._buffers = (next(positions) for _ in range(kind.num_buffers))
         self._has_nulls = bool((self._validity != _ABSENT).any())
         self._children = [_Column(kind.field(index).type, memory, positions) for index in range(kind.num_fields)]
-        self._kind = kind
+        self._kind: pa.DataType = _buildable(kind, [child._kind for child in self._children])
 
     def take(self, runs: _Runs, count: int) -> pa.Array:
         """`count` is the sum of the runs' lengths."""
@@ -137,3 +137,13 @@ class _Column:
             starts, ends = starts[lasts - runs.lengths + 1], ends[lasts]
         filled = ends > starts
         return offsets.astype(np.int32), _Runs(runs.batches[filled], starts[filled], (ends - starts)[filled])
+
+
+def _buildable(kind: pa.DataType, children: list[pa.DataType]) -> pa.DataType:
+    """pyarrow has no array of year-month intervals, so they become their numbers of months."""
+    fields = [kind.field(index).with_type(child) for index, child in enumerate(children)]
+    if all(field == kind.field(index) for index, field in enumerate(fields)):
+        return pa.int32() if str(kind) == "month_interval" else kind
+    if pa.types.is_map(kind):
+        return pa.map_(*children[0])
+    return pa.struct(fields) if pa.types.is_struct(kind) else pa.list_(fields[0])

@@ -3,6 +3,7 @@
 import json
 import math
 
+import numpy as np
 import pyarrow as pa
 import torch
 from test_torch_worker import table
@@ -70,7 +71,8 @@ class Agent:
         every = per_epoch if self.findings["schedulerInterval"] == "epoch" else 1
         for step in range(steps):
             rows = [step % per_epoch * self.batch_size + row for row in range(self.batch_size)]
-            losses.append(service.gradients.gradient(rows, step, 1000 * step, POSITION, BUFFERS, GRADIENT))
+            service.gradients.announce(step, np.array(rows, np.int32).tobytes(), [1000 * step], False)
+            losses.append(service.gradients.gradient(step, POSITION, BUFFERS, GRADIENT))
             norm, limit = (
                 math.sqrt(service.vectors.dot(GRADIENT, GRADIENT)),
                 self.settings.get("gradient.clip-norm", math.inf),

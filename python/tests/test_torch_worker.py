@@ -122,26 +122,41 @@ def test_a_late_write_to_a_large_model_is_rejected(written, begins_round):
     parameters = dict(zip(("bias", "weight"), position.split([3, LARGE]), strict=True))
     guard = WriteGuard(parameters, True)
     for _ in range(9):
-        with guard.step(position):
-            pass
+        guard.step(position, float, None)
     if begins_round:
         guard.check_next_step_fully()
 
-    with pytest.raises(RejectedError, match="weight: changed by the forward pass"), guard.step(position):
-        parameters["weight"][written] = 9
+    with pytest.raises(RejectedError, match="weight: changed by the forward pass"):
+        guard.step(position, lambda: parameters["weight"][written].fill_(9), None)
 
 
-def test_a_write_to_one_value_of_a_small_model_is_rejected_at_any_step():
+@pytest.mark.parametrize("asks_for_access", [False, True])
+@pytest.mark.parametrize("view", [lambda weight: weight.data, lambda weight: weight.numpy()])
+def test_a_write_to_one_value_of_a_small_model_is_rejected_at_any_step(asks_for_access, view):
     position = torch.ones(1003)
     parameters = dict(zip(("bias", "weight"), position.split([3, 1000]), strict=True))
-    guard = WriteGuard(parameters, True)
+    guard, address = WriteGuard(parameters, True), position.data_ptr()
     for _ in range(9):
         position.mul_(0.5)  # as the optimiser does between two passes
-        with guard.step(position):
-            pass
+        guard.step(position, lambda: position.data.mul_(1) if asks_for_access else position.sum(), None)
 
-    with pytest.raises(RejectedError, match="weight: changed by the forward pass"), guard.step(position):
-        parameters["weight"][77] = 0
+    assert (position.data_ptr() != address) == asks_for_access, "only write access costs a copy"
+    with pytest.raises(RejectedError, match="weight: changed by the forward pass"):
+        guard.step(position, lambda: view(parameters["weight"]).__setitem__(77, 0), None)
+
+
+def test_a_pass_that_cannot_share_its_parameters_is_repeated():
+    position, undone = torch.ones(9), []
+
+    def work():
+        if torch._C._is_cow_tensor(position):
+            raise RuntimeError("Materializing a storage in the loop function of at::parallel_for is forbidden")
+        return 0.5
+
+    guard = WriteGuard({"weight": position}, True)
+
+    assert [guard.step(position, work, lambda: undone.append(True)) for _ in range(2)] == [0.5, 0.5]
+    assert undone == [True]
 
 
 def test_the_clock_counts_moves_and_the_slowing_of_delayed_steps(monkeypatch):

@@ -1,7 +1,7 @@
 """The messages between an executor and its worker; Messages.java describes the format."""
 
 import json
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from typing import Any, BinaryIO
 
 import torch
@@ -18,11 +18,19 @@ class Channel:
 
     def serve(self, functions: Mapping[str, Callable[..., Any]]) -> None:
         """Calls the functions until the input ends."""
-        while line := self._requests.readline():
-            function, answered, *arguments = json.loads(line)
-            result = functions[function](*map(self._argument, arguments))
+        for function, answered, *arguments in self._calls():
+            result = functions[function](*arguments)
+            del arguments  # They may be whole vectors.
             if answered:
                 self._answer(result)
+
+    def _calls(self) -> Iterator[list[Any]]:
+        while waiting := self._requests.peek():
+            # Lines without an object have no values behind them, and are parsed together, which is much quicker.
+            if length := waiting.partition(b"{")[0].rfind(b"\n") + 1:
+                yield from json.loads(b"[%b]" % self._requests.read(length)[:-1].replace(b"\n", b","))
+            else:
+                yield list(map(self._argument, json.loads(self._requests.readline())))
 
     def _argument(self, value: Any) -> Any:
         if isinstance(value, dict) and isinstance(value.get("floats"), int):

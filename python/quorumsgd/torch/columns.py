@@ -10,7 +10,6 @@ from quorumsgd.torch import nullable
 
 # In the shape of a column: its arrays at this depth differ in length, or some are null.
 RAGGED = -1
-_NUMBERS = {each.id for each in (pa.int32(), pa.int64(), pa.float32(), pa.float64())}
 
 
 def values(column: pa.Array, device: torch.device, shape: Sequence[int] | None) -> Any:
@@ -20,9 +19,7 @@ def values(column: pa.Array, device: torch.device, shape: Sequence[int] | None) 
     behaviour 1, whose minibatches each decide for themselves.
     """
     kind = column.type
-    if kind.id in _NUMBERS and not column.null_count:
-        return _tensor(column, device)
-    if not _is_numeric(kind):
+    if not is_numeric(kind):
         plain = column.to_pylist()
         return [_with_dicts(each, kind) for each in plain] if _has_map(kind) else plain
     if pa.types.is_list(kind):
@@ -58,9 +55,9 @@ def _arrays(column: pa.Array, device: torch.device, shape: Sequence[int] | None)
     return [values(row.values, device, inner) if row.is_valid else None for row in column]
 
 
-def _is_numeric(kind: pa.DataType) -> bool:
+def is_numeric(kind: pa.DataType) -> bool:
     if pa.types.is_list(kind):
-        return _is_numeric(kind.value_type)
+        return is_numeric(kind.value_type)
     return any(
         test(kind) for test in (pa.types.is_integer, pa.types.is_floating, pa.types.is_decimal, pa.types.is_boolean)
     )

@@ -1,6 +1,6 @@
 """Notices a forward pass that writes to trained parameters through `.data`, which leaves no other trace."""
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 from functools import cached_property
 from itertools import accumulate
@@ -14,20 +14,24 @@ from quorumsgd.torch.rejection import RejectedError
 LARGE = 1_000_000
 _FIRST_STEPS = 3
 _SAMPLES = 32
+# What PyTorch says if a kernel asks for write access to a lazy clone within a parallel loop.
+_REFUSED_ACCESS = "Materializing a storage"
 
 
 class WriteGuard:
     """Compares each parameter's norm before and after a pass.
 
-    For a small model on the CPU, a copy of the bytes shows more quickly that nothing has changed. A large model is
-    compared at the first steps and once a round. Its other steps compare a few values of each parameter.
+    A small model on the CPU needs that only after something has asked for write access to its memory. A large model
+    is compared at the first steps and once a round. Its other steps compare a few values of each parameter.
     """
 
     def __init__(self, parameters: dict[str, Tensor], is_active: bool) -> None:
         self._names, self._parameters, self._is_active = list(parameters), list(parameters.values()), is_active
         self._lengths = [each.numel() for each in self._parameters]
         self._full_steps = _FIRST_STEPS
-        self._copy = bytearray()
+        self._watches_access = is_active and hasattr(torch._C, "_is_cow_tensor")
+        # Memory that a parameter has left. A NumPy array may still point to it.
+        self._left: Tensor | None = None
 
     def check_next_step_fully(self) -> None:
         self._full_steps = max(1, self._full_steps)
@@ -43,28 +47,39 @@ class WriteGuard:
         yield
         self._reject(self.norms() != before)
 
-    @contextmanager
-    def step(self, position: Tensor) -> Iterator[None]:
-        """`position` is the vector of which the parameters are views."""
+    def step(self, position: Tensor, work: Callable[[], float], undo: Callable[[], None]) -> float:
+        """Returns the result of a pass. `position` is the vector of which the parameters are views."""
         self._full_steps -= 1
-        is_small = len(position) < LARGE
-        if is_small and position.is_cpu and self._is_active:
-            values = position.numpy().data.cast("B")
-            if len(self._copy) != len(values):
-                self._copy = bytearray(len(values))
-            memoryview(self._copy)[:] = values
-            yield
-            if self._copy != values:  # Only a changed norm counts, as on other devices.
-                before = torch.frombuffer(self._copy, dtype=torch.float32)
-                self._reject(_norms(before.split(self._lengths)) != _norms(position.split(self._lengths)))
-        elif self._full_steps >= 0 or is_small or not self._is_active:
+        is_small = position.numel() < LARGE
+        if is_small and self._watches_access and position.is_cpu:
+            try:
+                return self._watching_access(position, work)
+            except RuntimeError as error:
+                if _REFUSED_ACCESS not in str(error):
+                    raise
+            self._watches_access = False
+            undo()
+        if self._full_steps >= 0 or is_small or not self._is_active:
             with self.fully():
-                yield
-        else:
-            bits = position.view(torch.int32)
-            before = bits[self._sampled]
-            yield
-            self._reject((bits[self._sampled] != before).any(1))
+                return work()
+        bits = position.view(torch.int32)
+        before = bits[self._sampled]
+        result = work()
+        self._reject((bits[self._sampled] != before).any(1))
+        return result
+
+    def _watching_access(self, position: Tensor, work: Callable[[], float]) -> float:
+        """A lazy clone shares the vector's memory until something may write to it, and so costs nothing."""
+        before = torch._lazy_clone(position)
+        try:
+            result = work()
+            if not torch._C._is_cow_tensor(position):  # Some kernels ask for more access than they need.
+                self._watches_access, self._left = False, before
+                self._reject(_norms(before.split(self._lengths)) != _norms(position.split(self._lengths)))
+            return result
+        finally:
+            del before
+            position.data_ptr()  # It owns its memory again.
 
     @cached_property
     def _sampled(self) -> Tensor:

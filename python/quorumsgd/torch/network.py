@@ -3,6 +3,7 @@
 import math
 from collections.abc import Iterable, Iterator, Mapping
 from contextlib import contextmanager
+from operator import attrgetter
 from typing import Any
 
 import pyarrow as pa
@@ -23,6 +24,7 @@ from quorumsgd.torch.vectors import Flat
 
 # The steps of a power iteration after averaging.
 _SETTLING_PASSES = 20
+_VERSION = attrgetter("_version")
 
 
 class Network:
@@ -182,8 +184,8 @@ class Network:
         if gradient.parts:
             gradient.parts.clear()  # The new gradient needs their memory.
         self.load(parameters, buffers, training=True)
-        with self.guard.step(parameters.values):
-            loss = (self._scaled_backward if self.scales_loss else self.backward)(rows, key).item()
+        backward = self._scaled_backward if self.scales_loss else self.backward
+        loss = self.guard.step(parameters.values, lambda: backward(rows, key).item(), lambda: self._undo(rows))
         self._collect(rows, parameters, buffers, gradient)
         if math.isnan(loss) and all(each.isfinite().all() for each in gradient.parts or [gradient.values]):
             # A plain loop goes on then.
@@ -194,15 +196,20 @@ class Network:
     def _scaled_backward(self, rows: Rows, key: int) -> Tensor:
         scale = LossScale(self._loaded.values[sum(map(math.prod, self._buffer_shapes)) :])
         while not scale.accepts(loss := self.backward(rows, key, scale.factor), self.parameters):
-            self._copy_buffers()
-            rows._micro_batches = [part._fresh() for part in self._micro_batches(rows)]
+            self._undo(rows)
         return loss
+
+    def _undo(self, rows: Rows) -> None:
+        """Allows a pass to be repeated."""
+        self.module.zero_grad()
+        self._copy_buffers()
+        rows._micro_batches = [part._fresh() for part in self._micro_batches(rows)]
 
     def unchecked_gradient(self, rows: Rows, key: int, parameters: Flat, buffers: Flat, gradient: Flat) -> Tensor:
         """Does the same without waiting for the device. The loss is NaN if the step must be repeated by `gradient`."""
         self.load(parameters, buffers, training=True)
         norms = self.guard.norms()
-        loss = self.backward(rows, key)
+        loss = self.backward(rows, key).double().reshape(())
         changed = (self.guard.norms() != norms).any()
         self._collect(rows, parameters, buffers, gradient)
         return loss.to(self.device).masked_fill(changed, math.nan)
@@ -266,31 +273,39 @@ class Network:
 
     def backward(self, rows: Rows, key: int, scale: float = 1) -> Tensor:
         """Returns the loss, and leaves its gradient with the parameters. Micro-batches count by rows or tokens."""
-        versions = [parameter._version for parameter in self.parameters]
+        versions = list(map(_VERSION, self.parameters))
         seed_all(key, self.device)
-        losses = []
         parts = list(self._micro_batches(rows))
-        weights = [self.definition.adapter.weight(part) for part in parts] if len(parts) > 1 else [1]
-        for part, weight in zip(parts, weights, strict=True):
-            if not weight and any(weights):
-                continue
-            loss = self.loss(part)
-            if not loss.requires_grad:
-                raise RejectedError(
-                    "loss", "a tensor without a gradient", "one that is computed from the model's parameters"
-                )
-            self.notes.add(self.parts or {}, part.size)
-            loss = loss if weight == sum(weights) else loss * (weight / sum(weights))
-            (loss if scale == 1 else loss.float() * scale).backward()
-            losses.append(loss.detach().double().reshape(()))
-        for name, parameter, version in zip(self._trained, self.parameters, versions, strict=True):
-            if parameter._version != version:
-                raise changed_parameter(name)
-        return sum(losses[1:], losses[0])
+        if len(parts) == 1:
+            loss = self._backward(parts[0], 1, scale)
+        else:
+            weights = [self.definition.adapter.weight(part) for part in parts]
+            losses = [
+                self._backward(part, weight / sum(weights) if weight else 1, scale).double().reshape(())
+                for part, weight in zip(parts, weights, strict=True)
+                if weight or not any(weights)
+            ]
+            loss = sum(losses[1:], losses[0])
+        if versions != list(map(_VERSION, self.parameters)):
+            for name, parameter, version in zip(self._trained, self.parameters, versions, strict=True):
+                if parameter._version != version:
+                    raise changed_parameter(name)
+        return loss
+
+    def _backward(self, part: Rows, share: float, scale: float) -> Tensor:
+        loss = self.loss(part)
+        if not loss.requires_grad:
+            expected = "one that is computed from the model's parameters"
+            raise RejectedError("loss", "a tensor without a gradient", expected)
+        if self.parts:
+            self.notes.add(self.parts, part.size)
+        loss = loss if share == 1 else loss * share
+        (loss if scale == 1 else loss.float() * scale).backward()
+        return loss.detach()
 
     def loss(self, rows: Rows) -> Tensor:
         loss = self.definition.loss(self.module, rows._ready())
-        if isinstance(loss, Mapping) and "loss" in loss:
+        if not isinstance(loss, Tensor) and isinstance(loss, Mapping) and "loss" in loss:
             self.parts, loss = numbers_of(loss), loss["loss"]
         if not isinstance(loss, Tensor) or loss.numel() != 1:
             found = f"a tensor of shape {list(loss.shape)}" if isinstance(loss, Tensor) else type(loss).__name__

@@ -1,13 +1,16 @@
 """Minibatches as the user's functions see them, and the Arrow streams that they come from."""
 
 import copy
+import sys
 from collections.abc import Callable, Iterator, Mapping, Sequence
+from functools import cached_property
 from types import MappingProxyType
 from typing import Any, NamedTuple
 
 import numpy as np
 import pyarrow as pa
 import torch
+from numpy.typing import NDArray
 from torch.utils._pytree import tree_map
 
 from quorumsgd.torch import columns
@@ -52,6 +55,8 @@ class Rows(Mapping[str, Any]):
         self.device = torch.device(device)
         self._names: list[str] = arrow.schema.names
         self._converted: dict[str, Any] = {}
+        # Columns that were converted before anybody asked for them.
+        self._ahead: dict[str, torch.Tensor] = {}
         self._required: set[str] = set()
         self._read: set[str] = set()
         self._prepared: Callable[[], Prepared] | None = None
@@ -94,10 +99,19 @@ class Rows(Mapping[str, Any]):
 
     def get(self, name: str, default: Any = None) -> Any:
         if name in self._names and name not in self._converted:
-            self._read.add(name)
+            # torch.compile fails on Arrow's arrays. Without it, its import would only cost seconds.
+            (self._convert_uncompiled if "torch._dynamo" in sys.modules else self._convert)(name)
+        return self._converted.get(name, default)
+
+    def _convert(self, name: str) -> None:
+        self._read.add(name)
+        if name in self._ahead:
+            self._converted[name] = self._ahead.pop(name)
+        else:
             shape = None if self._shapes is None else self._shapes.get(name, ())
             self._converted[name] = columns.values(self.arrow.column(name), self.device, shape)
-        return self._converted.get(name, default)
+
+    _convert_uncompiled = torch._disable_dynamo(_convert)
 
     def __contains__(self, name: object) -> bool:
         return name in self._names
@@ -132,7 +146,12 @@ class Table:
     def __len__(self) -> int:
         return int(self._begins[-1])
 
-    def take(self, rows: Sequence[int]) -> pa.RecordBatch:
+    @cached_property
+    def row_bytes(self) -> int:
+        """The mean size of a row, which is at least 1."""
+        return int(sum(batch.get_total_buffer_size() for batch in self._batches)) // max(1, len(self)) + 1
+
+    def take(self, rows: Sequence[int] | NDArray[np.int32]) -> pa.RecordBatch:
         positions = np.asarray(rows, dtype=np.int64)
         if len(self._batches) == 1:
             return self._batches[0].take(positions)

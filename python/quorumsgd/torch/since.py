@@ -39,3 +39,6 @@ BLUEPRINTS: Final = 6
 TRANSFORMERS_TRAINER: Final = 6
 # A Lightning module gets the modes, batch indices and validation results of Lightning's Trainer.
 LIGHTNING_TRAINER: Final = 6
+
+# On a CPU, a small model sums its norms in single precision too.
+QUICK_SUMS: Final = 7

@@ -7,7 +7,6 @@ from functools import cached_property
 
 import torch
 from torch import Tensor
-from torch._utils import _flatten_dense_tensors
 
 from quorumsgd.torch.files import VectorFile
 
@@ -18,6 +17,7 @@ Operand = int | Tensor | VectorFile
 _SHORT_SUM = 1 << 18
 # A smaller sum may have lost squares that single precision cannot hold.
 _SMALLEST_SUM = 1e-24
+_CACHE_LINE = 64
 
 
 class Flat:
@@ -52,8 +52,18 @@ def zeros(length: int, device: torch.device) -> Flat:
     return Unjoined(length) if device.type == "cpu" else Flat(torch.zeros(length, dtype=torch.float32, device=device))
 
 
-def _short_blocks(values: Tensor) -> Iterable[Tensor]:
-    return values.split(_SHORT_SUM) if len(values) > _SHORT_SUM else (values,)
+def _short_blocks(parts: list[Tensor]) -> Iterator[Tensor]:
+    for part in parts:
+        if part.numel() > _SHORT_SUM:
+            yield from part.view(-1).split(_SHORT_SUM)
+        else:
+            yield part.ravel()
+
+
+def _aligned_copy(part: Tensor) -> Tensor:
+    """Returns a copy at the same place within a cache line, on which the rounding of a sum may depend."""
+    offset = part.data_ptr() % _CACHE_LINE // part.element_size()
+    return part.new_empty(offset + part.numel())[offset:].view(part.shape).copy_(part)
 
 
 class Vectors:
@@ -94,9 +104,12 @@ class Vectors:
         if isinstance(x, VectorFile):
             x.read(self.values(y))
             return
-        source = self.flat(x)
-        self.values(y).copy_(source.values)
-        self._held[y].unused = source.unused
+        source, target = self.flat(x), self._held[y]
+        if source.parts and target.parts is not None:  # A prefetched gradient is then summed like any other.
+            target.parts = list(map(_aligned_copy, source.parts))
+        else:
+            target.values.copy_(source.values)
+        target.unused = source.unused
 
     def scale(self, y: int, a: float, begin: int = 0, end: int = sys.maxsize) -> None:
         for part in self._held[y].parts or [self.values(y)]:
@@ -140,8 +153,7 @@ class Vectors:
 
     def dot(self, y: int, x: Operand) -> float:
         if isinstance(x, int) and x == y and (parts := self._held[y].parts):
-            blocks = (block for part in parts for block in _short_blocks(part.view(-1)))
-            return self._quick_squares(blocks) or self._squares(parts)
+            return self._quick_squares(_short_blocks(parts)) or self._squares(parts)
         return self.dot_on_device(self.values(y), self.values(x)).item()
 
     def _quick_squares(self, blocks: Iterable[Tensor]) -> float | None:
@@ -151,9 +163,6 @@ class Vectors:
 
     def _squares(self, parts: list[Tensor]) -> float:
         """Sums in the blocks of the joined vector, and so with its rounding."""
-        if sum(map(Tensor.numel, parts)) < _SHORT_SUM:  # One copy takes less time than a pass over the parts.
-            joined = _flatten_dense_tensors(parts)
-            return self.dot_on_device(joined, joined).item()
         block = torch.empty(self._block, dtype=torch.float64, device="cpu")
         doubles, total, filled = block.numpy(), 0.0, 0
         for part in parts:

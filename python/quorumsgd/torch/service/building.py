@@ -100,9 +100,8 @@ class Building:
         require_layout(self.definition.module, layout)
         self.network = network = Network(self.definition, layout, self._vectors.device, self.processes)
         is_large = sum(each.numel() for each in network.parameters) >= LARGE
-        self._vectors.sums_quickly = (
-            is_large and network.behaviour >= since.LEAN_LARGE_MODELS and network.device.type == "cpu"
-        )
+        is_quick = network.behaviour >= (since.LEAN_LARGE_MODELS if is_large else since.QUICK_SUMS)
+        self._vectors.sums_quickly = is_quick and network.device.type == "cpu"
         if network.preparer:
             network.preparer.fork()
 

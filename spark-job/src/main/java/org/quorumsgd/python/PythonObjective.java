@@ -3,6 +3,7 @@ package org.quorumsgd.python;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.quorumsgd.agent.EvaluationSums;
 import org.quorumsgd.agent.Model;
 import org.quorumsgd.agent.NamedMeans;
@@ -28,15 +29,13 @@ final class PythonObjective implements Objective {
 
     private final PythonProblem problem;
     private final int agent;
+    private final List<ParameterBlock> blocks;
     private final Worker worker;
     private final WorkerResidence residence;
     private final RandomStreams streams;
-    private final BatchSampler sampler;
+    private final AnnouncedSteps steps;
     private final int[] probeRows;
-    /** The step that would follow the last one, and the first that the worker does not expect yet. */
-    private long nextStep = -1;
 
-    private long unexpected;
     private boolean hasAllValidationRows;
 
     PythonObjective(PythonProblem problem, int agent, Worker worker) {
@@ -44,6 +43,7 @@ final class PythonObjective implements Objective {
         ArrowPartitions rows = problem.rows();
         this.problem = problem;
         this.agent = agent;
+        this.blocks = problem.blocks();
         this.worker = worker;
         this.residence = new WorkerResidence(
                 worker, problem.usesOwnOptimiser(), problem.trial().findings(), configuration);
@@ -56,12 +56,18 @@ final class PythonObjective implements Objective {
             worker.map(split.label(), List.of(rows.heldOut(agent, split)));
         }
         List<Integer> batchSizes = configuration.value(Keys.BATCH_SIZES);
-        this.sampler = new BatchSampler(
+        BatchSampler sampler = new BatchSampler(
                 size,
                 batchSizes.isEmpty() ? configuration.value(Keys.BATCH_SIZE) : batchSizes.get(agent),
                 epoch -> streams.stream(Purpose.SAMPLING, agent, epoch),
                 rows.agents(),
                 configuration.value(Keys.SHUFFLE));
+        this.steps = new AnnouncedSteps(
+                worker,
+                sampler,
+                step -> streams.key(Purpose.LAYERS, agent, step),
+                problem.trial().findings().prepares() ? problem.interpreter().preparers() + 1 : 0,
+                problem.scheduler().steps());
         int probed =
                 (int) Math.min(size, (configuration.value(Keys.PROBE_BATCH_SIZE) + rows.agents() - 1L) / rows.agents());
         this.probeRows = DistinctRows.of(streams.stream(Purpose.PROBE, agent, 0), size, probed);
@@ -69,43 +75,26 @@ final class PythonObjective implements Objective {
 
     @Override
     public double gradient(long step, Vector parameters, Vector statistics, Vector gradient) {
-        if (problem.trial().findings().prepares()) {
-            announceAfter(step);
-        }
-        return gradient(
-                "gradient",
-                sampler.batch(step),
-                step,
-                streams.key(Purpose.LAYERS, agent, step),
-                parameters,
-                statistics,
-                gradient);
-    }
-
-    /** Minibatches follow from their steps, so the worker can prepare them across the ends of rounds. */
-    private void announceAfter(long step) {
-        unexpected = step == nextStep ? unexpected : step;
-        nextStep = step + 1;
-        for (; unexpected <= nextStep + problem.interpreter().preparers(); unexpected++) {
-            worker.send(
-                    "expect", sampler.batch(unexpected), unexpected, streams.key(Purpose.LAYERS, agent, unexpected));
-        }
+        steps.prepareFor(step);
+        return gradient("gradient", List.of(step), parameters, statistics, gradient);
     }
 
     @Override
     public double probe(Vector parameters, Vector statistics, Vector gradient) {
         Vector moved = statistics.copy();
-        double loss = gradient(
-                "probe", probeRows, 0, streams.key(Purpose.PROBE, agent, PROBE_LAYERS), parameters, moved, gradient);
+        List<Object> minibatch = List.of(probeRows, streams.key(Purpose.PROBE, agent, PROBE_LAYERS));
+        double loss = gradient("probe", minibatch, parameters, moved, gradient);
         moved.free();
         return loss;
     }
 
     private double gradient(
-            String function, int[] rows, long step, long key, Vector parameters, Vector statistics, Vector gradient) {
+            String function, List<Object> minibatch, Vector parameters, Vector statistics, Vector gradient) {
         WorkerVector buffers = statistics instanceof WorkerVector here ? here : residence.copyOf(statistics);
         WorkerVector result = gradient instanceof WorkerVector here ? here : residence.zeros(gradient.length());
-        Object[] arguments = {rows, step, key, residence.operand(parameters), buffers.number(), result.number()};
+        Object[] arguments = Stream.concat(
+                        minibatch.stream(), Stream.of(residence.operand(parameters), buffers.number(), result.number()))
+                .toArray();
         double loss = 0;
         if (residence.isSumming()) {
             worker.send(function, arguments);
@@ -166,7 +155,7 @@ final class PythonObjective implements Objective {
 
     @Override
     public List<ParameterBlock> blocks() {
-        return problem.blocks();
+        return blocks;
     }
 
     @Override

@@ -81,6 +81,34 @@ def test_master_weights_follow_the_exchanges_and_a_scheduler_of_the_asked_steps_
     assert algorithm or plain.history.rate_factor.max() == pytest.approx(math.sqrt(2))
 
 
+def test_a_fit_without_an_optimiser_is_the_fit_with_pytorchs_adamw(spark):
+    settings = {"model": perceptron, "loss": cross_entropy, "agents": 2, "epochs": 1}
+    default, _ = fit(spark, DIGITS, **settings)
+    stated, _ = fit(spark, DIGITS, optimizer=lambda model: torch.optim.AdamW(model.parameters()), **settings)
+
+    assert default.summary["quorum_sha256"] == stated.summary["quorum_sha256"]
+    assert default.configuration["optimiser"] == stated.configuration["optimiser"]
+
+
+@pytest.mark.long
+@pytest.mark.parametrize(
+    ("stated", "name"),
+    [
+        ({"behaviour": 6}, "adamw"),
+        ({"optimiser_weight_decay": 0.1}, "adamw"),
+        ({"algorithm": "diloco"}, "adamw"),
+        ({"coupling_velocity_gain": 1, "coupling_gain": 1}, "adamw"),
+        ({"algorithm": "downpour"}, "nesterov"),
+        ({"optimiser_name": "python"}, "python"),
+    ],
+)
+def test_quorums_optimiser_stays_where_a_stated_key_needs_it(spark, stated, name):
+    fitted, _ = fit(spark, DIGITS, model=perceptron, loss=cross_entropy, agents=2, epochs=0.2, **stated)
+
+    assert fitted.configuration["optimiser"]["name"] == name
+    assert not any("is not used" in each for each in fitted.warnings)
+
+
 @pytest.mark.long
 def test_an_optimiser_that_undoes_the_exchanges_is_named(spark):
     settings = {"model": perceptron, "loss": cross_entropy, "agents": 2, "epochs": 0.2}

@@ -28,8 +28,10 @@ def assert_agree(found, expected):
     assert found.metrics["validation_loss"] == pytest.approx(expected.metrics["validation_loss"], abs=1e-4)
 
 
-def test_losses_are_those_of_the_cpu_and_no_step_reads_a_number(rows, tmp_path):
+@pytest.mark.parametrize("placement", ["packed", "sharded"])
+def test_losses_are_those_of_the_cpu_and_no_step_reads_a_number(rows, tmp_path, placement):
     settings = SETTINGS | {"optimiser_name": "adamw", "learning_rate_initial": 0.01, "probe_every_epochs": 0}
+    settings["placement"] = placement
 
     fitted = QuorumTorch(**lazy.parts(reads=str(tmp_path / "reads")), **settings, device="lazy").fit(rows)
 

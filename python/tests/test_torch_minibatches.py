@@ -41,7 +41,7 @@ def test_every_kind_of_column_arrives_as_from_its_own_minibatch(agent):
     converted_ahead = set()
     for first in range(0, 10 * STEPS, STEPS):
         for step, positions in enumerate(announce(agent, first), first):
-            rows, key = agent.minibatches.take(step)
+            rows, key, _ = agent.minibatches.take(step)
             expected = agent.network.minibatch(agent.table.take(positions), step)
             converted_ahead |= rows._ahead.keys()
 

@@ -5,6 +5,7 @@ import math
 import os
 import signal
 import sys
+import textwrap
 import threading
 import time
 from pathlib import Path
@@ -115,3 +116,47 @@ def test_a_python_without_pytorch_is_named(spark, rows, tmp_path, monkeypatch):
 
     with pytest.raises(InvalidInputError, match=r"^Invalid Python: .* has no module torch"):
         fit(rows, lambda module, batch: 0, agents=2)
+
+
+def use_python(spark, monkeypatch, folder, script):
+    """Makes a script the workers' Python."""
+    python = folder / "python"
+    python.write_text(f"#!{sys.executable}\nimport os, runpy, subprocess, sys\n{textwrap.dedent(script)}")
+    python.chmod(0o755)
+    monkeypatch.setattr(spark.sparkContext, "pythonExec", str(python))
+
+
+def test_workers_start_by_themselves_if_forked_ones_are_out_of_reach(spark, rows, tmp_path, monkeypatch):
+    expected = fit(rows, lambda module, batch: 0, agents=2).summary["quorum_sha256"]
+    # As in a container, the server knows its workers by other numbers than the executor does.
+    script = """
+        fork = os.fork
+        os.fork = lambda: fork() and 2**22 + 1
+        runpy.run_module(sys.argv[2], run_name="__main__", alter_sys=True)
+        """
+    use_python(spark, monkeypatch, tmp_path, script)
+
+    assert fit(rows, lambda module, batch: 0, agents=2).summary["quorum_sha256"] == expected
+
+
+@pytest.mark.parametrize("starts_cuda", [False, pytest.param(True, marks=pytest.mark.long)])
+def test_workers_of_a_gpu_are_forked_unless_an_import_has_started_cuda(spark, rows, tmp_path, monkeypatch, starts_cuda):
+    # The executor asks for a GPU, and the worker computes on the CPU.
+    script = f"""
+        import torch
+        from quorumsgd.torch import service
+        print("a banner", flush=True)
+        torch.importer = os.getpid()
+        torch.cuda._is_in_bad_fork = lambda: {starts_cuda} and os.getpid() != torch.importer
+        service._device = lambda name: torch.device("cpu")
+        runpy.run_module(sys.argv[2], run_name="__main__", alter_sys=True)
+        """
+    use_python(spark, monkeypatch, tmp_path, script)
+
+    def loss(module, batch):
+        (tmp_path / f"forked {os.getpid() != torch.importer}").touch()
+        return 0
+
+    fit(rows, loss, agents=1, device="cuda")
+
+    assert [file.name for file in tmp_path.glob("forked *")] == [f"forked {not starts_cuda}"]

@@ -77,7 +77,7 @@ class QuorumTorch(TorchStage, Estimator[QuorumTorchModel], HasInputCols, HasLabe
     predict : (model, rows) -> tensor, list or dict of those, optional
         Returns one entry for each row. `transform` needs it.
     optimizer : (model) -> torch.optim.Optimizer, optional
-        By default agents use AdamW.
+        By default `torch.optim.AdamW(model.parameters())`.
     scheduler : (optimizer) or (optimizer, steps) -> learning-rate scheduler, optional
         `steps` is the number of its steps in the run.
     scheduler_interval : "step" or "epoch", default "step"

@@ -30,24 +30,27 @@ class WriteGuard:
         self._lengths = [each.numel() for each in self._parameters]
         self._full_steps = _FIRST_STEPS
         self._watches_access = is_active and hasattr(torch._C, "_is_cow_tensor")
+        self._postpones = False
+        # For each parameter, whether it has changed since the last verdict. It stays on the device.
+        self._changed: Tensor | None = None
         # Memory that a parameter has left. A NumPy array may still point to it.
         self._left: Tensor | None = None
 
     def check_next_step_fully(self) -> None:
         self._full_steps = max(1, self._full_steps)
 
-    def norms(self) -> Tensor:
+    def _norms(self) -> Tensor:
         if not self._is_active:
             return self._parameters[0].new_empty(0)
         return _norms([each.detach() for each in self._parameters])
 
     @contextmanager
     def fully(self) -> Iterator[None]:
-        before = self.norms()
+        before = self._norms()
         yield
-        self._reject(self.norms() != before)
+        self._reject(self._norms() != before)
 
-    def step(self, position: Tensor, work: Callable[[], float], undo: Callable[[], None]) -> float:
+    def step(self, position: Tensor, work: Callable[[], Tensor], undo: Callable[[], None]) -> Tensor:
         """Returns the result of a pass. `position` is the vector of which the parameters are views."""
         self._full_steps -= 1
         is_small = position.numel() < LARGE
@@ -68,7 +71,7 @@ class WriteGuard:
         self._reject((bits[self._sampled] != before).any(1))
         return result
 
-    def _watching_access(self, position: Tensor, work: Callable[[], float]) -> float:
+    def _watching_access(self, position: Tensor, work: Callable[[], Tensor]) -> Tensor:
         """A lazy clone shares the vector's memory until something may write to it, and so costs nothing."""
         before = torch._lazy_clone(position)
         try:
@@ -88,9 +91,24 @@ class WriteGuard:
         offsets = (torch.tensor(self._lengths)[:, None] - 1) * torch.arange(_SAMPLES) // (_SAMPLES - 1)
         return (starts[:, None] + offsets).to(self._parameters[0].device)
 
-    def _reject(self, changed: Tensor) -> None:
-        for index in changed.nonzero().flatten().tolist():
+    @contextmanager
+    def postponing(self) -> Iterator[None]:
+        """Inside this block, the guard reads nothing from the device. `conclude` does that later."""
+        self._postpones = True
+        try:
+            yield
+        finally:
+            self._postpones = False
+
+    def conclude(self) -> None:
+        changed, self._changed = self._changed, None
+        for index in () if changed is None else changed.nonzero().flatten().tolist():
             raise changed_parameter(self._names[index])
+
+    def _reject(self, changed: Tensor) -> None:
+        self._changed = changed if self._changed is None else self._changed | changed
+        if not self._postpones:
+            self.conclude()
 
 
 def _norms(tensors: Sequence[Tensor]) -> Tensor:

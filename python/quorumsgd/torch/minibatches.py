@@ -24,6 +24,14 @@ class _Block(NamedTuple):
     keys: list[int]
 
 
+class Minibatch(NamedTuple):
+    rows: Rows
+    # Seeds the random generators of its step.
+    key: int
+    # Those of its rows in the table.
+    positions: NDArray[np.int32]
+
+
 class Minibatches:
     """A queue of consecutive steps. It works in blocks, because a small model's step is short beside a few calls."""
 
@@ -31,7 +39,7 @@ class Minibatches:
         """`prepare` runs so many steps ahead."""
         self._network, self._table, self._ahead = network, table, ahead if network.preparer else 0
         self._announced: deque[_Block] = deque()
-        self._made: deque[tuple[Rows, int]] = deque()
+        self._made: deque[Minibatch] = deque()
         self._last: Rows | None = None
 
     def announce(self, first_step: int, positions: bytes, keys: list[int], starts_again: bool) -> None:
@@ -45,14 +53,12 @@ class Minibatches:
         for at in range(0, len(keys), steps):
             self._announced.append(_Block(first_step + at, by_step[at : at + steps], keys[at : at + steps]))
 
-    def take(self, step: int) -> tuple[Rows, int]:
-        """Returns the rows of a step, and the key that seeds its random generators."""
+    def take(self, step: int) -> Minibatch:
         while self._announced and len(self._made) <= self._ahead:
             self._make(self._announced.popleft())
-        self._last, key = self._made.popleft()
-        if self._last.step != step:  # The steps after a divergence are left out.
-            return self.take(step)
-        return self._last, key
+        minibatch = self._made.popleft()
+        self._last = minibatch.rows
+        return minibatch if minibatch.rows.step == step else self.take(step)  # A divergence leaves steps out.
 
     def _make(self, block: _Block) -> None:
         steps, size = block.positions.shape
@@ -63,7 +69,7 @@ class Minibatches:
             batch = gathered.take(np.arange(index * size, (index + 1) * size)) if steps > 1 else gathered
             rows = self._network.minibatch(batch, block.first_step + index, key)
             rows._ahead = {name: parts[index] for name, parts in converted.items()}
-            self._made.append((rows, key))
+            self._made.append(Minibatch(rows, key, block.positions[index]))
 
     def _converted(self, gathered: pa.RecordBatch, size: int) -> dict[str, tuple[Tensor, ...]]:
         """Returns each step's tensors of the columns that the last step has read."""

@@ -20,7 +20,7 @@ from quorumsgd.torch.notes import Notes, numbers_of
 from quorumsgd.torch.preparation import Preparer
 from quorumsgd.torch.rejection import RejectedError
 from quorumsgd.torch.rows import Rows
-from quorumsgd.torch.vectors import Flat
+from quorumsgd.torch.vectors import Flat, Unjoined
 
 # The steps of a power iteration after averaging.
 _SETTLING_PASSES = 20
@@ -181,17 +181,29 @@ class Network:
 
     def gradient(self, rows: Rows, key: int, parameters: Flat, buffers: Flat, gradient: Flat) -> float:
         """Returns the loss, writes its gradient, and moves the buffers on."""
-        if gradient.parts:
-            gradient.parts.clear()  # The new gradient needs their memory.
+        loss = self._gradient(rows, key, parameters, buffers, gradient).item()
+        if math.isnan(loss) and all(each.isfinite().all() for each in gradient.parts or [gradient.values]):
+            return self.defined_training_loss(rows, key)  # A plain loop goes on then.
+        return loss
+
+    def unchecked_gradient(self, rows: Rows, key: int, *vectors: Flat) -> Tensor:
+        """Does the same without waiting for the device. The caller looks at the loss and asks the guard later."""
+        with self.guard.postponing():
+            return self._gradient(rows, key, *vectors).to(self.device).double().reshape(())
+
+    def _gradient(self, rows: Rows, key: int, parameters: Flat, buffers: Flat, gradient: Flat) -> Tensor:
+        # The new gradient needs their memory, and a norm in single precision depends on how it is cut.
+        if isinstance(gradient, Unjoined) and (gradient.parts or self.behaviour >= since.QUICK_SUMS):
+            gradient.forget()
         self.load(parameters, buffers, training=True)
         backward = self._scaled_backward if self.scales_loss else self.backward
-        loss = self.guard.step(parameters.values, lambda: backward(rows, key).item(), lambda: self._undo(rows))
+        loss = self.guard.step(parameters.values, lambda: backward(rows, key), lambda: self._undo(rows))
         self._collect(rows, parameters, buffers, gradient)
-        if math.isnan(loss) and all(each.isfinite().all() for each in gradient.parts or [gradient.values]):
-            # A plain loop goes on then.
-            seed_all(key, self.device)
-            return sum(self.defined_loss(part) * part.size for part in self._micro_batches(rows)) / rows.size
         return loss
+
+    def defined_training_loss(self, rows: Rows, key: int) -> float:
+        seed_all(key, self.device)
+        return sum(self.defined_loss(part) * part.size for part in self._micro_batches(rows)) / rows.size
 
     def _scaled_backward(self, rows: Rows, key: int) -> Tensor:
         scale = LossScale(self._loaded.values[sum(map(math.prod, self._buffer_shapes)) :])
@@ -204,15 +216,6 @@ class Network:
         self.module.zero_grad()
         self._copy_buffers()
         rows._micro_batches = [part._fresh() for part in self._micro_batches(rows)]
-
-    def unchecked_gradient(self, rows: Rows, key: int, parameters: Flat, buffers: Flat, gradient: Flat) -> Tensor:
-        """Does the same without waiting for the device. The loss is NaN if the step must be repeated by `gradient`."""
-        self.load(parameters, buffers, training=True)
-        norms = self.guard.norms()
-        loss = self.backward(rows, key).double().reshape(())
-        changed = (self.guard.norms() != norms).any()
-        self._collect(rows, parameters, buffers, gradient)
-        return loss.to(self.device).masked_fill(changed, math.nan)
 
     def _collect(self, rows: Rows, parameters: Flat, buffers: Flat, gradient: Flat) -> None:
         """Moves the module's gradients and buffers into their vectors."""

@@ -4,6 +4,7 @@ import inspect
 import json
 import warnings
 from collections.abc import Callable
+from dataclasses import replace
 from typing import Any
 from unittest import mock
 
@@ -25,9 +26,18 @@ _CPU = torch.device("cpu")
 _COUNTER_BYTES = 8
 
 
+def _adamw(module: torch.nn.Module) -> torch.optim.Optimizer:
+    return torch.optim.AdamW(module.parameters())
+
+
+def with_default(definition: Definition) -> Definition:
+    """Gives PyTorch's AdamW to a model that has no optimiser, but something to train."""
+    lacks_one = not definition.optimizer and any(each.requires_grad for each in definition.module.parameters())
+    return replace(definition, optimizer=_adamw) if lacks_one else definition
+
+
 def create(definition: Definition) -> torch.optim.Optimizer:
-    assert definition.optimizer is not None
-    optimizer = definition.optimizer(definition.module)
+    optimizer = (definition.optimizer or _adamw)(definition.module)
     if not isinstance(optimizer, torch.optim.Optimizer):
         raise RejectedError(
             "optimizer",

@@ -42,3 +42,5 @@ LIGHTNING_TRAINER: Final = 6
 
 # On a CPU, a small model sums its norms in single precision too.
 QUICK_SUMS: Final = 7
+# On a device, the loss of a minibatch without labels is computed at the round's end, so that no step waits for it.
+UNREAD_STEPS: Final = 7

@@ -40,6 +40,11 @@ class Unjoined(Flat):
     def __init__(self, length: int) -> None:
         self._length, self.parts = length, []
 
+    def forget(self) -> None:
+        """Becomes what it was at the start."""
+        vars(self).pop("values", None)
+        self.parts, self.views = [], None
+
     @cached_property
     def values(self) -> Tensor:  # type: ignore[override]
         parts, self.parts = self.parts, None

@@ -17,28 +17,25 @@ from quorumsgd.torch.rejection import RejectedError
 
 _PIPE_BYTES = 1 << 20
 _GREETING = b"quorum worker\n"
+_ASKS_NVML = "PYTORCH_NVML_BASED_CUDA_CHECK"
 
 
 def main() -> None:
     if os.name != "posix":
         sys.exit(f"Invalid operating system: {sys.platform} (expected Linux or macOS; on Windows, use WSL)")
 
-    # The protocol gets its own descriptors, so that the user's code can print.
-    requests: BinaryIO = os.fdopen(os.dup(0), "rb")
-    answers: BinaryIO = os.fdopen(os.dup(1), "wb")
-    os.dup2(os.open(os.devnull, os.O_RDONLY), 0)
-    os.dup2(2, 1)
+    requests, answers = _pipes()
     # Ctrl-C reaches the whole process group, and the JVM still needs its workers to end the round.
     signal.signal(signal.SIGINT, signal.SIG_IGN)
     # A worker skips the exit handlers, so multiprocessing's tracker removes its locks, such as tqdm's. That is no leak.
     sys.warnoptions.append("ignore:resource_tracker:UserWarning")
     sys.path.extend(path for path in os.environ["QUORUM_FALLBACK_PATH"].split(os.pathsep) if path not in sys.path)
-    answers.write(_GREETING)
-    answers.flush()
     try:
         _import()
         if "QUORUM_FORKS" in os.environ:
             requests, answers = forks.serve(requests, answers)
+            if _has_inherited_cuda():
+                _start_again(requests, answers)
         _serve(requests, answers)
     except BaseException as error:
         if "does not have a deterministic implementation" in str(error):
@@ -51,6 +48,20 @@ def main() -> None:
             answers.write(json.dumps(report).encode() + b"\n")
             answers.flush()
     os._exit(0)
+
+
+def _pipes() -> tuple[BinaryIO, BinaryIO]:
+    """Gives the protocol its own descriptors, so that the user's code can print."""
+    if inherited := os.environ.pop("QUORUM_PIPES", None):
+        descriptors = [int(each) for each in inherited.split()]
+        for each in descriptors:
+            os.set_inheritable(each, False)
+    else:
+        descriptors = [os.dup(0), os.dup(1)]
+        os.write(1, _GREETING)
+        os.dup2(os.open(os.devnull, os.O_RDONLY), 0)
+        os.dup2(2, 1)
+    return os.fdopen(descriptors[0], "rb"), os.fdopen(descriptors[1], "wb")
 
 
 def _import() -> None:
@@ -66,12 +77,32 @@ def _import() -> None:
         ) from error
     if "QUORUM_FORKS" in os.environ:
         # Every optimizer and pyarrow import the first two when they are first used.
+        # A library that looks for GPUs must not start their driver, which a forked process could not use.
+        is_stated = _ASKS_NVML in os.environ
+        os.environ.setdefault(_ASKS_NVML, "1")
         for name in ("torch._dynamo", "pandas", *os.environ.get("QUORUM_IMPORTS", "").split()):
             with suppress(Exception):
                 importlib.import_module(name)
+        if not is_stated:
+            del os.environ[_ASKS_NVML]
     _show_spark_files()
     gc.freeze()
     gc.enable()
+
+
+def _has_inherited_cuda() -> bool:
+    import torch
+
+    return os.environ["QUORUM_DEVICE"] != "cpu" and (torch.cuda.is_initialized() or torch.cuda._is_in_bad_fork())
+
+
+def _start_again(requests: BinaryIO, answers: BinaryIO) -> None:
+    """Replaces this process with a worker that imports PyTorch itself."""
+    for pipe in (requests, answers):
+        os.set_inheritable(pipe.fileno(), True)
+    del os.environ["QUORUM_FORKS"]
+    os.environ["QUORUM_PIPES"] = f"{requests.fileno()} {answers.fileno()}"
+    os.execv(sys.executable, sys.orig_argv)
 
 
 def _serve(requests: BinaryIO, answers: BinaryIO) -> None:

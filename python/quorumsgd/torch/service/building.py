@@ -14,7 +14,7 @@ from quorumsgd.torch.files import VectorFile
 from quorumsgd.torch.guard import LARGE
 from quorumsgd.torch.layout import Described, Findings, Layout
 from quorumsgd.torch.network import Network
-from quorumsgd.torch.optimizer import Stepper
+from quorumsgd.torch.optimizer import Stepper, with_default
 from quorumsgd.torch.rejection import RejectedError
 from quorumsgd.torch.rows import Table
 from quorumsgd.torch.vectors import Vectors
@@ -29,6 +29,7 @@ class Building:
         """`processes` run the user's `prepare`."""
         self._vectors, self.processes = vectors, processes
         self._build: partial[Definition] | None = None
+        self._tries_default_optimizer = False
         # The steps of the run, and those of an epoch.
         self._length: tuple[int, float] = 1, 1
         self.tables: dict[str, Table] = {}
@@ -74,8 +75,15 @@ class Building:
     def settings(self) -> dict[str, dict[str, Any]]:
         return self.definition.adapter.settings(self.definition.module)
 
+    def try_default_optimizer(self) -> None:
+        """Lets `size` and `trial` describe a model without an optimiser as one with AdamW."""
+        self._tries_default_optimizer = True
+
+    def _tried(self, definition: Definition) -> Definition:
+        return with_default(definition) if self._tries_default_optimizer else definition
+
     def size(self) -> dict[str, Any]:
-        return trial.size(self.definition, self._vectors.device)
+        return trial.size(self._tried(self.definition), self._vectors.device)
 
     def _unused_definition(self) -> Definition:
         """Gives away the module that `size` has built, or builds another."""
@@ -87,7 +95,14 @@ class Building:
     ) -> Findings:
         rows, device = Table().add(sample), self._vectors.device
         self.network, findings = trial.run(
-            self._unused_definition, device, rows, batch_size, label, shapes, behaviour, self.processes
+            lambda: self._tried(self._unused_definition()),
+            device,
+            rows,
+            batch_size,
+            label,
+            shapes,
+            behaviour,
+            self.processes,
         )
         self.definition = self.network.definition
         return findings

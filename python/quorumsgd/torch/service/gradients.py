@@ -3,9 +3,10 @@
 import time
 from functools import cached_property
 
-from quorumsgd.torch.minibatches import Minibatches
+import numpy as np
+
+from quorumsgd.torch.minibatches import Minibatch, Minibatches
 from quorumsgd.torch.notes import WAITING, Notes
-from quorumsgd.torch.rows import Rows
 from quorumsgd.torch.service.building import Building
 from quorumsgd.torch.service.rounds import Rounds
 from quorumsgd.torch.vectors import Operand, Vectors
@@ -32,9 +33,9 @@ class Gradients:
         self._rounds.clock.step()
         network = self._building.network
         if not network.preparer:
-            return self._gradient(*self._minibatches.take(step), parameters, buffers, result)
+            return self._gradient(self._minibatches.take(step), parameters, buffers, result)
         began, waited = time.perf_counter(), network.preparer.waited_seconds
-        loss = self._gradient(*self._minibatches.take(step), parameters, buffers, result)
+        loss = self._gradient(self._minibatches.take(step), parameters, buffers, result)
         seconds = time.perf_counter() - began
         network.notes.add({WAITING: (network.preparer.waited_seconds - waited) / seconds}, seconds)
         return loss
@@ -44,13 +45,13 @@ class Gradients:
         network = self._building.network
         notes, network.notes = network.notes, Notes()
         rows = network.minibatch(self._building.tables["training"].take(positions), 0, key)
-        loss = self._gradient(rows, key, parameters, buffers, result)
+        loss = self._gradient(Minibatch(rows, key, np.array(positions, np.int32)), parameters, buffers, result)
         network.notes = notes
         return loss
 
-    def _gradient(self, rows: Rows, key: int, parameters: Operand, buffers: int, result: int) -> float:
+    def _gradient(self, minibatch: Minibatch, parameters: Operand, buffers: int, result: int) -> float:
         network, vectors = self._building.network, (self._flat(parameters), self._flat(buffers), self._flat(result))
         if self._rounds.sums:
-            self._rounds.sums.gradient(network, rows, key, *vectors)
+            self._rounds.sums.gradient(minibatch, *vectors)
             return 0.0
-        return network.gradient(rows, key, *vectors)
+        return network.gradient(minibatch.rows, minibatch.key, *vectors)

@@ -1,10 +1,9 @@
 """What a worker keeps over the steps of a round: its sums, and the time of its exchange."""
 
-import math
-
+from quorumsgd.torch import since
 from quorumsgd.torch.clock import ExchangeClock
 from quorumsgd.torch.service.building import Building
-from quorumsgd.torch.sums import CheckedSums, DeviceSums, Totals
+from quorumsgd.torch.sums import DeviceSums, Sums, Totals
 from quorumsgd.torch.vectors import Operand, Vectors
 
 
@@ -14,17 +13,19 @@ class Rounds:
     def __init__(self, vectors: Vectors, building: Building) -> None:
         self._vectors, self._building = vectors, building
         self.clock = ExchangeClock(vectors.device)
-        self.sums: CheckedSums | DeviceSums | None = None
-        self._checks_each_step = vectors.device.type == "cpu"
+        self.sums: Sums | None = None
 
     @property
     def has_diverged(self) -> bool:
         """The round's other steps are then left out, so that the user's code meets no value that is not finite."""
         return self.sums is not None and self.sums.has_diverged
 
-    def begin_sums(self, can_be_repeated: bool) -> None:
-        checks = self._checks_each_step or self._building.network.scales_loss or not can_be_repeated
-        self.sums = CheckedSums(self._vectors) if checks else DeviceSums(self._vectors)
+    def begin_sums(self) -> None:
+        network = self._building.network
+        if network.device.type == "cpu" or network.behaviour < since.UNREAD_STEPS:
+            self.sums = Sums(self._vectors, network)
+        else:
+            self.sums = DeviceSums(self._vectors, network, self._building.tables["training"])
 
     def add_and_clip(self, loss: float, gradient: int, limit: float) -> None:
         """`loss` is that of a gradient which was computed before the sums began, and otherwise 0."""
@@ -35,8 +36,6 @@ class Rounds:
     def end_sums(self) -> Totals:
         assert self.sums is not None
         totals, self.sums = self.sums.totals(), None
-        # A loss that is NaN for minibatches without labels would otherwise have most rounds repeated.
-        self._checks_each_step |= not math.isfinite(totals["loss"] + totals["gradientNorm"])
         return totals
 
     def notes(self) -> dict[str, tuple[float, float]]:

@@ -106,7 +106,10 @@ public enum BehaviourChange {
     /** The fields of structs are recorded, so that a served model can reject unknown ones. */
     RECORDED_FIELDS(Behaviour.V6),
     /** {@code score} warns of predictions that are missing, all equal or at another level. */
-    CHECKED_PREDICTIONS(Behaviour.V6);
+    CHECKED_PREDICTIONS(Behaviour.V6),
+
+    /** A PyTorch model without an optimiser gets PyTorch's AdamW. */
+    TORCH_ADAMW(Behaviour.V7);
 
     final Behaviour since;
 

@@ -249,6 +249,11 @@ public final class Configuration implements Serializable {
                         == 1;
     }
 
+    /** Returns whether a PyTorch model without an optimiser gets {@code torch.optim.AdamW}, and not one of Quorum's. */
+    public boolean allowsDefaultOptimiser() {
+        return PythonSettings.allowsDefaultOptimiser(this);
+    }
+
     /** Returns whether the user has given the key. */
     public boolean states(Key<?> key) {
         return stated.containsKey(key);

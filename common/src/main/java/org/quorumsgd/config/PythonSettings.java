@@ -84,6 +84,22 @@ final class PythonSettings {
         return given;
     }
 
+    /** Quorum's own optimiser stays where the user tunes it, where the algorithm needs it, and in a stated DiLoCo, which has its paper's. */
+    static boolean allowsDefaultOptimiser(Configuration given) {
+        if (!given.behaviour().has(BehaviourChange.TORCH_ADAMW)) {
+            return false;
+        }
+        if (given.states(Keys.OPTIMISER_NAME)) {
+            return given.value(Keys.OPTIMISER_NAME) == OptimiserName.PYTHON;
+        }
+        return given.value(Keys.OPTIMISER_NAME) == OptimiserName.ADAMW
+                && Keys.all().stream()
+                        .filter(given::states)
+                        .noneMatch(key -> key.name().startsWith("optimiser."))
+                && given.value(Keys.COUPLING_VELOCITY_GAIN) == 0
+                && !(given.states(Keys.ALGORITHM) && given.value(Keys.ALGORITHM) == Algorithm.DILOCO);
+    }
+
     @SuppressWarnings("unchecked") // only a Key<T> fills its entry
     static <T> T value(Map<Key<?>, Object> given, Key<T> key) {
         return (T) given.getOrDefault(key, key.defaultValue());

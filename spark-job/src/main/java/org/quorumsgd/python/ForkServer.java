@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -49,14 +50,17 @@ final class ForkServer {
         }
     }
 
-    /** Returns a new worker, which the caller destroys. */
-    static Process fork(ProcessBuilder command) {
+    /** Returns a new worker, which the caller destroys, or nothing if a wrapper hides Python's processes from this JVM, as a container does. */
+    static Optional<Process> fork(ProcessBuilder command) {
         ForkServer server = take(command);
+        Optional<Process> worker = Optional.empty();
         try {
-            return server.fork();
-        } catch (RuntimeException e) {
-            server.giveBack();
-            throw e;
+            worker = server.fork();
+            return worker;
+        } finally {
+            if (worker.isEmpty()) {
+                server.giveBack();
+            }
         }
     }
 
@@ -93,7 +97,7 @@ final class ForkServer {
         }
     }
 
-    private synchronized Process fork() {
+    private synchronized Optional<Process> fork() {
         if (failure != null) {
             throw failure;
         }
@@ -107,10 +111,12 @@ final class ForkServer {
             throw fail(e);
         }
         try {
-            return new ForkedProcess(this, address);
-        } catch (IOException e) {
-            ProcessHandle.of(address.pid()).ifPresent(ProcessHandle::destroyForcibly);
-            throw new LostObjectiveException("Cannot open the pipes of a Python worker: " + e.getMessage());
+            ProcessHandle handle = process.descendant(address.pid())
+                    .orElseThrow(() -> new IOException("The server has no process " + address.pid()));
+            return Optional.of(new ForkedProcess(this, handle, address.pipes()));
+        } catch (IOException e) { // The worker ends with its input.
+            LOG.info("A Python worker starts by itself, because a forked one is out of reach: {}", e.getMessage());
+            return Optional.empty();
         } finally {
             send("opened");
         }

@@ -30,12 +30,13 @@ final class ForkedProcess extends Process {
     /** @param pipes the paths of its input, output and error, which exist until the server's next call */
     record Address(long pid, List<String> pipes) {}
 
-    ForkedProcess(ForkServer server, Address address) throws IOException {
+    ForkedProcess(ForkServer server, ProcessHandle handle, List<String> pipes) throws IOException {
         this.server = server;
-        handle = ProcessHandle.of(address.pid).orElseThrow(() -> new IOException("No process " + address.pid));
-        requests = new BufferedOutputStream(new FileOutputStream(address.pipes.get(0), true));
-        answers = new BufferedInputStream(new FileInputStream(address.pipes.get(1)));
-        printed = new FileInputStream(address.pipes.get(2));
+        this.handle = handle;
+        printed = new FileInputStream(pipes.get(2));
+        answers = new BufferedInputStream(new FileInputStream(pipes.get(1)));
+        // It comes last, because the worker waits as long as its input is open.
+        requests = new BufferedOutputStream(new FileOutputStream(pipes.get(0), true));
     }
 
     @Override

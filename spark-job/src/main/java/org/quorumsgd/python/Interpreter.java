@@ -130,9 +130,9 @@ public record Interpreter(
         return driverGpus.isEmpty() ? AssignedGpu.addresses() : driverGpus;
     }
 
-    /** Returns whether the workers in this JVM are forked, which the drivers of GPUs and the libraries of macOS do not allow. */
+    /** Returns whether the workers in this JVM are forked, which the libraries of macOS and of other devices may not allow. */
     boolean forks() {
-        return deviceWith(gpus().stream().findFirst()).equals("cpu")
+        return deviceWith(gpus().stream().findFirst()).matches("cpu|cuda(:\\d+)?")
                 && System.getProperty("os.name").equals("Linux");
     }
 

@@ -127,9 +127,12 @@ public record Trial(
     }
 
     /** Which of the trial's own settings the model may choose. A configuration forgets that on its way to an executor. */
-    private record Open(boolean seed, boolean batchSize) implements Serializable {
+    private record Open(boolean seed, boolean batchSize, boolean optimiser) implements Serializable {
         static Open of(Configuration configuration) {
-            return new Open(!configuration.states(Keys.SEED), !configuration.states(Keys.BATCH_SIZE));
+            return new Open(
+                    !configuration.states(Keys.SEED),
+                    !configuration.states(Keys.BATCH_SIZE),
+                    configuration.allowsDefaultOptimiser());
         }
     }
 
@@ -245,6 +248,9 @@ public record Trial(
         int batchSize = configuration.value(Keys.BATCH_SIZES).stream()
                 .max(Integer::compare)
                 .orElse(open.batchSize ? settings.value(Keys.BATCH_SIZE, stated) : stated);
+        if (open.optimiser) {
+            worker.send("try_default_optimizer");
+        }
         ModelSize size = worker.ask(ModelSize.class, "size");
         Machine machine = Machine.here();
         admission.check(size, machine);

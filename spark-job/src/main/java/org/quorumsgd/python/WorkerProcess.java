@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.quorumsgd.agent.LostObjectiveException;
 import org.quorumsgd.config.InvalidInputException;
@@ -35,9 +36,12 @@ final class WorkerProcess {
 
     /** Returns a new worker, from a {@link ForkServer} if the command asks for that. */
     static WorkerProcess of(ProcessBuilder command) {
-        return command.environment().containsKey(Interpreter.FORKS)
-                ? new WorkerProcess(command, ForkServer.fork(command))
-                : start(command);
+        if (!command.environment().containsKey(Interpreter.FORKS)) {
+            return start(command);
+        }
+        Optional<Process> forked = ForkServer.fork(command);
+        command.environment().remove(Interpreter.FORKS);
+        return forked.map(process -> new WorkerProcess(command, process)).orElseGet(() -> start(command));
     }
 
     /** Returns as soon as the command runs Quorum's code, and so before it has imported PyTorch. */
@@ -72,6 +76,15 @@ final class WorkerProcess {
 
     Messages messages() {
         return messages;
+    }
+
+    Optional<ProcessHandle> descendant(long pid) {
+        Optional<ProcessHandle> found = ProcessHandle.of(pid);
+        Optional<ProcessHandle> ancestor = found.flatMap(ProcessHandle::parent);
+        while (ancestor.isPresent() && ancestor.get().pid() != process.pid()) {
+            ancestor = ancestor.get().parent();
+        }
+        return ancestor.isPresent() ? found : Optional.empty();
     }
 
     void kill() {

@@ -248,8 +248,7 @@ final class WorkerResidence implements Residence {
 
     @Override
     public Optional<StepSums> beginSums() {
-        // A repetition needs the round's first state in host memory.
-        sums = new WorkerSums(worker, kept == null || kept.left == Leaving.ALL);
+        sums = new WorkerSums(worker);
         return Optional.of(sums);
     }
 

@@ -14,10 +14,9 @@ final class WorkerSums implements StepSums {
 
     record Answer(double loss, double gradientNorm, int finiteSteps, boolean hasDiverged) {}
 
-    /** @param canBeRepeated whether a device may leave the search for a step that is not finite to a second pass */
-    WorkerSums(Worker worker, boolean canBeRepeated) {
+    WorkerSums(Worker worker) {
         this.worker = worker;
-        worker.send("begin_sums", canBeRepeated);
+        worker.send("begin_sums");
     }
 
     boolean isOpen() {

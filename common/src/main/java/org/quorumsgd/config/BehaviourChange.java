@@ -109,7 +109,9 @@ public enum BehaviourChange {
     CHECKED_PREDICTIONS(Behaviour.V6),
 
     /** A PyTorch model without an optimiser gets PyTorch's AdamW. */
-    TORCH_ADAMW(Behaviour.V7);
+    TORCH_ADAMW(Behaviour.V7),
+    /** Steering at most doubles the rounds of a long run with an outer step. */
+    FEWER_STEERED_ROUNDS(Behaviour.V7);
 
     final Behaviour since;
 

@@ -60,6 +60,11 @@ public record Steering(long steps, int longest, int agents, long mostRounds) imp
         return new Steering(steps, longest, agents, Math.min(rounds, mostRounds));
     }
 
+    /** Returns the rule with at most twice the rounds that H needs. On a plateau, noise passes for setbacks, and would use up any limit. */
+    public Steering withFewRounds() {
+        return within(Math.max(FREE_ROUNDS, 2 * steps / longest));
+    }
+
     @Override
     public Round decide(int rounds, Pace pace) {
         State state = State.of(pace);

@@ -59,6 +59,17 @@ final class SteeringTest {
     }
 
     @Test
+    void aPlateauAtMostDoublesTheRoundsOfALongRun() {
+        SplittableRandom random = new SplittableRandom(1);
+        LongToDoubleFunction plateau = round -> 0.1 * random.nextGaussian();
+
+        assertThat(lengths(new Steering(10_000, 100, 2), plateau)).hasSize(1000);
+        assertThat(lengths(new Steering(10_000, 100, 2).withFewRounds(), plateau))
+                .hasSize(200);
+        assertThat(new Steering(1000, 29, 2).withFewRounds()).isEqualTo(new Steering(1000, 29, 2));
+    }
+
+    @Test
     void gradientsAreClippedAtTwiceTheirUsualNormUnlessThereIsOneAgent() {
         Steering two = new Steering(100, 10, 2);
         State usual = two.after(State.START, 0, 2, new double[] {1, 1}, 3);

@@ -2,6 +2,7 @@ package org.quorumsgd.workload;
 
 import java.util.List;
 import java.util.Optional;
+import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.PeriodRule;
@@ -60,10 +61,16 @@ public record RunLength(long trainingImages, long imagesPerStep, Period period) 
                 Math.max(1, covering(configuration.value(Keys.EPOCHS))),
                 localSteps(),
                 configuration.value(Keys.AGENTS));
+        if (rule == PeriodRule.STEERED_FIXED) {
+            return Optional.of(steering.within(0));
+        }
+        if (configuration.steersGain()) {
+            return Optional.of(GainSteering.limited(steering));
+        }
         return Optional.of(
-                rule == PeriodRule.STEERED_FIXED
-                        ? steering.within(0)
-                        : configuration.steersGain() ? GainSteering.limited(steering) : steering);
+                configuration.behaviour().has(BehaviourChange.FEWER_STEERED_ROUNDS)
+                        ? steering.withFewRounds()
+                        : steering);
     }
 
     /**

@@ -61,7 +61,7 @@ def test_the_trial_needs_no_more_memory_than_it_reports(optimizer):
         optimizer=lambda model: optimizer(model.parameters(), 1e-3),
     )
 
-    assert (trial._peak_bytes() - findings["workerBytes"]) / copy_bytes < 1
+    assert (trial.memory.peak_bytes() - findings["workerBytes"]) / copy_bytes < 1
     assert findings["traits"]["adaptive"] == (optimizer is torch.optim.AdamW)
 
 
@@ -75,7 +75,7 @@ def test_the_trial_holds_what_a_plain_loop_does(frozen, copies):
     tried(5)  # for its imports
     with open("/proc/self/clear_refs", "w") as peak:
         peak.write("5")
-    before = trial._peak_bytes()
+    before = trial.memory.peak_bytes()
 
     tried(
         5,
@@ -85,7 +85,7 @@ def test_the_trial_holds_what_a_plain_loop_does(frozen, copies):
         optimizer=lambda model: torch.optim.AdamW(model.parameters(), fused=True),
     )
 
-    assert (trial._peak_bytes() - before) / (4 * 64 * 1_400_000) < copies + 0.5
+    assert (trial.memory.peak_bytes() - before) / (4 * 64 * 1_400_000) < copies + 0.5
 
 
 def test_a_gradient_in_parts_has_the_norm_and_the_clipping_of_the_joined_one():

@@ -17,6 +17,7 @@ from quorumsgd.torch.network import Network
 from quorumsgd.torch.optimizer import Stepper, with_default
 from quorumsgd.torch.rejection import RejectedError
 from quorumsgd.torch.rows import Table
+from quorumsgd.torch.trial import memory
 from quorumsgd.torch.vectors import Vectors
 
 
@@ -83,7 +84,7 @@ class Building:
         return with_default(definition) if self._tries_default_optimizer else definition
 
     def size(self) -> dict[str, Any]:
-        return trial.size(self._tried(self.definition), self._vectors.device)
+        return memory.size(self._tried(self.definition), self._vectors.device)
 
     def _unused_definition(self) -> Definition:
         """Gives away the module that `size` has built, or builds another."""

@@ -53,7 +53,7 @@ public record Trial(
     private static final int ATTEMPTS = 3;
 
     /**
-     * The answer of {@code trial.py}.
+     * The answer of {@code quorumsgd.torch.trial}.
      *
      * @param name of the module's class
      * @param frozen the number of parameters that are not trained

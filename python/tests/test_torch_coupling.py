@@ -90,6 +90,15 @@ def test_a_fit_without_an_optimiser_is_the_fit_with_pytorchs_adamw(spark):
     assert default.configuration["optimiser"] == stated.configuration["optimiser"]
 
 
+def test_prefetching_changes_no_clipped_gradient(spark):
+    settings = {"model": perceptron, "loss": cross_entropy, "agents": 2, "epochs": 1, "gradient_clip_norm": 0.01}
+    settings |= {"coupling_gain": 100, "coupling_period": 3}
+    early, late = (fit(spark, DIGITS, **settings, gradient_prefetch=each)[0] for each in (True, False))
+
+    assert early.summary["quorum_sha256"] == late.summary["quorum_sha256"]
+    assert early.history.gradient_norm.tolist() == late.history.gradient_norm.tolist()
+
+
 @pytest.mark.long
 @pytest.mark.parametrize(
     ("stated", "name"),

@@ -145,6 +145,17 @@ def test_a_write_to_one_value_of_a_small_model_is_rejected_at_any_step(asks_for_
         guard.step(position, lambda: view(parameters["weight"]).__setitem__(77, 0), None)
 
 
+def test_a_write_through_an_older_numpy_array_is_rejected_at_the_next_round():
+    position = torch.ones(9)
+    guard, alias = WriteGuard({"weight": position}, True), position.numpy()
+    for _ in range(9):
+        guard.step(position, float, None)
+    guard.check_next_step_fully()
+
+    with pytest.raises(RejectedError, match="weight: changed by the forward pass"):
+        guard.step(position, lambda: alias.fill(0), None)
+
+
 def test_a_pass_that_cannot_share_its_parameters_is_repeated():
     position, undone = torch.ones(9), []
 

@@ -2,7 +2,7 @@
 
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
-from functools import cached_property
+from functools import cached_property, partial
 from itertools import accumulate
 
 import torch
@@ -21,15 +21,16 @@ _REFUSED_ACCESS = "Materializing a storage"
 class WriteGuard:
     """Compares each parameter's norm before and after a pass.
 
-    A small model on the CPU needs that only after something has asked for write access to its memory. A large model
-    is compared at the first steps and once a round. Its other steps compare a few values of each parameter.
+    Every model is compared fully at the first steps and once a round. At other steps, a large model compares a few
+    values of each parameter, and a small one on the CPU nothing, until something asks for write access to its memory.
     """
 
     def __init__(self, parameters: dict[str, Tensor], is_active: bool) -> None:
         self._names, self._parameters, self._is_active = list(parameters), list(parameters.values()), is_active
         self._lengths = [each.numel() for each in self._parameters]
+        self.is_small = sum(self._lengths) < LARGE
         self._full_steps = _FIRST_STEPS
-        self._watches_access = is_active and hasattr(torch._C, "_is_cow_tensor")
+        self._watches_access = hasattr(torch._C, "_is_cow_tensor")
         self._postpones = False
         # For each parameter, whether it has changed since the last verdict. It stays on the device.
         self._changed: Tensor | None = None
@@ -53,16 +54,9 @@ class WriteGuard:
     def step(self, position: Tensor, work: Callable[[], Tensor], undo: Callable[[], None]) -> Tensor:
         """Returns the result of a pass. `position` is the vector of which the parameters are views."""
         self._full_steps -= 1
-        is_small = position.numel() < LARGE
-        if is_small and self._watches_access and position.is_cpu:
-            try:
-                return self._watching_access(position, work)
-            except RuntimeError as error:
-                if _REFUSED_ACCESS not in str(error):
-                    raise
-            self._watches_access = False
-            undo()
-        if self._full_steps >= 0 or is_small or not self._is_active:
+        if self.is_small and position.is_cpu and self._is_active:
+            return self._small_step(position, work, undo)
+        if self._full_steps >= 0 or self.is_small or not self._is_active:
             with self.fully():
                 return work()
         bits = position.view(torch.int32)
@@ -71,6 +65,29 @@ class WriteGuard:
         self._reject((bits[self._sampled] != before).any(1))
         return result
 
+    def _small_step(self, position: Tensor, work: Callable[[], Tensor], undo: Callable[[], None]) -> Tensor:
+        if self._watches_access:
+            watched = partial(self._watching_access, position, work)
+            try:
+                return self._comparing_bytes(position, watched) if self._full_steps >= 0 else watched()
+            except RuntimeError as error:
+                if _REFUSED_ACCESS not in str(error):
+                    raise
+            self._watches_access = False
+            undo()
+        return self._comparing_bytes(position, work)
+
+    def _comparing_bytes(self, position: Tensor, work: Callable[[], Tensor]) -> Tensor:
+        """A copy shows more quickly than the norms that nothing has changed."""
+        before = bytearray(position.numpy())
+        result = work()
+        if before != position.numpy().data.cast("B"):
+            self._compare(torch.frombuffer(before, dtype=torch.float32), position)
+        return result
+
+    def _compare(self, before: Tensor, after: Tensor) -> None:
+        self._reject(_norms(before.split(self._lengths)) != _norms(after.split(self._lengths)))
+
     def _watching_access(self, position: Tensor, work: Callable[[], Tensor]) -> Tensor:
         """A lazy clone shares the vector's memory until something may write to it, and so costs nothing."""
         before = torch._lazy_clone(position)
@@ -78,7 +95,7 @@ class WriteGuard:
             result = work()
             if not torch._C._is_cow_tensor(position):  # Some kernels ask for more access than they need.
                 self._watches_access, self._left = False, before
-                self._reject(_norms(before.split(self._lengths)) != _norms(position.split(self._lengths)))
+                self._compare(before, position)
             return result
         finally:
             del before

@@ -24,6 +24,8 @@ from quorumsgd.torch.vectors import Flat
 
 _CPU = torch.device("cpu")
 _COUNTER_BYTES = 8
+# AdamW's state with a coupled momentum is one vector of three times this length, which must fit a Java array.
+_MOST_PARAMETERS = 700_000_000
 
 
 def _adamw(module: torch.nn.Module) -> torch.optim.Optimizer:
@@ -32,8 +34,9 @@ def _adamw(module: torch.nn.Module) -> torch.optim.Optimizer:
 
 def with_default(definition: Definition) -> Definition:
     """Gives PyTorch's AdamW to a model that has no optimiser, but something to train."""
-    lacks_one = not definition.optimizer and any(each.requires_grad for each in definition.module.parameters())
-    return replace(definition, optimizer=_adamw) if lacks_one else definition
+    trained = sum(each.numel() for each in definition.module.parameters() if each.requires_grad)
+    suits = not definition.optimizer and 0 < trained <= _MOST_PARAMETERS
+    return replace(definition, optimizer=_adamw) if suits else definition
 
 
 def create(definition: Definition) -> torch.optim.Optimizer:

@@ -40,7 +40,7 @@ TRANSFORMERS_TRAINER: Final = 6
 # A Lightning module gets the modes, batch indices and validation results of Lightning's Trainer.
 LIGHTNING_TRAINER: Final = 6
 
-# On a CPU, a small model sums its norms in single precision too.
+# On a CPU, small models sum norms in single precision too, and a gradient's norm always comes from its parts.
 QUICK_SUMS: Final = 7
 # On a device, the loss of a minibatch without labels is computed at the round's end, so that no step waits for it.
 UNREAD_STEPS: Final = 7

@@ -8,6 +8,7 @@ import torch
 from numpy.typing import NDArray
 from torch import Tensor
 
+from quorumsgd.torch.empty_means import EmptyMeans
 from quorumsgd.torch.minibatches import Minibatch
 from quorumsgd.torch.network import Network
 from quorumsgd.torch.rows import Table
@@ -115,7 +116,9 @@ class DeviceSums(Sums):
     def _defined_loss(self, step: _Unread) -> float:
         """Tells a minibatch without labels from a divergence, although with the parameters of the round's end."""
         rows = self._network.minibatch(self._table.take(step.positions), step.step, step.key)
-        return self._network.defined_training_loss(rows, step.key)
+        with EmptyMeans() as means:
+            loss = self._network.defined_training_loss(rows, step.key)
+        return 0.0 if means.has_met_one and not math.isfinite(loss) else loss  # A later step may have diverged.
 
 
 def _read(numbers: list[Tensor]) -> list[float]:

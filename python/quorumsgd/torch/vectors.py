@@ -81,6 +81,8 @@ class Vectors:
         self._block = 1 << (16 if device.type == "cpu" else 24)
         # Whether sums of squares are tried in single precision first, which halves their time on a CPU.
         self.sums_quickly = False
+        # Whether a copy of a gradient is cut as its source is, so that prefetching does not change its norm.
+        self.copies_parts = False
 
     def flat(self, x: Operand) -> Flat:
         if isinstance(x, VectorFile):
@@ -110,7 +112,7 @@ class Vectors:
             x.read(self.values(y))
             return
         source, target = self.flat(x), self._held[y]
-        if source.parts and target.parts is not None:  # A prefetched gradient is then summed like any other.
+        if self.copies_parts and source.parts and target.parts is not None:
             target.parts = list(map(_aligned_copy, source.parts))
         else:
             target.values.copy_(source.values)

@@ -118,6 +118,7 @@ class Building:
         is_large = sum(each.numel() for each in network.parameters) >= LARGE
         is_quick = network.behaviour >= (since.LEAN_LARGE_MODELS if is_large else since.QUICK_SUMS)
         self._vectors.sums_quickly = is_quick and network.device.type == "cpu"
+        self._vectors.copies_parts = network.behaviour >= since.QUICK_SUMS
         if network.preparer:
             network.preparer.fork()
 

@@ -22,6 +22,8 @@ class Rounds:
 
     def begin_sums(self) -> None:
         network = self._building.network
+        if network.guard.is_small:  # A large model's turn comes with `end_round`.
+            network.guard.check_next_step_fully()
         if network.device.type == "cpu" or network.behaviour < since.UNREAD_STEPS:
             self.sums = Sums(self._vectors, network)
         else:

@@ -211,7 +211,7 @@ public final class Keys {
 
     public static final Key<OptimiserName> OPTIMISER_NAME = choice("optimiser.name", OptimiserName.NESTEROV)
             .text(
-                    "Optimiser of each agent's local steps; python is the one that model.python provides, and the default if it does.");
+                    "Optimiser of each agent's local steps; python is the one that model.python provides, or else PyTorch's AdamW, and is the usual default for such a model.");
     public static final Key<Double> OPTIMISER_MOMENTUM = key("optimiser.momentum", numberFromTo(0, 1), 0.9)
             .text("Momentum of heavy-ball and nesterov, or beta1 of adam and adamw. With sgd the default is 0.")
             .where(OPTIMISER_NAME, name -> name != OptimiserName.PYTHON);

@@ -106,7 +106,6 @@ def test_prefetching_changes_no_clipped_gradient(spark):
         ({"behaviour": 6}, "adamw"),
         ({"optimiser_weight_decay": 0.1}, "adamw"),
         ({"algorithm": "diloco"}, "adamw"),
-        ({"coupling_velocity_gain": 1, "coupling_gain": 1}, "adamw"),
         ({"algorithm": "downpour"}, "nesterov"),
         ({"optimiser_name": "python"}, "python"),
     ],

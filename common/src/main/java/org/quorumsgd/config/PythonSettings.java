@@ -96,7 +96,6 @@ final class PythonSettings {
                 && Keys.all().stream()
                         .filter(given::states)
                         .noneMatch(key -> key.name().startsWith("optimiser."))
-                && !given.states(Keys.COUPLING_VELOCITY_GAIN)
                 && !(given.states(Keys.ALGORITHM) && given.value(Keys.ALGORITHM) == Algorithm.DILOCO);
     }
 

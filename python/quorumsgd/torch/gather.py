@@ -4,6 +4,7 @@ pyarrow's `Table.take` would first join all batches, which may not fit into memo
 wanted values lie, following Arrow's columnar format, and reads only those.
 """
 
+import math
 from collections.abc import Iterator, Sequence
 from typing import Any, NamedTuple
 
@@ -61,12 +62,16 @@ class _Memory:
         self._begin = min((each.address for each in buffers), default=0)
         end = max((each.address + each.size for each in buffers), default=0)
         self.bytes = np.frombuffer(pa.foreign_buffer(self._begin, end - self._begin, buffers), np.uint8)
+        self._alignment = math.gcd(8, *(each.address for each in buffers))
 
     def position(self, buffer: pa.Buffer) -> int:
         return int(buffer.address - self._begin)
 
     def pieces(self, positions: Indices, size: int) -> NDArray[Any]:
         """Returns so many bytes from each position, one after another."""
+        if size and self._alignment % size == 0 and not np.bitwise_or.reduce(positions) % size:  # twice as fast
+            words = self.bytes[: len(self.bytes) // size * size].view(f"u{size}")
+            return words.take(positions >> (size.bit_length() - 1)).view(np.uint8)
         every: NDArray[Any] = np.ndarray(len(self.bytes) - size + 1, f"V{size}", self.bytes, strides=(1,))
         return every[positions].view(np.uint8)
 

@@ -60,9 +60,11 @@ class WriteGuard:
             with self.fully():
                 return work()
         bits = position.view(torch.int32)
-        before = bits[self._sampled]
+        before = bits.take(self._sampled)
         result = work()
-        self._reject((bits[self._sampled] != before).any(1))
+        after = bits.take(self._sampled)
+        if self._postpones or not torch.equal(after, before):
+            self._reject((after != before).any(1))
         return result
 
     def _small_step(self, position: Tensor, work: Callable[[], Tensor], undo: Callable[[], None]) -> Tensor:

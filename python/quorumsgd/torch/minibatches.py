@@ -11,7 +11,7 @@ from torch import Tensor
 
 from quorumsgd.torch import columns
 from quorumsgd.torch.network import Network
-from quorumsgd.torch.rows import Rows, Table
+from quorumsgd.torch.rows import Rows, Section, Table
 
 # The rows of several steps are gathered and converted together, up to about this size.
 _BLOCK_BYTES = 1 << 22
@@ -63,13 +63,16 @@ class Minibatches:
     def _make(self, block: _Block) -> None:
         steps, size = block.positions.shape
         gathered = self._table.take(block.positions.ravel())
-        converted = self._converted(gathered, size) if steps > 1 else {}
-        for index, key in enumerate(block.keys):
-            # A copy, since the values and buffers of a slice would show the other steps' rows too.
-            batch = gathered.take(np.arange(index * size, (index + 1) * size)) if steps > 1 else gathered
-            rows = self._network.minibatch(batch, block.first_step + index, key)
+        if steps == 1:
+            rows = self._network.minibatch(gathered, block.first_step, block.keys[0])
+            self._made.append(Minibatch(rows, block.keys[0], block.positions[0]))
+            return
+        converted, names = self._converted(gathered, size), gathered.schema.names
+        for index, (key, positions) in enumerate(zip(block.keys, block.positions, strict=True)):
+            section = Section(gathered, names, index * size, size)
+            rows = self._network.rows(section, block.first_step + index, key, training=True)
             rows._ahead = {name: parts[index] for name, parts in converted.items()}
-            self._made.append(Minibatch(rows, key, block.positions[index]))
+            self._made.append(Minibatch(rows, key, positions))
 
     def _converted(self, gathered: pa.RecordBatch, size: int) -> dict[str, tuple[Tensor, ...]]:
         """Returns each step's tensors of the columns that the last step has read."""

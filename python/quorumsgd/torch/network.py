@@ -12,6 +12,7 @@ from torch import Tensor
 
 from quorumsgd.torch import since, state
 from quorumsgd.torch.definition import Definition, seed_all
+from quorumsgd.torch.embeddings import Embeddings
 from quorumsgd.torch.empty_means import EmptyMeans
 from quorumsgd.torch.guard import WriteGuard, changed_parameter
 from quorumsgd.torch.layout import Layout
@@ -19,7 +20,7 @@ from quorumsgd.torch.loss_scale import LossScale
 from quorumsgd.torch.notes import Notes, numbers_of
 from quorumsgd.torch.preparation import Preparer
 from quorumsgd.torch.rejection import RejectedError
-from quorumsgd.torch.rows import Rows
+from quorumsgd.torch.rows import Rows, Section
 from quorumsgd.torch.vectors import Flat, Unjoined
 
 # The steps of a power iteration after averaging.
@@ -46,6 +47,7 @@ class Network:
         self.preparer = Preparer(definition.prepare, self.shapes, processes) if definition.prepare else None
         self.scales_loss = bool(layout.get("scalesLoss"))
         self.notes = Notes()
+        self.embeddings: Embeddings | None = None
         # The other numbers that the last call of the loss has returned; None if it returns no dict.
         self.parts: dict[str, Any] | None = None
         self._directions = layout.get("directions") or []
@@ -82,11 +84,11 @@ class Network:
         owner, _, attribute = name.rpartition(".")
         return self.module.get_submodule(owner), attribute
 
-    def rows(self, batch: pa.RecordBatch, step: int = 0, key: int = 0, training: bool = False) -> Rows:
+    def rows(self, batch: pa.RecordBatch | Section, step: int = 0, key: int = 0, training: bool = False) -> Rows:
         """Returns rows whose preparation has begun. `key` seeds it."""
         rows = Rows(batch, self.device, step, self.shapes)
         rows.training = training
-        rows._prepared = self.preparer.start(batch, step, key, training) if self.preparer else None
+        rows._prepared = self.preparer.start(rows.arrow, step, key, training) if self.preparer else None
         return rows
 
     def minibatch(self, batch: pa.RecordBatch, step: int = 0, key: int = 0) -> Rows:
@@ -214,6 +216,8 @@ class Network:
     def _undo(self, rows: Rows) -> None:
         """Allows a pass to be repeated."""
         self.module.zero_grad()
+        if self.embeddings:
+            self.embeddings.forget()
         self._copy_buffers()
         rows._micro_batches = [part._fresh() for part in self._micro_batches(rows)]
 
@@ -248,6 +252,9 @@ class Network:
                 )
 
     def _take_gradients(self, gradient: Flat) -> None:
+        if self.embeddings:
+            gradient.tables = self.embeddings.gradients(gradient.tables)
+            gradient.squares = {index: table.squares for index, table in gradient.tables.items()}
         gradient.unused = frozenset(index for index, each in enumerate(self.parameters) if each.grad is None)
         storages = set()
         for index, parameter in enumerate(self.parameters):
@@ -296,6 +303,8 @@ class Network:
         return loss
 
     def _backward(self, part: Rows, share: float, scale: float) -> Tensor:
+        if self.embeddings:
+            self.embeddings.begin_forward()
         loss = self.loss(part)
         if not loss.requires_grad:
             expected = "one that is computed from the model's parameters"
@@ -303,7 +312,11 @@ class Network:
         if self.parts:
             self.notes.add(self.parts, part.size)
         loss = loss if share == 1 else loss * share
-        (loss if scale == 1 else loss.float() * scale).backward()
+        scaled = loss if scale == 1 else loss.float() * scale
+        if self.embeddings:
+            self.embeddings.backward(scaled)
+        else:
+            scaled.backward()
         return loss.detach()
 
     def loss(self, rows: Rows) -> Tensor:

@@ -25,6 +25,15 @@ class Prepared(NamedTuple):
     required: set[str]
 
 
+class Section(NamedTuple):
+    """Consecutive rows of a batch, which are copied only if somebody asks for them in Arrow's form."""
+
+    batch: pa.RecordBatch
+    names: list[str]
+    begin: int
+    num_rows: int
+
+
 class Rows(Mapping[str, Any]):
     """One minibatch, as a mapping from column name to values.
 
@@ -38,22 +47,21 @@ class Rows(Mapping[str, Any]):
         step: The agent's number of steps before this minibatch; 0 in evaluation and scoring.
         training: Whether the minibatch is trained on, and so may be augmented.
         device: The device of the model; in `prepare`, the CPU.
-        arrow: The same rows as a `pyarrow.RecordBatch`.
     """
 
     def __init__(
         self,
-        arrow: pa.RecordBatch,
+        arrow: pa.RecordBatch | Section,
         device: torch.device | str = "cpu",
         step: int = 0,
         shapes: Mapping[str, Sequence[int]] | None = MappingProxyType({}),
     ) -> None:
         self._shapes = shapes
-        self.arrow = arrow
+        self._arrow = arrow
         self.size: int = arrow.num_rows
         self.step = step
         self.device = torch.device(device)
-        self._names: list[str] = arrow.schema.names
+        self._names: list[str] = arrow.names if isinstance(arrow, Section) else arrow.schema.names
         self._converted: dict[str, Any] = {}
         # Columns that were converted before anybody asked for them.
         self._ahead: dict[str, torch.Tensor] = {}
@@ -65,6 +73,23 @@ class Rows(Mapping[str, Any]):
         # The position among the minibatches of an evaluation.
         self._index = 0
         self.training = False
+
+    @property
+    def arrow(self) -> pa.RecordBatch:
+        """The same rows as a `pyarrow.RecordBatch`."""
+        if isinstance(self._arrow, Section):
+            self._copy_section()
+        return self._arrow
+
+    @arrow.setter
+    def arrow(self, batch: pa.RecordBatch) -> None:
+        self._arrow = batch
+
+    @torch._disable_dynamo
+    def _copy_section(self) -> None:
+        """The values and buffers of a slice would show the other steps' rows too."""
+        batch, _, begin, size = self._arrow
+        self._arrow = batch.take(np.arange(begin, begin + size))
 
     def _ready(self) -> "Rows":
         """Waits for `prepare`, and adds its values."""
@@ -86,7 +111,7 @@ class Rows(Mapping[str, Any]):
 
     def _fresh(self) -> "Rows":
         """Returns the same rows without what a function may have changed in them."""
-        rows = Rows(self.arrow, self.device, self.step, self._shapes)
+        rows = Rows(self._arrow, self.device, self.step, self._shapes)
         rows._prepared, rows.training, rows._index = self._prepared, self.training, self._index
         return rows
 
@@ -100,7 +125,8 @@ class Rows(Mapping[str, Any]):
     def get(self, name: str, default: Any = None) -> Any:
         if name in self._names and name not in self._converted:
             # torch.compile fails on Arrow's arrays. Without it, its import would only cost seconds.
-            (self._convert_uncompiled if "torch._dynamo" in sys.modules else self._convert)(name)
+            may_compile = torch.compiler.is_compiling() if name in self._ahead else "torch._dynamo" in sys.modules
+            (self._convert_uncompiled if may_compile else self._convert)(name)
         return self._converted.get(name, default)
 
     def _convert(self, name: str) -> None:

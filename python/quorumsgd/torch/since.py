@@ -44,3 +44,5 @@ LIGHTNING_TRAINER: Final = 6
 QUICK_SUMS: Final = 7
 # On a device, the loss of a minibatch without labels is computed at the round's end, so that no step waits for it.
 UNREAD_STEPS: Final = 7
+# On a CPU, the gradient of a large embedding table and its norm come from the rows that a step has looked up.
+LOOKED_UP_ROWS: Final = 7

@@ -2,12 +2,14 @@
 
 import math
 import sys
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Mapping
 from functools import cached_property
+from types import MappingProxyType
 
 import torch
 from torch import Tensor
 
+from quorumsgd.torch.embeddings import TableGradient
 from quorumsgd.torch.files import VectorFile
 
 # The number of a resident vector, or the values of one that the executor has sent.
@@ -29,6 +31,9 @@ class Flat:
     views: list[Tensor] | None = None
     # The separate tensors that make up the vector, as long as nobody has asked for its `values`.
     parts: list[Tensor] | None = None
+    # Of a gradient, by the index of a part: its sum of squares if that is known, and memory for the next one.
+    squares: Mapping[int, float] = MappingProxyType({})
+    tables: Mapping[int, TableGradient] = MappingProxyType({})
 
     def __init__(self, values: Tensor) -> None:
         self.values = values
@@ -113,12 +118,13 @@ class Vectors:
             return
         source, target = self.flat(x), self._held[y]
         if self.copies_parts and source.parts and target.parts is not None:
-            target.parts = list(map(_aligned_copy, source.parts))
+            target.parts, target.squares = list(map(_aligned_copy, source.parts)), source.squares
         else:
             target.values.copy_(source.values)
         target.unused = source.unused
 
     def scale(self, y: int, a: float, begin: int = 0, end: int = sys.maxsize) -> None:
+        self._held[y].squares = {}
         for part in self._held[y].parts or [self.values(y)]:
             part.view(-1)[max(begin, 0) : max(end, 0)].mul_(a)
             begin, end = begin - part.numel(), end - part.numel()
@@ -160,12 +166,14 @@ class Vectors:
 
     def dot(self, y: int, x: Operand) -> float:
         if isinstance(x, int) and x == y and (parts := self._held[y].parts):
-            return self._quick_squares(_short_blocks(parts)) or self._squares(parts)
+            known = self._held[y].squares
+            others = [part for index, part in enumerate(parts) if index not in known] if known else parts
+            return self._quick_squares(_short_blocks(others), sum(known.values())) or self._squares(parts)
         return self.dot_on_device(self.values(y), self.values(x)).item()
 
-    def _quick_squares(self, blocks: Iterable[Tensor]) -> float | None:
+    def _quick_squares(self, blocks: Iterable[Tensor], known: float = 0) -> float | None:
         """Returns None if the sum must be taken in double precision."""
-        total = math.fsum(block.dot(block).item() for block in blocks) if self.sums_quickly else 0
+        total = known + math.fsum(block.dot(block).item() for block in blocks) if self.sums_quickly else 0
         return total if _SMALLEST_SUM < total < math.inf else None
 
     def _squares(self, parts: list[Tensor]) -> float:

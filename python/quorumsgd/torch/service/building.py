@@ -10,6 +10,7 @@ import torch
 from quorumsgd.torch import since, trial
 from quorumsgd.torch.adapters.base import Run
 from quorumsgd.torch.definition import Definition, require_layout, tensors
+from quorumsgd.torch.embeddings import Embeddings
 from quorumsgd.torch.files import VectorFile
 from quorumsgd.torch.guard import LARGE
 from quorumsgd.torch.layout import Described, Findings, Layout
@@ -119,6 +120,8 @@ class Building:
         is_quick = network.behaviour >= (since.LEAN_LARGE_MODELS if is_large else since.QUICK_SUMS)
         self._vectors.sums_quickly = is_quick and network.device.type == "cpu"
         self._vectors.copies_parts = network.behaviour >= since.QUICK_SUMS
+        if network.behaviour >= since.LOOKED_UP_ROWS and network.device.type == "cpu" and not network.scales_loss:
+            network.embeddings = Embeddings.of(network.module, network.parameters)
         if network.preparer:
             network.preparer.fork()
 

@@ -111,7 +111,9 @@ public enum BehaviourChange {
     /** A PyTorch model without an optimiser gets PyTorch's AdamW. */
     TORCH_ADAMW(Behaviour.V7),
     /** Steering at most doubles the rounds of a long run with an outer step. */
-    FEWER_STEERED_ROUNDS(Behaviour.V7);
+    FEWER_STEERED_ROUNDS(Behaviour.V7),
+    /** A single agent of a PyTorch model has nothing to exchange, and so takes longer rounds. */
+    LONGER_ROUNDS_ALONE(Behaviour.V7);
 
     final Behaviour since;
 

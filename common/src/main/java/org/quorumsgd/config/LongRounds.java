@@ -30,6 +30,9 @@ public record LongRounds(
     /** SGD has no outer momentum to keep going, and drifts further at the high rates that it is run with. */
     private static final int FEWEST_ROUNDS_OF_SGD = 70;
 
+    /** A single agent exchanges nothing, and its rounds only report on it. */
+    private static final int FEWEST_ROUNDS_ALONE = 10;
+
     private static final double FEWEST_AVERAGED_ROUNDS = 25;
 
     private static final double LARGEST_MOMENTUM = 0.75;
@@ -193,6 +196,14 @@ public record LongRounds(
                 ? steps / (isAdaptive(stated) ? FEWEST_STEERED_ROUNDS : FEWEST_ROUNDS_OF_SGD)
                 : steps * SHORTEST / FEWEST_STEPS;
 
+        if (agents == 1
+                && isPython
+                && algorithm == Algorithm.LOCAL_SGD
+                && steps > FEWEST_STEPS
+                && rules.has(BehaviourChange.LONGER_ROUNDS_ALONE)) {
+            longest = steps / FEWEST_ROUNDS_ALONE;
+            period = Math.max(period, Math.min(LONGEST, ofEpoch));
+        }
         // The pull of EASGD is stable only up to about 1 / p, so it must come more often.
         int split = algorithm == Algorithm.EASGD && agents > 1 ? 2 : 1;
         given.putIfAbsent(Keys.COUPLING_PERIOD, (int) Math.ceil(Math.min(period, Math.max(1, longest)) / split));

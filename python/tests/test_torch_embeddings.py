@@ -39,6 +39,19 @@ def hooked():
     return module
 
 
+def hooked_late(module, rows):
+    loss = plain(module, rows)
+    if module.training and not module.table.weight._backward_hooks:
+        module.table.weight.register_hook(lambda gradient: 2 * gradient)
+    return loss
+
+
+def remapped():
+    module = Lookup()
+    module.table.forward = lambda ids: nn.functional.embedding(ids + 1, module.table.weight)
+    return module
+
+
 USES = {
     "plain": {},
     "padding": {"model": lambda: Lookup(padding_idx=0)},
@@ -55,6 +68,8 @@ USES = {
     },
     "own gradient": {"loss": penalty},
     "hook": {"model": hooked},
+    "late hook": {"loss": hooked_late},
+    "own forward": {"model": remapped},
     "recomputed": {"loss": lambda module, rows: checkpoint(module, rows["ids"], use_reentrant=False)},
     "micro-batches": {"micro_batch_size": 3},
 }
@@ -80,15 +95,25 @@ def gradients(parts, behaviour, clips):
 def test_gradients_and_norms_are_those_of_autograd(use, clips):
     (found, is_by_rows), (expected, _) = gradients(USES[use], 7, clips), gradients(USES[use], 6, clips)
 
-    assert is_by_rows == (use not in ("by frequency", "by keyword", "hook"))
+    assert is_by_rows == (
+        use not in ("by frequency", "by keyword", "hook", "late hook", "own forward", "micro-batches")
+    )
     for (values, norm, unused), (other_values, other_norm, other_unused) in zip(found, expected, strict=True):
         torch.testing.assert_close(values, other_values, rtol=1e-5, atol=1e-8)
         assert (norm, unused) == (pytest.approx(other_norm, rel=1e-5), other_unused)
 
 
-def test_an_optimiser_that_overwrites_its_gradients_leaves_nothing_in_the_next():
+@pytest.mark.parametrize(
+    ("kind", "options"),
+    [
+        (torch.optim.SGD, {"momentum": 0.9, "nesterov": True, "foreach": True}),  # overwrites its gradients
+        (torch.optim.SGD, {"momentum": 0.9, "nesterov": True, "weight_decay": 0.1, "fused": True}),
+        (torch.optim.Adam, {"weight_decay": 0.1, "maximize": True, "fused": True}),
+    ],
+)
+def test_an_optimiser_leaves_nothing_in_the_next_gradient(kind, options):
     def optimizer(module):
-        return torch.optim.SGD(module.parameters(), 0.1, momentum=0.9, nesterov=True, foreach=True)
+        return kind(module.parameters(), 0.01, **options)
 
     agents = [Agent({"model": Lookup, "loss": plain, "optimizer": optimizer}, COLUMNS, each) for each in (7, 6)]
     for agent in agents:

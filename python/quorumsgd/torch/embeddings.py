@@ -59,7 +59,7 @@ class Embeddings:
     def backward(self, loss: Tensor) -> None:
         self._is_watching, self._is_taking = False, True
         try:
-            loss.backward()  # type: ignore[no-untyped-call]
+            loss.backward()
         finally:
             self._is_taking = False
 
@@ -70,13 +70,17 @@ class Embeddings:
     def _looked_up(self, index: int, table: nn.Embedding, arguments: tuple[Any, ...], result: Tensor) -> None:
         if torch.compiler.is_compiling() or not self._is_watching or not arguments:
             return
-        node, weight = result.grad_fn, table.weight
-        has_hooks = weight._backward_hooks or weight._post_accumulate_grad_hooks
-        if node and node.name() == "EmbeddingBackward0" and weight is self._parameters[index] and not has_hooks:
-            node.register_prehook(partial(self._take, index, arguments[0], table.padding_idx))
+        node, rows = result.grad_fn, arguments[0]
+        is_own = "forward" not in vars(table) and table.weight is self._parameters[index]
+        if node and node.name() == "EmbeddingBackward0" and is_own:
+            node.register_prehook(partial(self._take, index, rows, rows._version, table.padding_idx))
 
-    def _take(self, index: int, rows: Tensor, padding: int | None, given: tuple[Tensor | None]) -> tuple[None] | None:
-        if not self._is_taking or given[0] is None:
+    def _take(
+        self, index: int, rows: Tensor, version: int, padding: int | None, given: tuple[Tensor | None]
+    ) -> tuple[None] | None:
+        weight = self._parameters[index]
+        has_hooks = weight._backward_hooks or weight._post_accumulate_grad_hooks
+        if not self._is_taking or given[0] is None or has_hooks or rows._version != version:
             return None
         rows, values = rows.reshape(-1).long(), given[0].reshape(-1, given[0].shape[-1])
         if padding is not None:
@@ -92,7 +96,7 @@ class Embeddings:
             table = self._parameters[index]
             if table.grad is None:
                 table.grad = dense = _cleared(spare.get(index), table).index_add_(0, rows, values)
-                squares = dense.index_select(0, rows).ravel().dot(values.ravel()).item()
+                squares = dense.index_select(0, rows).mul_(values).sum().item()
                 made[index] = TableGradient(dense, rows.clone(), dense._version, squares)
             else:
                 table.grad = table.grad.to_dense().index_add_(0, rows, values)

@@ -95,7 +95,8 @@ class WriteGuard:
         before = torch._lazy_clone(position)
         try:
             result = work()
-            if not torch._C._is_cow_tensor(position):  # Some kernels ask for more access than they need.
+            if not torch._C._is_cow_tensor(position):  # type: ignore[attr-defined]
+                # Some kernels ask for more access than they need.
                 self._watches_access, self._left = False, before
                 self._compare(before, position)
             return result

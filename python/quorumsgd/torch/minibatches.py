@@ -76,12 +76,13 @@ class Minibatches:
 
     def _converted(self, gathered: pa.RecordBatch, size: int) -> dict[str, tuple[Tensor, ...]]:
         """Returns each step's tensors of the columns that the last step has read."""
-        shapes, found = self._network.shapes, {}
+        shapes = self._network.shapes
+        found: dict[str, tuple[Tensor, ...]] = {}
         if self._last is not None and shapes is not None:
             for name in self._last._read:
                 column, shape = gathered.column(name), shapes.get(name, ())
                 if columns.is_numeric(column.type) and columns.RAGGED not in shape:
                     values = columns.values(column, self._network.device, shape)
                     if type(values) is Tensor:  # With a null, the type depends on the minibatch.
-                        found[name] = torch.split_copy(values, size)
+                        found[name] = torch.split_copy(values, size)  # type: ignore[func-returns-value, assignment]
         return found

@@ -303,8 +303,10 @@ class Network:
         return loss
 
     def _backward(self, part: Rows, share: float, scale: float) -> Tensor:
-        if self.embeddings:
-            self.embeddings.begin_forward()
+        # The rows' gradients are kept until the step ends, which would undo the saving of micro-batches.
+        embeddings = self.embeddings if share == 1 else None
+        if embeddings:
+            embeddings.begin_forward()
         loss = self.loss(part)
         if not loss.requires_grad:
             expected = "one that is computed from the model's parameters"
@@ -313,8 +315,8 @@ class Network:
             self.notes.add(self.parts, part.size)
         loss = loss if share == 1 else loss * share
         scaled = loss if scale == 1 else loss.float() * scale
-        if self.embeddings:
-            self.embeddings.backward(scaled)
+        if embeddings:
+            embeddings.backward(scaled)
         else:
             scaled.backward()
         return loss.detach()

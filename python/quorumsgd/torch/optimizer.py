@@ -24,6 +24,7 @@ from quorumsgd.torch.vectors import Flat
 
 _CPU = torch.device("cpu")
 _COUNTER_BYTES = 8
+_KNOWN = (torch.optim.Adam, torch.optim.AdamW, torch.optim.SGD)
 # AdamW's state with a coupled momentum is one vector of three times this length, which must fit a Java array.
 _MOST_PARAMETERS = 700_000_000
 
@@ -68,8 +69,18 @@ def is_plain(optimizer: torch.optim.Optimizer) -> bool:
     """Returns whether it is PyTorch's Adam, AdamW or SGD without additions, whose traits are known."""
     hooks = [each for name, each in vars(optimizer).items() if name.endswith("_hooks")]
     hooks += [_global_optimizer_pre_hooks, _global_optimizer_post_hooks]
-    known = type(optimizer) in (torch.optim.Adam, torch.optim.AdamW, torch.optim.SGD)
-    return known and "step" not in vars(optimizer) and not any(hooks)
+    return type(optimizer) in _KNOWN and "step" not in vars(optimizer) and not any(hooks)
+
+
+def _step(optimizer: torch.optim.Optimizer) -> None:
+    """Leaves out the wrapper for hooks and profilers if there is no hook. It is a fifth of a small update."""
+    step: Any = optimizer.step
+    own_hooks = optimizer._optimizer_step_pre_hooks or optimizer._optimizer_step_post_hooks
+    has_hooks = own_hooks or _global_optimizer_pre_hooks or _global_optimizer_post_hooks
+    if type(optimizer) in _KNOWN and not has_hooks and "step" not in vars(optimizer) and hasattr(step, "hooked"):
+        step.__wrapped__(optimizer)
+    else:
+        step()
 
 
 def least_state(optimizer: torch.optim.Optimizer) -> int:
@@ -155,7 +166,10 @@ class Stepper:
         gradients = (self.is_plain and gradient.parts) or network.views(gradient)
         for index, (parameter, view) in enumerate(zip(network.parameters, gradients, strict=True)):
             parameter.grad = None if index in gradient.unused else view
-        self._optimizer.step()
+        if gradient.tables and self.is_plain and all(group.get("fused") for group in groups):
+            for index in gradient.tables:  # The kernel only reads a gradient, but would mark it as overwritten.
+                network.parameters[index].grad = gradients[index].data
+        _step(self._optimizer)
         if self._momentum:
             self._momentum.count_step(self._optimizer)
         network.take_steps(position)

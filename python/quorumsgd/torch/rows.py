@@ -11,6 +11,7 @@ import numpy as np
 import pyarrow as pa
 import torch
 from numpy.typing import NDArray
+from torch._compile import _disable_dynamo
 from torch.utils._pytree import tree_map
 
 from quorumsgd.torch import columns
@@ -78,18 +79,19 @@ class Rows(Mapping[str, Any]):
     def arrow(self) -> pa.RecordBatch:
         """The same rows as a `pyarrow.RecordBatch`."""
         if isinstance(self._arrow, Section):
-            self._copy_section()
+            (self._copy_uncompiled if "torch._dynamo" in sys.modules else self._copy_section)()
         return self._arrow
 
     @arrow.setter
     def arrow(self, batch: pa.RecordBatch) -> None:
         self._arrow = batch
 
-    @torch._disable_dynamo
     def _copy_section(self) -> None:
         """The values and buffers of a slice would show the other steps' rows too."""
         batch, _, begin, size = self._arrow
         self._arrow = batch.take(np.arange(begin, begin + size))
+
+    _copy_uncompiled = _disable_dynamo(_copy_section)
 
     def _ready(self) -> "Rows":
         """Waits for `prepare`, and adds its values."""
@@ -137,7 +139,7 @@ class Rows(Mapping[str, Any]):
             shape = None if self._shapes is None else self._shapes.get(name, ())
             self._converted[name] = columns.values(self.arrow.column(name), self.device, shape)
 
-    _convert_uncompiled = torch._disable_dynamo(_convert)
+    _convert_uncompiled = _disable_dynamo(_convert)
 
     def __contains__(self, name: object) -> bool:
         return name in self._names

@@ -20,6 +20,8 @@ _SHORT_SUM = 1 << 18
 # A smaller sum may have lost squares that single precision cannot hold.
 _SMALLEST_SUM = 1e-24
 _CACHE_LINE = 64
+# Copying so many values takes less time than a sum of their own.
+_TINY = 1 << 15
 
 
 class Flat:
@@ -70,6 +72,14 @@ def _short_blocks(parts: list[Tensor]) -> Iterator[Tensor]:
             yield part.ravel()
 
 
+def _with_tiny_joined(parts: list[Tensor]) -> list[Tensor]:
+    tiny = [part for part in parts if part.numel() <= _TINY]
+    if len(tiny) < 2:
+        return parts
+    rest = [part for part in parts if part.numel() > _TINY] if len(tiny) < len(parts) else []
+    return [torch._C._nn.flatten_dense_tensors(tiny), *rest]
+
+
 def _aligned_copy(part: Tensor) -> Tensor:
     """Returns a copy at the same place within a cache line, on which the rounding of a sum may depend."""
     offset = part.data_ptr() % _CACHE_LINE // part.element_size()
@@ -86,8 +96,8 @@ class Vectors:
         self._block = 1 << (16 if device.type == "cpu" else 24)
         # Whether sums of squares are tried in single precision first, which halves their time on a CPU.
         self.sums_quickly = False
-        # Whether a copy of a gradient is cut as its source is, so that prefetching does not change its norm.
-        self.copies_parts = False
+        # Whether a norm joins tiny parts, and a gradient's copy is cut as it is, so that prefetching changes no norm.
+        self.sums_by_parts = False
 
     def flat(self, x: Operand) -> Flat:
         if isinstance(x, VectorFile):
@@ -117,7 +127,7 @@ class Vectors:
             x.read(self.values(y))
             return
         source, target = self.flat(x), self._held[y]
-        if self.copies_parts and source.parts and target.parts is not None:
+        if self.sums_by_parts and source.parts and target.parts is not None:
             target.parts, target.squares = list(map(_aligned_copy, source.parts)), source.squares
         else:
             target.values.copy_(source.values)
@@ -168,6 +178,7 @@ class Vectors:
         if isinstance(x, int) and x == y and (parts := self._held[y].parts):
             known = self._held[y].squares
             others = [part for index, part in enumerate(parts) if index not in known] if known else parts
+            others = _with_tiny_joined(others) if self.sums_by_parts else others
             return self._quick_squares(_short_blocks(others), sum(known.values())) or self._squares(parts)
         return self.dot_on_device(self.values(y), self.values(x)).item()
 

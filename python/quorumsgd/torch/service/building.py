@@ -119,7 +119,7 @@ class Building:
         is_large = sum(each.numel() for each in network.parameters) >= LARGE
         is_quick = network.behaviour >= (since.LEAN_LARGE_MODELS if is_large else since.QUICK_SUMS)
         self._vectors.sums_quickly = is_quick and network.device.type == "cpu"
-        self._vectors.copies_parts = network.behaviour >= since.QUICK_SUMS
+        self._vectors.sums_by_parts = network.behaviour >= since.QUICK_SUMS
         if network.behaviour >= since.LOOKED_UP_ROWS and network.device.type == "cpu" and not network.scales_loss:
             network.embeddings = Embeddings.of(network.module, network.parameters)
         if network.preparer:

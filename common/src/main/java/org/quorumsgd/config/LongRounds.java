@@ -202,7 +202,8 @@ public record LongRounds(
                 && steps > FEWEST_STEPS
                 && rules.has(BehaviourChange.LONGER_ROUNDS_ALONE)) {
             longest = steps / FEWEST_ROUNDS_ALONE;
-            period = Math.max(period, Math.min(LONGEST, ofEpoch));
+            double betweenEvaluations = ofEpoch * Math.min(1, value(stated, Keys.EVALUATION_EVERY_EPOCHS));
+            period = Math.max(period, betweenEvaluations / Math.ceil(betweenEvaluations / LONGEST));
         }
         // The pull of EASGD is stable only up to about 1 / p, so it must come more often.
         int split = algorithm == Algorithm.EASGD && agents > 1 ? 2 : 1;

@@ -106,6 +106,14 @@ final class LongRoundsTest {
         assertThat(configuration.warnings()).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource({"7, 500, 14", "7, 5000, 100", "7, 30000, 300", "7, 500000, 500", "6, 5000, 64"})
+    void aSinglePythonAgentReportsAboutOnceAnEpoch(int behaviour, long examples, int period) {
+        assertThat(chosen(PYTHON + "agents = 1, behaviour = " + behaviour, examples)
+                        .value(Keys.COUPLING_PERIOD))
+                .isEqualTo(period);
+    }
+
     @Test
     void aLargeModelKeepsItsLongRounds() {
         assertThat(load(PYTHON)

@@ -46,6 +46,7 @@ nav:
   - Research:
       - Algorithms: docs/algorithms.md
       - Comparing algorithms: docs/guide-comparing.md
+      - Your own coupling rule: docs/rules.md
       - Mathematics: docs/mathematics.md
       - Reproduction of the papers: docs/reproduction.md
       - Experiments of the papers: conf/paper/README.md

@@ -577,6 +577,7 @@
               <include>src/main/java/**/*.java</include>
               <include>src/test/java/**/*.java</include>
               <include>spark-3.5/**/*.java</include>
+              <include>examples/rules/src/**/*.java</include>
             </includes>
             <palantirJavaFormat>
               <version>${palantir.format.version}</version>

@@ -172,13 +172,17 @@ class Keywords(TypedDict, total=False):
     deadline_fraction: float | None
     output_dir: str | None
     output_mlflow: bool | None
+    rule: list[str] | dict[str, Any] | None
 
+
+# From so many trained parameters on, a model is large.
+LARGE = 1000000
 
 KEYS = (
     Key("seed", "seed", int, 1, False, "Seed of all random numbers; the same seed gives reproducible results. Allowed: a whole number >= -2^63 and < 2^63."),
     Key("agents", "agents", int, 4, False, "Number p of agents, the replicas of the model that are trained together. If neither it nor a coupling is set, the table preset chooses it from the task slots, rows and memory instead of using the default. Unit: agents. Allowed: a whole number >= 1 and < 2^31."),
     Key("groups", "groups", int, None, True, "Number of groups, a divisor of agents. Agent i is coupled only within group i mod groups, and the delivered model averages the groups' predictions. Unit: groups. Allowed: a whole number >= 1 and < 2^31."),
-    Key("algorithm", "algorithm", str, None, True, "How agents are coupled. They are pulled towards their mean (qsgd), a filtered mean (easgd) or the better agents (sd-qsgd), or are not coupled (none). local-sgd, lookahead, slowmo, bmuf and diloco use an outer optimiser. The others are asynchronous; see docs/algorithms.md. Allowed: one of qsgd, easgd, sd-qsgd, none, local-sgd, lookahead, slowmo, bmuf, diloco, downpour, mdownpour, agn, adag, dynsgd, staleness-aware, worst-case, worst-case-decay, gem, dasgd."),
+    Key("algorithm", "algorithm", str, None, True, "How agents are coupled. They are pulled towards their mean (qsgd), a filtered mean (easgd) or the better agents (sd-qsgd), or are not coupled (none). local-sgd, lookahead, slowmo, bmuf and diloco use an outer optimiser. The others are asynchronous; see docs/algorithms.md. A class is your own rule, whose options are in the section rule; see docs/rules.md. Allowed: one of qsgd, easgd, sd-qsgd, none, local-sgd, lookahead, slowmo, bmuf, diloco, downpour, mdownpour, agn, adag, dynsgd, staleness-aware, worst-case, worst-case-decay, gem, dasgd, or the full name of a class."),
     Key("clock", "clock", str, "none", False, "Synchronous training (none), or asynchronous training with a parameter server. The order of updates is then simulated (virtual, the default of asynchronous algorithms) or measured and recorded (real). Allowed: one of none, virtual, real."),
     Key("start", "start", str, None, True, "Whether all agents share their initial parameters (common) or each has its own; with several groups, each group has its own. Allowed: one of common, own."),
     Key("batch-size", "batch_size", int, None, True, "Minibatch size of each agent. Unit: examples. Allowed: a whole number >= 1 and < 2^31."),
@@ -219,7 +223,7 @@ KEYS = (
     Key("state-dependent.relaxation", "state_dependent_relaxation", float, 10.0, False, "How far a spike relaxes, r T: over its length it falls by a factor e^-relaxation. For spiking. Allowed: a finite number > 0."),
     Key("state-dependent.others", "state_dependent_others", str, "relaxing", False, "Gains of the other agents during a spike: they rise from 0 to k (relaxing), or keep the total constant. For spiking. Allowed: one of relaxing, constant-total."),
     Key("state-dependent.sharpness", "state_dependent_sharpness", float, 10.0, False, "Sharpness s: gains are proportional to exp(-s measure) and have mean k. For success. Unit: 1 / measure. Allowed: a finite number >= 0."),
-    Key("optimiser.name", "optimiser_name", str, None, True, "Optimiser of each agent's local steps; python is the one that model.python provides, and the default if it does. Allowed: one of sgd, heavy-ball, nesterov, adam, adamw, python."),
+    Key("optimiser.name", "optimiser_name", str, None, True, "Optimiser of each agent's local steps; python is the one that model.python provides, or else PyTorch's AdamW, and is the usual default for such a model. Allowed: one of sgd, heavy-ball, nesterov, adam, adamw, python."),
     Key("optimiser.momentum", "optimiser_momentum", float, None, True, "Momentum of heavy-ball and nesterov, or beta1 of adam and adamw. With sgd the default is 0. Allowed: a finite number >= 0 and < 1."),
     Key("optimiser.beta2", "optimiser_beta2", float, None, True, "Decay rate beta2 of Adam's mean of squared gradients; 0.95 with algorithm = diloco. Allowed: a finite number >= 0 and < 1."),
     Key("optimiser.epsilon", "optimiser_epsilon", float, None, True, "Epsilon in the denominator of Adam's update. Allowed: a finite number > 0."),
@@ -329,4 +333,5 @@ KEYS = (
     Key("deadline.fraction", "deadline_fraction", float, 0.5, False, "Share of the agents that must have reported before quorum-fraction continues without the others. Allowed: a finite number >= 0 and < 1."),
     Key("output.dir", "output_dir", str, None, True, "Directory in which the run's directory is created, on any Hadoop file system. By default a temporary one is used and deleted. Allowed: a path."),
     Key("output.mlflow", "output_mlflow", bool, True, False, "Whether the run is logged to MLflow, if the environment names a server or Python has an active run or experiment. Allowed: true or false."),
+    Key("rule", "rule", list[str], None, False, "Options of the coupling rule whose class algorithm names; in Python also a dict. See docs/rules.md. Allowed: a list, each element NAME=VALUE."),
 )

@@ -14,11 +14,12 @@ import torch
 from torch import nn
 from torch_models import digits
 
+from quorumsgd._keys import LARGE
 from quorumsgd.torch import live_classes, pickling, predictions, trial
 from quorumsgd.torch.clock import ExchangeClock
 from quorumsgd.torch.definition import Definition, require_layout
 from quorumsgd.torch.files import VectorFile
-from quorumsgd.torch.guard import LARGE, WriteGuard
+from quorumsgd.torch.guard import WriteGuard
 from quorumsgd.torch.optimizer import Stepper
 from quorumsgd.torch.rejection import RejectedError
 from quorumsgd.torch.rows import Rows, Table

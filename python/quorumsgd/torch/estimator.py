@@ -180,6 +180,8 @@ class QuorumTorch(TorchStage, Estimator[QuorumTorchModel], HasInputCols, HasLabe
     def _fit(self, dataset: DataFrame) -> QuorumTorchModel:
         keys = {key: self._given(name) for key, name in _PARAM_OF_KEY.items() if self._given(name) is not None}
         keys["data.features"] = self._given("inputCols") or ["*"]
+        if options := keys.pop("rule", None):
+            keys["rule"] = {name.strip(): value.strip() for name, _, value in (each.partition("=") for each in options)}
         logs = tracking.is_wanted() and keys.get("output.mlflow", True)
         if logs:
             keys["output.mlflow"] = False  # Python logs the run, so the JVM must not.

@@ -8,10 +8,9 @@ from itertools import accumulate
 import torch
 from torch import Tensor
 
+from quorumsgd._keys import LARGE
 from quorumsgd.torch.rejection import RejectedError
 
-# From so many parameters on, a model is large, as in WorkerNeeds.java.
-LARGE = 1_000_000
 _FIRST_STEPS = 3
 _SAMPLES = 32
 # What PyTorch says if a kernel asks for write access to a lazy clone within a parallel loop.

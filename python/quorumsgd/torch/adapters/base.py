@@ -82,7 +82,7 @@ class Adapter:
     def adopt(self, module: nn.Module) -> None:
         """Does to a newly built module what the trainer would do before training."""
 
-    def settings(self, module: nn.Module) -> dict[str, dict[str, Any]]:
+    def settings(self, module: nn.Module) -> dict[str, Any]:
         """Returns the values of keys that the user leaves open, for ModelSettings.java."""
         return {"values": {}, "steps": {}}
 

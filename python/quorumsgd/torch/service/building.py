@@ -7,12 +7,12 @@ from typing import Any
 import pyarrow as pa
 import torch
 
+from quorumsgd._keys import LARGE
 from quorumsgd.torch import since, trial
 from quorumsgd.torch.adapters.base import Run
 from quorumsgd.torch.definition import Definition, require_layout, tensors
 from quorumsgd.torch.embeddings import Embeddings
 from quorumsgd.torch.files import VectorFile
-from quorumsgd.torch.guard import LARGE
 from quorumsgd.torch.layout import Described, Findings, Layout
 from quorumsgd.torch.network import Network
 from quorumsgd.torch.optimizer import Stepper, with_default
@@ -74,7 +74,7 @@ class Building:
     def definition(self) -> Definition:
         return self._unused_definition()
 
-    def settings(self) -> dict[str, dict[str, Any]]:
+    def settings(self) -> dict[str, Any]:
         return self.definition.adapter.settings(self.definition.module)
 
     def try_default_optimizer(self) -> None:

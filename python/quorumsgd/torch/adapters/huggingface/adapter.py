@@ -20,8 +20,6 @@ from quorumsgd.torch.rows import Rows
 
 # These would change what one row becomes.
 _NOT_TOKENIZER_OPTIONS = {"kwargs", "text_pair", "text_target", "text_pair_target", "return_overflowing_tokens"}
-# QSGD keeps one more copy of the trained parameters, which a larger model may have no room for.
-_MOST_FOR_QSGD = 200_000_000
 _SYNONYMS = {"lr": "learning_rate", "epochs": "num_train_epochs", "batch_size": "per_device_train_batch_size"}
 
 
@@ -180,13 +178,11 @@ class HuggingFaceAdapter(Adapter):
         task: Task = vars(self)["_task"]
         return task
 
-    def settings(self, module: nn.Module) -> dict[str, dict[str, Any]]:
+    def settings(self, module: nn.Module) -> dict[str, Any]:
         if self._is_released:
             return super().settings(module)
-        settings = self._args.settings()
-        if sum(each.numel() for each in module.parameters() if each.requires_grad) <= _MOST_FOR_QSGD:
-            settings["values"]["algorithm"] = "qsgd"
-        return settings
+        trained = sum(each.numel() for each in module.parameters() if each.requires_grad)
+        return {**self._args.settings(), "fineTuned": trained}
 
     def prepare(self, rows: Rows) -> dict[str, Any]:
         return self._task.batch(rows)

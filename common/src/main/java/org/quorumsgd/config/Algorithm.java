@@ -1,5 +1,7 @@
 package org.quorumsgd.config;
 
+import java.util.Map;
+
 /** How the agents are coupled. */
 public enum Algorithm implements Choice {
     /** Each agent is pulled to the centre of mass of all agents; on a clock, to the running mean of their commits. */
@@ -39,21 +41,28 @@ public enum Algorithm implements Choice {
     /** Gradient energy matching: commits scaled so that the centre moves as one agent's momentum would. */
     GEM,
     /** Agents send each other their gradients, without a server. */
-    DASGD;
+    DASGD,
+    /** A user's {@code CouplingRule}, which a configuration names by its class. {@link Configuration#rule} tells what it does. */
+    CUSTOM;
 
     /** Whether agents are pulled with a coupling gain. */
     public boolean hasGain() {
-        return this == QSGD || this == EASGD || this == SD_QSGD;
+        return rule().hasGain();
     }
 
     /** Whether agents begin each round at the quorum variable, which then moves by what the round has changed. */
     public boolean beginsAtQuorum() {
-        return this == LOCAL_SGD || hasOuterStep();
+        return rule().beginsAtQuorum();
     }
 
     /** Whether the quorum variable takes a step of its own after each round. */
     public boolean hasOuterStep() {
-        return this == LOOKAHEAD || this == SLOWMO || this == BMUF || this == DILOCO;
+        return rule().hasOuterStep();
+    }
+
+    /** Returns its rule with nothing stated. */
+    RuleTraits rule() {
+        return RuleTraits.of(Map.of(Keys.ALGORITHM, this));
     }
 
     /** Whether agents exchange with each other, over the links of a topology, and with no server. */
@@ -63,7 +72,7 @@ public enum Algorithm implements Choice {
 
     /** Whether agents go round together, no one waiting for a clock. */
     public boolean runsWithoutClock() {
-        return hasGain() || this == NONE || beginsAtQuorum();
+        return hasGain() || !rule().isCoupled() || beginsAtQuorum();
     }
 
     /** Whether agents may commit in their own time. */

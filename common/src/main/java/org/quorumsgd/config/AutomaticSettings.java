@@ -56,21 +56,29 @@ public final class AutomaticSettings {
     Configuration ofPython(Map<Key<?>, Object> stated, OptionalDouble ownRate) {
         return Configuration.chosen(
                 stated,
-                PythonSettings.choose(LongRounds.beforeData(stated, this), ownRate),
+                PythonSettings.choose(LongRounds.beforeData(stated, this), this, ownRate),
                 key -> PythonSettings.REASON);
     }
 
     /** Adds the coupling of a deep network to a configuration with these stated values. */
-    Configuration coupled(Configuration before, Map<Key<?>, Object> stated, LongRounds rounds, OptionalDouble ownRate) {
-        Map<Key<?>, Object> coupled = rounds.choose(stated, this, ownRate);
+    Configuration coupled(
+            Configuration before,
+            Map<Key<?>, Object> stated,
+            LongRounds rounds,
+            OptionalDouble ownRate,
+            long fineTuned) {
+        DefaultAlgorithm facts = new DefaultAlgorithm(0, rounds, rounds.findsRate(stated, ownRate), fineTuned);
+        Map<Key<?>, Object> coupled = rounds.choose(stated, this, facts);
         boolean isPython = PythonSettings.applies(stated);
-        Map<Key<?>, Object> given = isPython ? PythonSettings.choose(coupled, ownRate) : new HashMap<>(coupled);
-        if (!before.states(Keys.ALGORITHM) && given.get(Keys.ALGORITHM) == Algorithm.DILOCO) {
-            // Only a stated diloco brings the inner optimiser of its paper.
-            OuterDefaults.AGENTS_OF_DILOCO.keySet().forEach(key -> given.putIfAbsent(key, key.defaultValue()));
+        Map<Key<?>, Object> given = isPython ? PythonSettings.choose(coupled, this, ownRate) : new HashMap<>(coupled);
+        if (!before.states(Keys.ALGORITHM)) {
+            // Only a stated algorithm brings the inner optimiser of its paper.
+            PythonSettings.value(given, Keys.ALGORITHM).rule().settings.defaults().keySet().stream()
+                    .filter(key -> !LongRounds.yieldsTo(key))
+                    .forEach(key -> given.putIfAbsent(key, key.defaultValue()));
         }
         if (LongRounds.applies(stated, this)
-                && PythonSettings.value(given, Keys.ALGORITHM).hasGain()
+                && RuleTraits.of(given).hasGain()
                 && !stated.containsKey(Keys.COUPLING_GAIN)) {
             // Only now is the learning rate known.
             coupled.put(Keys.COUPLING_GAIN, LongRounds.gain(given));
@@ -79,8 +87,10 @@ public final class AutomaticSettings {
         return Configuration.chosen(
                 stated,
                 given,
-                key -> coupled.containsKey(key)
-                        ? rounds.reason(key, given, this)
-                        : isPython ? PythonSettings.REASON : "The agents keep their optimiser.");
+                key -> key.equals(Keys.ALGORITHM) && coupled.containsKey(key) && facts.suitsFineTuning(stated, this)
+                        ? "It fine-tunes more accurately than diloco, which suits slow links and needs less memory."
+                        : coupled.containsKey(key)
+                                ? rounds.reason(key, given, this)
+                                : isPython ? PythonSettings.REASON : "The agents keep their optimiser.");
     }
 }

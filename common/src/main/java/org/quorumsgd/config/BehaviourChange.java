@@ -113,7 +113,9 @@ public enum BehaviourChange {
     /** Steering at most doubles the rounds of a long run with an outer step. */
     FEWER_STEERED_ROUNDS(Behaviour.V7),
     /** A single agent of a PyTorch model has nothing to exchange, and so takes longer rounds. */
-    LONGER_ROUNDS_ALONE(Behaviour.V7);
+    LONGER_ROUNDS_ALONE(Behaviour.V7),
+    /** A deadline, or the choice of the reported model, does not change the algorithm that fine-tunes a model. */
+    UNRELATED_KEYS(Behaviour.V7);
 
     final Behaviour since;
 

@@ -6,17 +6,25 @@ import java.util.function.Predicate;
 /**
  * What one key has an effect with.
  *
- * @param choice another key
- * @param values of it with which there is an effect
+ * @param choice another key, which decides that
  */
-record Belonging<C>(Key<C> choice, Predicate<C> values) {
+record Belonging(Key<?> choice, Predicate<Configuration> condition) {
     @SafeVarargs
-    static <C> Belonging<C> to(Key<C> choice, C... values) {
-        return new Belonging<>(choice, Set.of(values)::contains);
+    static <C> Belonging to(Key<C> choice, C... values) {
+        return where(choice, Set.of(values)::contains);
+    }
+
+    static <C> Belonging where(Key<C> choice, Predicate<C> values) {
+        return new Belonging(choice, configuration -> values.test(configuration.value(choice)));
+    }
+
+    /** Any key may have an effect with a class that is not loaded. */
+    static Belonging toRule(Predicate<RuleTraits> rules) {
+        return new Belonging(Keys.ALGORITHM, given -> !given.knowsRule() || rules.test(given.rule()));
     }
 
     boolean holds(Configuration configuration) {
-        return values.test(configuration.value(choice));
+        return condition.test(configuration);
     }
 
     /** The other key and its value, for a message. */

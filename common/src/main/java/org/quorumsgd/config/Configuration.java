@@ -11,6 +11,7 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.function.Function;
@@ -28,6 +29,8 @@ public final class Configuration implements Serializable {
 
     private final transient Map<Key<?>, Object> values;
 
+    private final transient List<Key<?>> keys;
+    private transient volatile @Nullable RuleTraits rule;
     /** What the user has given. */
     private final transient Map<Key<?>, Object> stated;
 
@@ -78,6 +81,11 @@ public final class Configuration implements Serializable {
             Object value = given.get(key);
             complete.put(key, value == null ? key.defaultValue() : value);
         }
+        Keys.options(given).forEach(key -> complete.put(key, PythonSettings.value(given, key)));
+        this.keys = List.copyOf(complete.keySet());
+        if (complete.get(Keys.ALGORITHM) == Algorithm.CUSTOM && given.get(Keys.RULE_CLASS) instanceof RuleClass own) {
+            complete.put(Keys.RULE_CLASS, own);
+        }
         this.values = Collections.unmodifiableMap(complete);
     }
 
@@ -115,7 +123,7 @@ public final class Configuration implements Serializable {
      */
     public Configuration with(LongRounds rounds, OptionalDouble ownRate) {
         return chooses && value(Keys.MODEL_PRESET) != ModelPreset.TABLE
-                ? checked(automatic().coupled(this, stated, rounds, ownRate))
+                ? checked(automatic().coupled(this, stated, rounds, ownRate, 0))
                 : this;
     }
 
@@ -125,11 +133,12 @@ public final class Configuration implements Serializable {
             return this;
         }
         Map<Key<?>, Object> given = settings.beside(stated, rounds.examples());
-        Configuration coupled = automatic().coupled(this, given, rounds, ownRate);
+        Configuration coupled =
+                automatic().coupled(this, given, rounds, ownRate, Objects.requireNonNullElse(settings.fineTuned(), 0L));
         Map<Key<?>, String> reasons = new LinkedHashMap<>();
         Keys.all().stream()
                 .filter(key -> given.containsKey(key) && !states(key))
-                .forEach(key -> reasons.put(key, ModelSettings.reason(key)));
+                .forEach(key -> reasons.put(key, ModelSettings.REASON));
         reasons.putAll(coupled.chosen);
         return checked(new Configuration(coupled.values, stated, true, reasons, false));
     }
@@ -228,21 +237,65 @@ public final class Configuration implements Serializable {
     /** Returns the values of some keys, with all others at their defaults. */
     public Configuration only(Predicate<Key<?>> kept) {
         Map<Key<?>, Object> some = new HashMap<>(values);
-        some.keySet().removeIf(kept.negate());
+        some.keySet().removeIf(key -> !kept.test(key.equals(Keys.RULE_CLASS) ? Keys.ALGORITHM : key));
         return new Configuration(some);
+    }
+
+    /** Returns {@link Keys#all} and the options of a user's rule that have a value. */
+    public List<Key<?>> keys() {
+        return keys;
+    }
+
+    /** Returns the label of the algorithm, or the name of its class. */
+    public String algorithm() {
+        return String.valueOf(json(Keys.ALGORITHM));
+    }
+
+    /** Returns the algorithm with these settings. */
+    public RuleTraits rule() {
+        RuleTraits known = rule;
+        if (known == null) {
+            known = RuleTraits.of(values);
+            rule = known;
+        }
+        return known;
+    }
+
+    /** Returns false while the class that {@code algorithm} names is not loaded. */
+    boolean knowsRule() {
+        return !(values.get(Keys.RULE_CLASS) instanceof RuleClass own) || own.isLoaded();
+    }
+
+    /**
+     * Loads the class that {@code algorithm} names, if any. Its defaults then count as stated. Call it before {@link #forTable}.
+     *
+     * @throws InvalidInputException if it is no rule, or if it refuses the configuration
+     */
+    public Configuration withRuleLoaded() {
+        if (knowsRule()) {
+            return this;
+        }
+        String name = algorithm();
+        Map<Key<?>, Object> given = new HashMap<>(stated);
+        given.keySet().retainAll(values.keySet()); // an option that is null gets its default
+        given.put(Keys.RULE_CLASS, new RuleClass(name, true));
+        RuleSettings settings = RuleTraits.of(given).settings;
+        Problems problems = new Problems();
+        settings.checkOptions(name, problems);
+        problems.throwIfAny();
+        settings.defaults().forEach(given::putIfAbsent);
+        return checked(AutomaticSettings.of(given).complete(given, TableSize.UNKNOWN));
     }
 
     /** Returns whether several agents run QSGD, EASGD or SD-QSGD in steered rounds. */
     public boolean steersGain() {
-        return value(Keys.ALGORITHM).hasGain()
-                && value(Keys.COUPLING_PERIOD_RULE).isSteered()
-                && value(Keys.AGENTS) > 1;
+        return rule().hasGain() && value(Keys.COUPLING_PERIOD_RULE).isSteered() && value(Keys.AGENTS) > 1;
     }
 
     /** Returns whether such agents are pulled all the way to their mean. Only then does an agent's move tell that of the mean. */
     public boolean pullsAllTheWay() {
         return steersGain()
-                && value(Keys.ALGORITHM) != Algorithm.EASGD
+                && !rule().lags()
                 && (float) Math.min(
                                 CouplingStrength.largest(this),
                                 CouplingStrength.slowestLearningRate(this) * value(Keys.COUPLING_GAIN))
@@ -280,7 +333,7 @@ public final class Configuration implements Serializable {
 
     /** The value of {@code key}, never null: a key that may be left out has an {@code Optional}. */
     public <T> T value(Key<T> key) {
-        Object value = values.get(key);
+        Object value = key.name().startsWith(Keys.OPTION) ? PythonSettings.value(values, key) : values.get(key);
         if (value == null) {
             throw new IllegalArgumentException("Not one of Keys.all(): " + key);
         }
@@ -296,7 +349,7 @@ public final class Configuration implements Serializable {
      */
     public Map<String, @Nullable Object> asMap() {
         Map<String, @Nullable Object> root = new LinkedHashMap<>();
-        for (Key<?> key : Keys.all()) {
+        for (Key<?> key : keys) {
             Object value = json(key);
             if (key.replacesSection()) {
                 if (value != null) {
@@ -326,7 +379,7 @@ public final class Configuration implements Serializable {
      * their exact value, so neither spelling nor the Java version changes it; a new key of a later version does.
      */
     public String sha256() {
-        return sha256Of(Keys.all().stream());
+        return sha256Of(keys.stream());
     }
 
     /**
@@ -334,8 +387,8 @@ public final class Configuration implements Serializable {
      * of a later version changes nothing until it is used.
      */
     public String roundSha256() {
-        return sha256Of(Keys.all().stream()
-                .filter(key -> decidesResult(key) && !value(key).equals(key.defaultValue())));
+        return sha256Of(
+                keys.stream().filter(key -> decidesResult(key) && !value(key).equals(key.defaultValue())));
     }
 
     /** Returns whether the validation losses decide which model is delivered or when the run ends. */
@@ -346,7 +399,7 @@ public final class Configuration implements Serializable {
 
     /** Returns whether each agent's own model is evaluated on the validation rows. */
     public boolean evaluatesAgents() {
-        return value(Keys.ALGORITHM) == Algorithm.SD_QSGD
+        return rule().judgesAgents()
                 || value(Keys.LEARNING_RATE_SCHEDULE) == ScheduleName.PLATEAU
                 || value(Keys.EVALUATION_EACH_AGENT);
     }
@@ -361,8 +414,8 @@ public final class Configuration implements Serializable {
                 || (key.equals(Keys.EVALUATION_EVERY_EPOCHS) && selectsByValidation());
     }
 
-    private String sha256Of(Stream<Key<?>> keys) {
-        String lines = keys.sorted(Comparator.comparing(Key::name))
+    private String sha256Of(Stream<Key<?>> some) {
+        String lines = some.sorted(Comparator.comparing(Key::name))
                 .map(key -> key.name() + "=" + exact(json(key)) + "\n")
                 .collect(Collectors.joining());
         try {
@@ -379,7 +432,7 @@ public final class Configuration implements Serializable {
         // What the table preset chooses is not known before the data are, and may then differ from any given value.
         chosenKeys().forEach(key -> effective.put(key, "chosen"));
         effective.keySet().removeIf(key -> !key.belongings().allMatch(belonging -> belonging.holds(this)));
-        if (!value(Keys.ALGORITHM).hasGain()) { // where nothing pulls, 0 and any other gain may be given
+        if (knowsRule() && !rule().hasGain()) { // where nothing pulls, 0 and any other gain may be given
             effective.remove(Keys.COUPLING_GAIN);
         }
         return effective;
@@ -397,7 +450,7 @@ public final class Configuration implements Serializable {
 
     /** Why runs of it are expected to diverge, one sentence; nothing where they are not. */
     public Optional<String> instability() {
-        return Warnings.coupling(this);
+        return rule().instability();
     }
 
     /** The value of {@code key} as a file would have it. */
@@ -407,17 +460,20 @@ public final class Configuration implements Serializable {
 
     /** Travels as its text. */
     private Object writeReplace() {
-        return new Sent(render());
+        return new Sent(render(), knowsRule());
     }
 
-    private record Sent(String text) implements Serializable {
+    private record Sent(String text, boolean knowsRule) implements Serializable {
         private Object readResolve() {
-            return ConfigurationLoader.fromText(text, "a configuration that was sent", List.of());
+            Configuration sent = ConfigurationLoader.fromText(text, "a configuration that was sent", List.of());
+            return knowsRule ? sent.withRuleLoaded() : sent;
         }
     }
 
     <T> @Nullable Object json(Key<T> key) {
-        return key.json(value(key));
+        return key.equals(Keys.ALGORITHM) && values.get(Keys.RULE_CLASS) instanceof RuleClass own
+                ? own.name()
+                : key.json(value(key));
     }
 
     private static String exact(@Nullable Object json) {

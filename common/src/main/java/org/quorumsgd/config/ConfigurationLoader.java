@@ -19,12 +19,14 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Reads a configuration: defaults, below a HOCON file, below {@code --set path=value} overrides, of which the last wins.
@@ -210,13 +212,18 @@ public final class ConfigurationLoader {
 
         reportUnknown(leaves);
         Map<Key<?>, Object> given = new HashMap<>();
-        for (Key<?> key : Keys.all()) {
+        Stream<Key<?>> options = leaves.keySet().stream().flatMap(name -> Keys.option(name).stream());
+        for (Key<?> key : Stream.concat(Keys.all().stream(), options).toList()) {
             ConfigValue value = leaves.get(key.name());
             if (value != null) {
                 read(key, value)
                         .filter(read -> !(isFromDefaults(value) && read.equals(key.defaultValue())))
                         .ifPresent(read -> given.put(key, read));
             }
+        }
+        if (given.get(Keys.ALGORITHM) == Algorithm.CUSTOM) {
+            String name = BatchSection.shown(Objects.requireNonNull(leaves.get(Keys.ALGORITHM.name())));
+            given.put(Keys.RULE_CLASS, new RuleClass(name, false));
         }
         Configuration configuration = AutomaticSettings.of(given).complete(given, TableSize.UNKNOWN);
         if (file.isPresent()) {

@@ -9,30 +9,30 @@ public final class CouplingStrength {
      * coupling.beta-limit.
      */
     public static double largest(Configuration configuration) {
-        double limit = configuration.value(Keys.COUPLING_BETA_LIMIT).orElse(Double.POSITIVE_INFINITY);
+        return largest(configuration.rule());
+    }
+
+    /** Returns the same for a rule with its settings. */
+    public static double largest(RuleTraits rule) {
+        RuleSettings settings = rule.settings;
+        double gain = Math.max(
+                settings.value(Keys.COUPLING_GAIN),
+                settings.value(Keys.COUPLING_FINAL_GAIN).orElse(0.0));
+        double limit = settings.value(Keys.COUPLING_BETA_LIMIT).orElse(Double.POSITIVE_INFINITY);
         return Math.min(
-                limit / configuration.value(Keys.AGENTS),
-                slowestLearningRate(configuration) * largestGain(configuration));
+                limit / settings.value(Keys.AGENTS),
+                slowestLearningRate(settings) * (rule.hasGain() ? gain * rule.largestSpike() : 0));
     }
 
     /** The learning rate before any decay of the agent that has the smallest: the one that couples all. */
     public static double slowestLearningRate(Configuration configuration) {
-        return configuration.value(Keys.LEARNING_RATE_INITIAL)
-                * configuration.value(Keys.LEARNING_RATE_MULTIPLIERS).stream()
-                        .mapToDouble(Double::doubleValue)
-                        .min()
-                        .orElse(1);
+        return slowestLearningRate(configuration.rule().settings);
     }
 
-    private static double largestGain(Configuration configuration) {
-        if (!configuration.value(Keys.ALGORITHM).hasGain()) {
-            return 0;
-        }
-        double gain = Math.max(
-                configuration.value(Keys.COUPLING_GAIN),
-                configuration.value(Keys.COUPLING_FINAL_GAIN).orElse(0.0));
-        boolean spikes = configuration.value(Keys.ALGORITHM) == Algorithm.SD_QSGD
-                && configuration.value(Keys.STATE_GAINS) == StateGains.SPIKING;
-        return spikes ? gain * Math.max(1, configuration.value(Keys.STATE_MAGNIFICATION)) : gain;
+    static double slowestLearningRate(RuleSettings settings) {
+        return settings.value(Keys.LEARNING_RATE_INITIAL)
+                * settings.value(Keys.LEARNING_RATE_MULTIPLIERS).stream()
+                        .min(Double::compare)
+                        .orElse(1.0);
     }
 }

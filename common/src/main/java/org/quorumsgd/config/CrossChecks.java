@@ -19,9 +19,10 @@ final class CrossChecks {
                     "0 with data.format = table"),
             CrossChecks::theQuadraticHasNoImages,
             look -> look.refuse(
-                    !look.is(Keys.QUORUM_FILTER, FilterName.LOW_PASS) && !look.is(Keys.ALGORITHM, Algorithm.EASGD),
+                    !look.is(Keys.QUORUM_FILTER, FilterName.LOW_PASS)
+                            && !look.rule().settings.reads(Keys.QUORUM_FILTER),
                     Keys.QUORUM_FILTER,
-                    "none with algorithm = " + look.value(Keys.ALGORITHM).label()),
+                    "none with algorithm = " + look.algorithm()),
             look -> look.refuse(
                     !look.value(Keys.OPTIMISER_NAME).hasMomentum() && look.value(Keys.COUPLING_VELOCITY_GAIN) != 0,
                     Keys.COUPLING_VELOCITY_GAIN,
@@ -91,12 +92,13 @@ final class CrossChecks {
     /** Sets the defaults that follow another key where nothing else was given. */
     static void addDependentDefaults(Map<Key<?>, Object> given) {
         ClockChecks.addDependentDefaults(given);
-        OuterDefaults.add(given);
+        if (given.get(Keys.OUTER_FORM) == OuterForm.ADAM) {
+            given.putIfAbsent(Keys.OUTER_LEARNING_RATE, 0.1);
+            given.putIfAbsent(Keys.OUTER_MOMENTUM, 0.9);
+        }
+        RuleTraits.of(given).settings.defaults().forEach(given::putIfAbsent);
         if (given.get(Keys.OPTIMISER_NAME) == OptimiserName.SGD) {
             given.putIfAbsent(Keys.OPTIMISER_MOMENTUM, 0.0);
-        }
-        if (given.get(Keys.ALGORITHM) == Algorithm.SD_QSGD) {
-            given.putIfAbsent(Keys.QUORUM_REPORTED, Reported.CENTRE);
         }
         if (given.get(Keys.MODEL_PRESET) == ModelPreset.TABLE) {
             given.putIfAbsent(Keys.DATA_FORMAT, DataFormat.TABLE);
@@ -123,11 +125,12 @@ final class CrossChecks {
             rule.accept(look);
             look.refused().forEach(problems::add);
         }
+        configuration.rule().settings.check(invalid, problems);
     }
 
     private static void isGivenWhereNeeded(
             Configuration configuration, Key<?> key, Set<Key<?>> invalid, Problems problems) {
-        Belonging<?> need = key.need();
+        Belonging need = key.need();
         if (need != null
                 && !invalid.contains(key)
                 && Keys.belongings(key)
@@ -148,16 +151,11 @@ final class CrossChecks {
     private static void theQuadraticHasNoImages(Inspection look) {
         if (look.is(Keys.PROBLEM, ProblemName.QUADRATIC)) {
             look.refuse(!look.value(Keys.BATCH_SIZES).isEmpty(), Keys.BATCH_SIZES, "[] with problem = quadratic");
-            look.refuse(
-                    look.is(Keys.ALGORITHM, Algorithm.SD_QSGD)
-                            && look.is(Keys.STATE_MEASURE, SuccessMeasure.VALIDATION_ERROR),
-                    Keys.STATE_MEASURE,
-                    "another metric with problem = quadratic, which has nothing to classify");
         }
     }
 
     private static void judgingNeedsValidationData(Inspection look) {
-        boolean judged = look.is(Keys.ALGORITHM, Algorithm.SD_QSGD)
+        boolean judged = look.rule().judgesAgents()
                 || look.is(Keys.LEARNING_RATE_SCHEDULE, ScheduleName.PLATEAU)
                 || look.value(Keys.EVALUATION_EACH_AGENT);
         look.refuse(
@@ -247,7 +245,7 @@ final class CrossChecks {
         if (look.value(Keys.EXCHANGE_DELAY) > 0) {
             String with = " with exchange.delay";
             look.refuse(
-                    !look.value(Keys.ALGORITHM).beginsAtQuorum(),
+                    !look.rule().beginsAtQuorum(),
                     Keys.ALGORITHM,
                     "local-sgd, lookahead, slowmo, bmuf or diloco" + with);
             look.refuse(!look.is(Keys.COUPLING_EVERY_ROUNDS, 1), Keys.COUPLING_EVERY_ROUNDS, "1" + with);
@@ -265,9 +263,9 @@ final class CrossChecks {
         String rule = " with coupling.period-rule = "
                 + look.value(Keys.COUPLING_PERIOD_RULE).label();
         boolean isSteered = look.value(Keys.COUPLING_PERIOD_RULE).isSteered();
-        boolean steersGain = isSteered && look.value(Keys.ALGORITHM).hasGain();
+        boolean steersGain = isSteered && look.rule().hasGain();
         look.refuse(
-                !look.value(Keys.ALGORITHM).beginsAtQuorum() && !steersGain,
+                !look.rule().beginsAtQuorum() && !steersGain,
                 Keys.ALGORITHM,
                 (isSteered ? "qsgd, easgd, sd-qsgd, " : "") + "local-sgd, lookahead, slowmo, bmuf or diloco" + rule);
         look.refuse(steersGain && !look.is(Keys.CLOCK, ClockName.NONE), Keys.CLOCK, "none" + rule);

@@ -5,9 +5,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** The keys that are parameters of the Spark ML estimators, and their defaults there. */
 public final class EstimatorKeys {
+    /** Stands for all keys of the section {@code rule}, whose names only the rule knows. */
+    public static final Key<List<String>> RULE = new Key<>(
+                    "rule", ValueType.listOf(ValueType.text("NAME=VALUE", text -> true)), List.<String>of())
+            .text(
+                    "Options of the coupling rule whose class algorithm names; in Python also a dict. See docs/rules.md.");
+
     /** Prefixes of the keys that the DataFrame, the estimator or the run decides, or that belong to another command. */
     private static final List<String> EXCLUDED = List.of(
             "name",
@@ -65,7 +72,7 @@ public final class EstimatorKeys {
 
     /** Returns the keys in the order of their declaration. */
     public static List<Key<?>> all() {
-        return Keys.all().stream()
+        return Stream.concat(Keys.all().stream(), Stream.of(RULE))
                 .filter(key -> OF_DATA.contains(key)
                         || OF_IMAGES.contains(key)
                         || EXCLUDED.stream().noneMatch(key.name()::startsWith))
@@ -79,7 +86,9 @@ public final class EstimatorKeys {
 
     /** Returns a key's default as a number, boolean, text or list; nothing if it is automatic or the key may be left out. */
     public static <T> Optional<Object> defaultOf(Key<T> key) {
-        return isAutomatic(key) ? Optional.empty() : Optional.ofNullable(key.json(DEFAULTS.value(key)));
+        return isAutomatic(key) || key.equals(RULE)
+                ? Optional.empty()
+                : Optional.ofNullable(key.json(DEFAULTS.value(key)));
     }
 
     /** Returns a key's meaning, unit and allowed values. */

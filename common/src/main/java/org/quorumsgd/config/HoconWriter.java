@@ -16,7 +16,7 @@ public final class HoconWriter {
     static String write(Configuration configuration, Function<Key<?>, String> comment) {
         StringBuilder out = new StringBuilder();
         String open = "";
-        for (Key<?> key : Keys.all()) {
+        for (Key<?> key : configuration.keys()) {
             String above = comment.apply(key);
             if (key.replacesSection()) {
                 replacement(out, key, configuration.json(key), above);

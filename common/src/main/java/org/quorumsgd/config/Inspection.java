@@ -21,6 +21,11 @@ final class Inspection {
         return configuration.value(key);
     }
 
+    RuleTraits rule() {
+        counts &= !invalid.contains(Keys.ALGORITHM) && configuration.knowsRule();
+        return configuration.rule();
+    }
+
     /** Whether the key has one of these values. */
     @SafeVarargs
     final <T> boolean is(Key<T> key, T... values) {
@@ -33,6 +38,10 @@ final class Inspection {
             value(key);
             refused.invalid(configuration, key, expected);
         }
+    }
+
+    String algorithm() {
+        return configuration.algorithm();
     }
 
     /** Refuses a list that is neither empty nor as long as there are agents. */

@@ -13,13 +13,13 @@ public final class Key<T> {
     private final String name;
     private final ValueType<T> type;
     private final T defaultValue;
-    private final List<Belonging<?>> belongings = new ArrayList<>();
+    private final List<Belonging> belongings = new ArrayList<>();
     /** What follows is said where the key is declared, and stays. */
     private String unit = "";
 
     private String text = "";
     private boolean free;
-    private @Nullable Belonging<?> need;
+    private @Nullable Belonging need;
 
     Key(String name, ValueType<T> type, T defaultValue) {
         this.name = name;
@@ -51,7 +51,7 @@ public final class Key<T> {
 
     /** The same by a condition. */
     <C> Key<T> where(Key<C> choice, Predicate<C> values) {
-        return with(new Belonging<>(choice, values));
+        return with(Belonging.where(choice, values));
     }
 
     /** Says besides that there it has to be given. */
@@ -61,18 +61,18 @@ public final class Key<T> {
         return with(need);
     }
 
-    private Key<T> with(Belonging<?> belonging) {
+    Key<T> with(Belonging belonging) {
         belongings.add(belonging);
         return this;
     }
 
-    Stream<Belonging<?>> belongings() {
+    Stream<Belonging> belongings() {
         return belongings.stream();
     }
 
     /** What it has to be given with, or null for a key that may always be left out. */
     @Nullable
-    Belonging<?> need() {
+    Belonging need() {
         return need;
     }
 

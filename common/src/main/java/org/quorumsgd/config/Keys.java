@@ -16,9 +16,11 @@ import static org.quorumsgd.config.ValueType.path;
 import static org.quorumsgd.config.ValueType.text;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -46,9 +48,18 @@ public final class Keys {
             .unit("groups")
             .text(
                     "Number of groups, a divisor of agents. Agent i is coupled only within group i mod groups, and the delivered model averages the groups' predictions.");
-    public static final Key<Algorithm> ALGORITHM = choice("algorithm", Algorithm.QSGD)
+    public static final Key<Algorithm> ALGORITHM = key("algorithm", ValueType.algorithm(), Algorithm.QSGD)
             .text(
-                    "How agents are coupled. They are pulled towards their mean (qsgd), a filtered mean (easgd) or the better agents (sd-qsgd), or are not coupled (none). local-sgd, lookahead, slowmo, bmuf and diloco use an outer optimiser. The others are asynchronous; see docs/algorithms.md.");
+                    "How agents are coupled. They are pulled towards their mean (qsgd), a filtered mean (easgd) or the better agents (sd-qsgd), or are not coupled (none). local-sgd, lookahead, slowmo, bmuf and diloco use an outer optimiser. The others are asynchronous; see docs/algorithms.md. A class is your own rule, whose options are in the section rule; see docs/rules.md.");
+
+    /** Holds the name that stands for {@link Algorithm#CUSTOM}. It is written as the value of {@link #ALGORITHM}, and so is not declared. */
+    static final Key<String> RULE_CLASS = new Key<>("class of the rule", path(), "");
+
+    /** How the names of a rule's options begin. */
+    static final String OPTION = "rule.";
+
+    private static final Map<String, Key<Optional<Object>>> OPTIONS = new ConcurrentHashMap<>();
+
     public static final Key<ClockName> CLOCK = choice("clock", ClockName.NONE)
             .text(
                     "Synchronous training (none), or asynchronous training with a parameter server. The order of updates is then simulated (virtual, the default of asynchronous algorithms) or measured and recorded (real).");
@@ -105,7 +116,7 @@ public final class Keys {
             .unit("1 / learning rate")
             .text(
                     "Coupling gain k. An exchange moves an agent towards the quorum variable by the fraction alpha = k x the agents' smallest learning rate.")
-            .where(ALGORITHM, algorithm -> algorithm.hasGain() || algorithm == Algorithm.NONE);
+            .with(Belonging.toRule(rule -> rule.hasGain() || !rule.isCoupled()));
     public static final Key<Integer> COUPLING_PERIOD = key("coupling.period", integerAtLeast(1), 1)
             .unit("local steps")
             .text("Number tau of local steps per round or, in asynchronous training, between an agent's exchanges.");
@@ -125,7 +136,7 @@ public final class Keys {
     public static final Key<GainScheduleName> COUPLING_SCHEDULE = choice("coupling.schedule", GainScheduleName.CONSTANT)
             .text(
                     "Schedule of the gain: constant, or linear or exponential from gain to final-gain within over-epochs.")
-            .where(ALGORITHM, Algorithm::hasGain);
+            .with(Belonging.toRule(RuleTraits::hasGain));
     public static final Key<Optional<Double>> COUPLING_FINAL_GAIN = optionalKey("coupling.final-gain", numberAtLeast(0))
             .unit("1 / learning rate")
             .text(
@@ -139,11 +150,11 @@ public final class Keys {
             .unit("1 / learning rate")
             .text(
                     "Gain k2 that pulls an agent's momentum towards the mean momentum; 0 couples only the parameters. Requires an optimiser with momentum.")
-            .where(ALGORITHM, Algorithm::hasGain);
+            .with(Belonging.toRule(RuleTraits::hasGain));
     public static final Key<Optional<Double>> COUPLING_BETA_LIMIT = optionalKey("coupling.beta-limit", numberAbove(0))
             .text(
                     "Keeps beta = learning rate x gain x agents at or below this number; EASGD of many agents is unstable above about 2.")
-            .where(ALGORITHM, Algorithm::hasGain);
+            .with(Belonging.toRule(RuleTraits::hasGain));
 
     public static final Key<ExchangePrecision> EXCHANGE_PRECISION = choice(
                     "exchange.precision", ExchangePrecision.FLOAT32)
@@ -871,13 +882,13 @@ public final class Keys {
     private static final Map<String, Key<?>> BY_NAME = ALL.stream().collect(Collectors.toMap(Key::name, key -> key));
 
     /** What the keys of a whole section have an effect with. */
-    private static final Map<String, Belonging<?>> SECTIONS = Map.of(
+    private static final Map<String, Belonging> SECTIONS = Map.of(
             "model", Belonging.to(PROBLEM, ProblemName.IMAGES),
             "data", Belonging.to(PROBLEM, ProblemName.IMAGES),
             "python", Belonging.to(MODEL_PRESET, ModelPreset.PYTHON),
             "quadratic", Belonging.to(PROBLEM, ProblemName.QUADRATIC),
-            "outer", new Belonging<>(ALGORITHM, Algorithm::hasOuterStep),
-            "state-dependent", Belonging.to(ALGORITHM, Algorithm.SD_QSGD),
+            "outer", Belonging.toRule(RuleTraits::hasOuterStep),
+            "state-dependent", Belonging.toRule(rule -> rule.settings.reads("state-dependent")),
             "gem", Belonging.to(ALGORITHM, Algorithm.GEM),
             "topology", Belonging.to(ALGORITHM, Algorithm.DASGD),
             "link-delay", Belonging.to(ALGORITHM, Algorithm.DASGD));
@@ -890,13 +901,32 @@ public final class Keys {
     }
 
     /** What a key has an effect with: what its section belongs to, then what it does itself. */
-    static Stream<Belonging<?>> belongings(Key<?> key) {
+    static Stream<Belonging> belongings(Key<?> key) {
         return Stream.concat(Stream.ofNullable(SECTIONS.get(key.section())), key.belongings());
     }
 
     /** The key of this full name. */
     static Optional<Key<?>> find(String name) {
-        return Optional.ofNullable(BY_NAME.get(name));
+        return Optional.<Key<?>>ofNullable(BY_NAME.get(name)).or(() -> option(name));
+    }
+
+    /** Returns the key of a rule's option. Any name is one, because only the rule knows its options. */
+    static Optional<Key<Optional<Object>>> option(String name) {
+        return Optional.of(name)
+                .filter(any -> name.startsWith(OPTION) && name.matches("rule\\.[A-Za-z][\\w-]*"))
+                .map(any -> OPTIONS.computeIfAbsent(
+                        name,
+                        first -> new Key<>(name, optional(ValueType.numberOrWord()), Optional.empty())
+                                .onlyWith(ALGORITHM, Algorithm.CUSTOM)));
+    }
+
+    /** Returns the options among these values, by name. */
+    static List<Key<?>> options(Map<Key<?>, Object> given) {
+        return given.keySet().stream()
+                .filter(key ->
+                        key.name().startsWith(OPTION) && !Optional.empty().equals(given.get(key)))
+                .sorted(Comparator.comparing(Key::name))
+                .toList();
     }
 
     private static <E extends Enum<E> & Choice> Key<E> choice(String name, E defaultValue) {

@@ -18,7 +18,10 @@ import java.util.OptionalDouble;
  */
 public record LongRounds(
         long examples, boolean hasBatchNorm, boolean hasAdaptiveOptimiser, boolean suitsDelay, boolean isLarge) {
-    private static final int SHORTEST = 20;
+    /** From so many trained parameters on, a model is large: its vectors are kept in workers and files. */
+    public static final int LARGE = 1_000_000;
+
+    static final int SHORTEST = 20;
     private static final int LONGEST = 500;
 
     /** A shorter run would have too few rounds for the outer momentum to settle. */
@@ -82,7 +85,7 @@ public record LongRounds(
 
     private static String ownReason(Key<?> key, Map<Key<?>, Object> given) {
         if (key.equals(Keys.COUPLING_GAIN)) {
-            return value(given, Keys.ALGORITHM) == Algorithm.EASGD
+            return RuleTraits.of(given).lags()
                     ? "A pull of 0.9 / agents keeps EASGD stable."
                     : "The strongest pull that does not overshoot.";
         }
@@ -100,6 +103,9 @@ public record LongRounds(
                 .filter(LongRounds::yieldsTo)
                 .filter(stated::states)
                 .forEach(key -> values.put(key, stated.value(key)));
+        if (stated.rule().isCustom()) {
+            values.put(Keys.RULE_CLASS, new RuleClass(stated.algorithm(), stated.knowsRule()));
+        }
         if (rules.has(BehaviourChange.COMPLETED_COUPLINGS)) {
             values.put(Keys.DEADLINE_ACTION, stated.value(Keys.DEADLINE_ACTION));
         }
@@ -116,7 +122,7 @@ public record LongRounds(
 
     /** A run that states its gain, or its outer step and its period, is the published algorithm. A gain is meant for one period and one schedule. */
     private static boolean isOpen(Map<Key<?>, Object> stated) {
-        Algorithm algorithm = value(stated, Keys.ALGORITHM);
+        RuleTraits algorithm = RuleTraits.of(stated);
         boolean isFullyStated = algorithm.hasGain()
                 ? stated.containsKey(Keys.COUPLING_GAIN) && !stated.containsKey(Keys.COUPLING_PERIOD_RULE)
                 : algorithm.hasOuterStep() && stated.containsKey(Keys.COUPLING_PERIOD) && statesOuterStep(stated);
@@ -133,31 +139,25 @@ public record LongRounds(
     static Map<Key<?>, Object> beforeData(Map<Key<?>, Object> stated, AutomaticSettings rules) {
         Map<Key<?>, Object> given = new HashMap<>(stated);
         if (applies(stated, rules) && statesOuterStep(stated) && !stated.containsKey(Keys.COUPLING_GAIN)) {
-            given.putIfAbsent(Keys.ALGORITHM, Algorithm.DILOCO);
+            given.putIfAbsent(Keys.ALGORITHM, DefaultAlgorithm.WITHOUT_DATA.choose(stated, rules));
         }
         return given;
     }
 
-    private static boolean statesOuterStep(Map<Key<?>, Object> stated) {
+    static boolean statesOuterStep(Map<Key<?>, Object> stated) {
         return stated.keySet().stream().anyMatch(key -> key.name().startsWith("outer."));
     }
 
     /** Returns the gain of a steered run, within the limits of {@code theory.StabilityEdge} for a flat loss. */
     static double gain(Map<Key<?>, Object> given) {
-        Algorithm algorithm = value(given, Keys.ALGORITHM);
-        boolean spikes = algorithm == Algorithm.SD_QSGD && value(given, Keys.STATE_GAINS) == StateGains.SPIKING;
-        double pull = algorithm == Algorithm.EASGD
-                ? PythonSettings.BETA / value(given, Keys.AGENTS)
-                : 1 / (spikes ? Math.max(1, value(given, Keys.STATE_MAGNIFICATION)) : 1);
-        double slowest = value(given, Keys.LEARNING_RATE_MULTIPLIERS).stream()
-                .min(Double::compare)
-                .orElse(1.0);
-        return pull / (value(given, Keys.LEARNING_RATE_INITIAL) * slowest);
+        RuleTraits rule = RuleTraits.of(given);
+        double pull = rule.lags() ? PythonSettings.BETA / value(given, Keys.AGENTS) : 1 / rule.largestSpike();
+        return pull / CouplingStrength.slowestLearningRate(rule.settings);
     }
 
     /** Returns the stated values and the chosen ones. */
-    Map<Key<?>, Object> choose(Map<Key<?>, Object> stated, AutomaticSettings rules, OptionalDouble ownRate) {
-        Map<Key<?>, Object> given = coupling(stated, rules, ownRate);
+    Map<Key<?>, Object> choose(Map<Key<?>, Object> stated, AutomaticSettings rules, DefaultAlgorithm facts) {
+        Map<Key<?>, Object> given = coupling(stated, rules, facts);
         if (isLarge
                 && rules.has(BehaviourChange.LEAN_LARGE_MODELS)
                 && value(given, Keys.CLOCK) == ClockName.NONE
@@ -171,14 +171,14 @@ public record LongRounds(
     }
 
     private static boolean allowsDelay(Map<Key<?>, Object> given) {
-        return value(given, Keys.ALGORITHM).beginsAtQuorum()
+        return RuleTraits.of(given).beginsAtQuorum()
                 && value(given, Keys.AGENTS) > 1
                 && value(given, Keys.CLOCK) == ClockName.NONE
                 && value(given, Keys.COUPLING_EVERY_ROUNDS) == 1
                 && value(given, Keys.DEADLINE_ACTION) != DeadlineAction.QUORUM_FRACTION;
     }
 
-    private Map<Key<?>, Object> coupling(Map<Key<?>, Object> stated, AutomaticSettings rules, OptionalDouble ownRate) {
+    private Map<Key<?>, Object> coupling(Map<Key<?>, Object> stated, AutomaticSettings rules, DefaultAlgorithm facts) {
         Map<Key<?>, Object> given = new HashMap<>(stated);
         int agents = value(stated, Keys.AGENTS);
         double ofEpoch = (double) examples / agents / value(stated, Keys.BATCH_SIZE);
@@ -188,8 +188,8 @@ public record LongRounds(
         if (!applies(stated, rules) || (isPython && !isSteered && steps < FEWEST_STEPS)) {
             return given;
         }
-        given.putIfAbsent(Keys.ALGORITHM, algorithm(stated, rules.has(BehaviourChange.COMPLETED_COUPLINGS), ownRate));
-        Algorithm algorithm = value(given, Keys.ALGORITHM);
+        given.putIfAbsent(Keys.ALGORITHM, facts.choose(stated, rules));
+        RuleTraits algorithm = RuleTraits.of(given);
         isSteered |= algorithm.hasGain();
         double period = Math.max(SHORTEST, Math.min(Math.min(LONGEST, Math.sqrt(2 * steps / agents)), ofEpoch));
         double longest = isSteered && agents > 1
@@ -198,7 +198,9 @@ public record LongRounds(
 
         if (agents == 1
                 && isPython
-                && algorithm == Algorithm.LOCAL_SGD
+                && !algorithm.hasGain()
+                && !algorithm.hasOuterStep()
+                && !algorithm.isCustom()
                 && steps > FEWEST_STEPS
                 && rules.has(BehaviourChange.LONGER_ROUNDS_ALONE)) {
             longest = steps / FEWEST_ROUNDS_ALONE;
@@ -206,7 +208,7 @@ public record LongRounds(
             period = Math.max(period, betweenEvaluations / Math.ceil(betweenEvaluations / LONGEST));
         }
         // The pull of EASGD is stable only up to about 1 / p, so it must come more often.
-        int split = algorithm == Algorithm.EASGD && agents > 1 ? 2 : 1;
+        int split = algorithm.lags() && agents > 1 ? 2 : 1;
         given.putIfAbsent(Keys.COUPLING_PERIOD, (int) Math.ceil(Math.min(period, Math.max(1, longest)) / split));
         boolean hasPeriod = stated.containsKey(Keys.COUPLING_PERIOD);
         if (isSteered) {
@@ -216,14 +218,12 @@ public record LongRounds(
         if (agents == 1 && !algorithm.hasGain()) {
             return given;
         }
-        if (algorithm.hasOuterStep()
-                && algorithm != Algorithm.LOOKAHEAD
-                && stated.get(Keys.OUTER_FORM) != OuterForm.ADAM) {
+        if (algorithm.fitsOuterStep() && stated.get(Keys.OUTER_FORM) != OuterForm.ADAM) {
             given.putIfAbsent(Keys.OUTER_LEARNING_RATE, 1.0);
             given.putIfAbsent(
                     Keys.OUTER_MOMENTUM, isSteered ? steeredMomentum(stated, agents) : agents > 2 ? 0.6 : 0.5);
         }
-        if (algorithm == Algorithm.SD_QSGD && value(stated, Keys.STATE_GAINS) == StateGains.SPIKING) {
+        if (algorithm.largestSpike() > 1) {
             given.putIfAbsent(Keys.STATE_MAGNIFICATION, 1.0);
         }
         // The quorum variable may run ahead of the agents or lag behind them, so their mean has the lower loss.
@@ -243,23 +243,9 @@ public record LongRounds(
         return given;
     }
 
-    /** QSGD needs short rounds or the freedom to shorten them, has no delay, and cannot lengthen the steps of an optimiser that finds its own rate. Such a one has the rate 1. */
-    private Algorithm algorithm(Map<Key<?>, Object> stated, boolean mayBeQsgd, OptionalDouble ownRate) {
-        if (stated.containsKey(Keys.COUPLING_GAIN)) {
-            return Algorithm.QSGD;
-        }
-        if (statesOuterStep(stated)) {
-            return Algorithm.DILOCO;
-        }
-        if (value(stated, Keys.AGENTS) == 1) {
-            return Algorithm.LOCAL_SGD;
-        }
-        boolean findsRate = isAdaptive(stated) && ownRate.orElse(0) == 1;
-        boolean mayBeShort = stated.containsKey(Keys.COUPLING_PERIOD)
-                ? value(stated, Keys.COUPLING_PERIOD) < SHORTEST
-                : PythonSettings.applies(stated);
-        boolean savesExchanges = isLarge || suitsDelay || value(stated, Keys.EXCHANGE_DELAY) > 0;
-        return mayBeQsgd && mayBeShort && !savesExchanges && !findsRate ? Algorithm.QSGD : Algorithm.DILOCO;
+    /** Returns whether the optimiser finds its own step length. Such a one has the rate 1. */
+    boolean findsRate(Map<Key<?>, Object> stated, OptionalDouble ownRate) {
+        return isAdaptive(stated) && ownRate.orElse(0) == 1;
     }
 
     /**

@@ -4,20 +4,25 @@ import com.typesafe.config.ConfigValueFactory;
 import java.io.Serializable;
 import java.util.HashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The settings that a Python model brings along, such as those of Hugging Face's Trainer. They apply to the keys that the user leaves open.
  *
  * @param values by the names of their keys
  * @param steps further keys, which count in epochs, with their values in steps
+ * @param fineTuned the trained parameters of a pretrained model, or null
  */
-public record ModelSettings(Map<String, Object> values, Map<String, Double> steps) implements Serializable {
-    static String reason(Key<?> key) {
-        return key.equals(Keys.ALGORITHM)
-                ? "It fine-tunes more accurately than diloco, which suits slow links and needs less memory."
-                : "As in the model's own trainer.";
-    }
+public record ModelSettings(
+        Map<String, Object> values,
+        Map<String, Double> steps,
+        @Nullable Long fineTuned) implements Serializable {
 
+    static final String REASON = "As in the model's own trainer.";
+
+    public ModelSettings(Map<String, Object> values, Map<String, Double> steps) {
+        this(values, steps, null);
+    }
     /**
      * Returns the value of a key, or the fallback if the model has none.
      *
@@ -28,15 +33,10 @@ public record ModelSettings(Map<String, Object> values, Map<String, Double> step
         return value == null ? fallback : read(key, value);
     }
 
-    /** Returns these settings for the keys that are not stated, and the algorithm only if the whole coupling is open. An epoch has so many examples. */
+    /** Returns these settings for the keys that are not stated. An epoch has so many examples. */
     Map<Key<?>, Object> beside(Map<Key<?>, Object> stated, long examples) {
         Map<Key<?>, Object> all = new HashMap<>(stated);
         values.forEach((name, value) -> all.computeIfAbsent(Keys.find(name).orElseThrow(), key -> read(key, value)));
-        boolean statesCoupling = stated.keySet().stream()
-                .anyMatch(key -> LongRounds.yieldsTo(key) || key.name().matches("(exchange|deadline)\\..*"));
-        if (!stated.containsKey(Keys.ALGORITHM) && (statesCoupling || PythonSettings.value(all, Keys.AGENTS) == 1)) {
-            all.remove(Keys.ALGORITHM);
-        }
         double examplesPerStep = PythonSettings.value(all, Keys.BATCH_SIZES).isEmpty()
                 ? (double) PythonSettings.value(all, Keys.AGENTS) * PythonSettings.value(all, Keys.BATCH_SIZE)
                 : PythonSettings.value(all, Keys.BATCH_SIZES).stream()

@@ -32,11 +32,16 @@ final class PythonKeysPrinter {
                 class Keywords(TypedDict, total=False):
                 %s
 
+                # From so many trained parameters on, a model is large.
+                LARGE = %d
+
                 KEYS = (
                 %s)
                 """.formatted(
                         ReferencePrinter.COMMAND,
-                        lines(key -> keyword(key) + ": " + type(key) + " | None"),
+                        lines(key -> keyword(key) + ": " + type(key)
+                                + (key.equals(EstimatorKeys.RULE) ? " | dict[str, Any]" : "") + " | None"),
+                        LongRounds.LARGE,
                         lines(PythonKeysPrinter::declaration));
     }
 

@@ -46,7 +46,7 @@ final class PythonSettings {
      *
      * @param ownRate the learning rate of the model's own optimiser, if it has one
      */
-    static Map<Key<?>, Object> choose(Map<Key<?>, Object> stated, OptionalDouble ownRate) {
+    static Map<Key<?>, Object> choose(Map<Key<?>, Object> stated, AutomaticSettings rules, OptionalDouble ownRate) {
         Map<Key<?>, Object> given = new HashMap<>(stated);
         given.putIfAbsent(Keys.MODEL_PRESET, ModelPreset.PYTHON);
         given.putIfAbsent(Keys.DATA_FORMAT, DataFormat.TABLE);
@@ -61,9 +61,7 @@ final class PythonSettings {
             given.put(Keys.OPTIMISER_NAME, OptimiserName.PYTHON);
             given.putIfAbsent(Keys.LEARNING_RATE_INITIAL, ownRate.getAsDouble());
         }
-        boolean pulled = Stream.of(Keys.COUPLING_GAIN, Keys.COUPLING_VELOCITY_GAIN, Keys.CLOCK)
-                .anyMatch(stated::containsKey);
-        given.putIfAbsent(Keys.ALGORITHM, pulled ? Algorithm.QSGD : Algorithm.LOCAL_SGD);
+        given.putIfAbsent(Keys.ALGORITHM, DefaultAlgorithm.WITHOUT_DATA.choose(stated, rules));
         Algorithm algorithm = value(given, Keys.ALGORITHM);
         int agents = value(given, Keys.AGENTS);
         int batchSize = value(given, Keys.BATCH_SIZE);
@@ -78,7 +76,7 @@ final class PythonSettings {
                 given.putIfAbsent(Keys.LEARNING_RATE_INITIAL, ADAM_RATE);
             }
         }
-        if (algorithm.hasGain()) {
+        if (RuleTraits.of(given).hasGain()) {
             given.putIfAbsent(Keys.COUPLING_GAIN, BETA / (agents * value(given, Keys.LEARNING_RATE_INITIAL)));
         }
         return given;
@@ -96,7 +94,8 @@ final class PythonSettings {
                 && Keys.all().stream()
                         .filter(given::states)
                         .noneMatch(key -> key.name().startsWith("optimiser."))
-                && !(given.states(Keys.ALGORITHM) && given.value(Keys.ALGORITHM) == Algorithm.DILOCO);
+                && !(given.states(Keys.ALGORITHM)
+                        && given.rule().settings.defaults().containsKey(Keys.OPTIMISER_NAME));
     }
 
     @SuppressWarnings("unchecked") // only a Key<T> fills its entry

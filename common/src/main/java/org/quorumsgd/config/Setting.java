@@ -63,14 +63,16 @@ public final class Setting {
 
     /** Returns every value of a configuration, so that nothing is chosen anew. */
     public static List<Setting> allOf(Configuration configuration) {
-        return Keys.all().stream()
+        return configuration.keys().stream()
                 .filter(key -> !key.replacesSection() || configuration.json(key) != null)
                 .map(key -> in(configuration, key))
                 .toList();
     }
 
     private static <T> Setting in(Configuration configuration, Key<T> key) {
-        return of(key, configuration.value(key));
+        return configuration.value(key) == Algorithm.CUSTOM
+                ? recorded(key, configuration.algorithm())
+                : of(key, configuration.value(key));
     }
 
     private static String text(@Nullable Object json) {

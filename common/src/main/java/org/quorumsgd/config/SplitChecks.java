@@ -29,8 +29,7 @@ final class SplitChecks {
                 "false, unless rows of a table are held out");
         look.refuse(
                 look.value(Keys.SELECTION_REFIT)
-                        && (look.is(Keys.ALGORITHM, Algorithm.SD_QSGD)
-                                || look.is(Keys.LEARNING_RATE_SCHEDULE, ScheduleName.PLATEAU)),
+                        && (look.rule().judgesAgents() || look.is(Keys.LEARNING_RATE_SCHEDULE, ScheduleName.PLATEAU)),
                 Keys.SELECTION_REFIT,
                 "false with sd-qsgd or the plateau schedule, which cannot train without validation rows");
         look.refuse(

@@ -129,7 +129,7 @@ class TableSettings {
 
     private void chooseGroups() {
         boolean own = COUPLING.stream().anyMatch(values::containsKey);
-        boolean oneGroup = own && value(Keys.ALGORITHM) != Algorithm.NONE;
+        boolean oneGroup = own && RuleTraits.of(values).isCoupled();
         int most = oneGroup ? 1 : own ? agents : affordableGroups(rows);
         int groups = choose(
                 Keys.GROUPS,
@@ -141,7 +141,9 @@ class TableSettings {
         if (own) {
             return;
         }
-        choose(Keys.ALGORITHM, groupSize() > 2 ? Algorithm.DILOCO : Algorithm.LOCAL_SGD);
+        choose(
+                Keys.ALGORITHM,
+                new DefaultAlgorithm(groupSize(), null, false, 0).choose(values, AutomaticSettings.of(values)));
         if (groupSize() > 2) {
             choosePeriodRule();
             choose(Keys.OUTER_LEARNING_RATE, 1.0);

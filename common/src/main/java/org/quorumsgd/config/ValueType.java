@@ -151,6 +151,25 @@ final class ValueType<T> {
                 Choice::label);
     }
 
+    static ValueType<Algorithm> algorithm() {
+        ValueType<Algorithm> labels = oneOf(Algorithm.class);
+        return new ValueType<>(
+                labels.expected.replace(", custom", ", or the full name of a class"),
+                ValueKind.TEXT,
+                value -> scalar(value).filter(RuleClass.NAME.asMatchPredicate()).isPresent()
+                        ? Optional.of(Algorithm.CUSTOM)
+                        : labels.read(value).filter(named -> named != Algorithm.CUSTOM),
+                Choice::label);
+    }
+
+    static ValueType<Object> numberOrWord() {
+        return new ValueType<>(
+                "a number or a word",
+                ValueKind.NUMBER,
+                value -> number().read(value).map(Object.class::cast).or(() -> scalar(value)),
+                value -> value);
+    }
+
     static <E> ValueType<List<E>> listOf(ValueType<E> element) {
         return list(element, "a list, each element ", size -> true);
     }

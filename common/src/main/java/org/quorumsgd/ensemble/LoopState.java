@@ -25,8 +25,21 @@ public record LoopState(
         long averaged,
         List<Plateau.State> plateaus,
         Judgement judgement,
-        @Nullable Pace pace)
+        @Nullable Pace pace,
+        RuleState rule)
         implements TrainingState {
+
+    /** Makes the state of a rule that keeps no numbers. */
+    public LoopState(
+            int rounds,
+            QuorumState quorum,
+            Vector average,
+            long averaged,
+            List<Plateau.State> plateaus,
+            Judgement judgement,
+            @Nullable Pace pace) {
+        this(rounds, quorum, average, averaged, plateaus, judgement, pace, RuleState.NONE);
+    }
     /** Makes the state of a run with a fixed period. */
     public LoopState(
             int rounds,
@@ -48,13 +61,13 @@ public record LoopState(
     }
 
     LoopState withPlateaus(List<Plateau.State> others) {
-        return new LoopState(rounds, quorum, average, averaged, others, judgement, pace);
+        return new LoopState(rounds, quorum, average, averaged, others, judgement, pace, rule);
     }
 
     /** The same with vectors of a store. */
     LoopState in(VectorStore store) {
         QuorumState held =
                 new QuorumState(store.hold(quorum.quorum()), store.hold(quorum.rate()), store.hold(quorum.squares()));
-        return new LoopState(rounds, held, store.hold(average), averaged, plateaus, judgement, pace);
+        return new LoopState(rounds, held, store.hold(average), averaged, plateaus, judgement, pace, rule);
     }
 }

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalDouble;
 import java.util.function.IntFunction;
@@ -16,6 +17,7 @@ import org.quorumsgd.agent.CommonSignal;
 import org.quorumsgd.agent.EvaluationSums;
 import org.quorumsgd.agent.Groups;
 import org.quorumsgd.agent.Model;
+import org.quorumsgd.agent.ParameterBlock;
 import org.quorumsgd.agent.RoundPlan;
 import org.quorumsgd.agent.Split;
 import org.quorumsgd.coupling.ElasticPull;
@@ -24,8 +26,10 @@ import org.quorumsgd.measure.CentreAndSpread;
 import org.quorumsgd.measure.Synchronization;
 import org.quorumsgd.measure.UpdateAlignment;
 import org.quorumsgd.optimise.GradientClip;
-import org.quorumsgd.quorum.QuorumDynamics;
 import org.quorumsgd.quorum.QuorumState;
+import org.quorumsgd.rule.CouplingRule;
+import org.quorumsgd.rule.Tensor;
+import org.quorumsgd.rule.Update;
 import org.quorumsgd.schedule.Pace;
 import org.quorumsgd.schedule.Period;
 import org.quorumsgd.schedule.Plateau;
@@ -72,6 +76,8 @@ public final class QuorumLoop implements TrainingLoop {
     private final ReportedModel reported;
     private @Nullable SliceFunction measures;
     private List<ExactSum> measured = List.of();
+    private Map<String, Double> ruleNumbers = Map.of();
+    private List<Tensor> tensors = List.of();
 
     /** Places the agents; q_0 is their centre. */
     public QuorumLoop(Ensemble ensemble, AgentRules agentRules, QuorumRules rules, int localSteps) {
@@ -104,14 +110,20 @@ public final class QuorumLoop implements TrainingLoop {
                 ? Pace.START
                 : Objects.requireNonNullElse(resumed.pace(), new Pace(period.steps(resumed.rounds()), 0, 0, 0));
         Judgement judgement = resumed == null ? judgementAtStart() : resumed.judgement();
-        this.gains = gainsAt(pace.step(), judgement);
+        this.gains = resumed == null || resumed.rule().gains().isEmpty()
+                ? gainsAt(pace.step(), judgement)
+                : resumed.rule().gains().stream()
+                        .mapToDouble(Double::doubleValue)
+                        .toArray();
         List<List<AgentReport>> members = groups.split(reports);
         CommonVectors atRest = CommonVectors.join(forEachGroup(group -> CommonVectors.of(ensemble.store()
                 .map(
                         "centre at the start",
                         vectors(members.get(group)),
-                        atRest(ofGroup(gains, group), rules.dynamics(), rules.reporting()))
+                        atRest(ofGroup(gains, group), rules.rule(), rules.reporting()))
                 .vectors())));
+        int dimension = vectors(reports).get(0).length();
+        describe(List.of(new ParameterBlock("parameters", dimension, ParameterBlock.Kind.OTHER)));
         this.state = resumed == null
                 ? new LoopState(
                         0,
@@ -132,11 +144,11 @@ public final class QuorumLoop implements TrainingLoop {
                 rules.merging());
     }
 
-    private static SliceFunction atRest(double[] gains, QuorumDynamics dynamics, Reporting reporting) {
+    private static SliceFunction atRest(double[] gains, CouplingRule coupling, Reporting reporting) {
         return (begin, agents) -> {
             Vector centre = CentreAndSpread.of(agents.subList(0, gains.length)).centre();
             CommonVectors means = CommonVectors.means(centre, agents, gains);
-            QuorumState quorum = dynamics.start(means.weightedCentre());
+            QuorumState quorum = coupling.start(means.weightedCentre());
             Vector average = reporting.sourceOf(quorum.quorum(), means.centre());
             return new SliceFunction.Result(means.with(quorum, average).list(), List.of());
         };
@@ -171,7 +183,7 @@ public final class QuorumLoop implements TrainingLoop {
                 isWhole ? 0 : pull.strength(),
                 exchange ? commonRate * rules.velocityGain() : 0,
                 factors,
-                isWhole || (exchange && rules.dynamics().agentsBeginAtQuorum()),
+                isWhole || (exchange && rules.rule().beginsAtQuorum()),
                 round.clipNorm().isEmpty()
                         ? null
                         : new RoundPlan.Steered(
@@ -199,14 +211,13 @@ public final class QuorumLoop implements TrainingLoop {
             double lastRate,
             Stopwatch evaluation) {
         reports = next;
-        int coupled = agents / groups.count();
         int localSteps = round.steps();
         long nextStep = step() + localSteps;
 
         List<EvaluationSums> verdicts =
                 rules.judging().isDue(step(), nextStep) ? evaluation.time(this::judgeAgents) : List.of();
         Judgement judgement = verdicts.isEmpty() ? state.judgement() : judgement(verdicts, nextStep);
-        double[] nextGains = gainsAt(nextStep, judgement);
+        double[] configured = gainsAt(nextStep, judgement);
         pace = rule.afterSteps(
                 pace,
                 state.rounds(),
@@ -214,18 +225,25 @@ public final class QuorumLoop implements TrainingLoop {
                 next.stream().mapToDouble(AgentReport::trainLoss).toArray(),
                 meanOf(next, AgentReport::gradientNorm));
         List<List<AgentReport>> members = groups.split(next);
-        List<QuorumStep.Taken> taken = forEachGroup(group -> new QuorumStep(
-                        ofGroup(nextGains, group),
-                        dynamics(ofGroups.get(group), round),
-                        pull.strength() * coupled,
-                        lastRate,
-                        rules.reporting(),
-                        state.averaged(),
-                        nextStep,
-                        rules.merging(),
-                        agentRules.compression().back(),
-                        measures)
-                .take(ensemble.store(), vectors(members.get(group)), ofGroups.get(group), rules.isPiecewise()));
+        GroupRound.Shared shared = new GroupRound.Shared(
+                ensemble.store(),
+                tensors,
+                rules.merging(),
+                nextStep,
+                period.exchangesBefore(state.rounds()),
+                period.exchangesBefore(state.rounds() + 1),
+                pull.strength() * members.get(0).size(),
+                lastRate,
+                rule.momentumShare(pace),
+                round.pull().orElse(1));
+        List<GroupRound> ended = forEachGroup(group -> new GroupRound(
+                shared,
+                members.get(group),
+                vectors(members.get(group)),
+                ofGroups.get(group),
+                ofGroup(configured, group),
+                state.rule().memory(group)));
+        List<QuorumStep.Taken> taken = forEachGroup(group -> exchange(ended.get(group)));
         if (!taken.stream().allMatch(group -> Double.isFinite(group.quorumNorm()))) {
             reports = List.of();
             throw new DivergedException(
@@ -256,7 +274,8 @@ public final class QuorumLoop implements TrainingLoop {
                 localSteps,
                 record.synchronization().spread(),
                 record.synchronization().centreNorm());
-        gains = nextGains;
+        gains = inAgentOrder(ended.stream().map(GroupRound::decidedGains).toList());
+        ruleNumbers = ended.get(0).reported();
 
         keepBesideItsOwn(List.of());
         long averaged = rules.reporting().nextCount(state.averaged(), nextStep);
@@ -268,8 +287,45 @@ public final class QuorumLoop implements TrainingLoop {
                 averaged,
                 plateaus(verdicts),
                 judgement,
-                rules.roundRule() == null ? null : pace);
+                rules.roundRule() == null ? null : pace,
+                new RuleState(
+                        ended.stream().allMatch(group -> group.memory().isEmpty())
+                                ? List.of()
+                                : ended.stream().map(GroupRound::memory).toList(),
+                        Arrays.equals(gains, configured)
+                                ? List.of()
+                                : Arrays.stream(gains).boxed().toList()));
         return record;
+    }
+
+    private QuorumStep.Taken exchange(GroupRound group) {
+        Update update = group.decide(rules.rule());
+        return new QuorumStep(
+                        group.decidedGains(),
+                        update,
+                        rules.reporting(),
+                        state.averaged(),
+                        group.step(),
+                        rules.merging(),
+                        agentRules.compression().back(),
+                        measures)
+                .take(ensemble.store(), group.inputs(), rules.isPiecewise());
+    }
+
+    /** Tells the rule the model's tensors. Without this call, it sees one that has all parameters. */
+    public void describe(List<ParameterBlock> blocks) {
+        List<Tensor> all = new ArrayList<>();
+        int begin = 0;
+        for (ParameterBlock block : blocks) {
+            all.add(new Tensor(block.name(), block.shape(), begin, begin + block.length()));
+            begin += block.length();
+        }
+        tensors = List.copyOf(all);
+    }
+
+    @Override
+    public Map<String, Double> ruleNumbers() {
+        return ruleNumbers;
     }
 
     @Override
@@ -301,10 +357,13 @@ public final class QuorumLoop implements TrainingLoop {
 
     /** Returns the gains in agent order. Success counts within an agent's group. */
     private double[] gainsAt(long atStep, Judgement judgement) {
-        List<double[]> each = groups.split(judgement.measures()).stream()
+        return inAgentOrder(groups.split(judgement.measures()).stream()
                 .map(measures ->
                         rules.gains().at(atStep, agents / groups.count(), new Judgement(judgement.step(), measures)))
-                .toList();
+                .toList());
+    }
+
+    private double[] inAgentOrder(List<double[]> each) {
         return IntStream.range(0, agents)
                 .mapToDouble(agent -> each.get(agent % groups.count())[agent / groups.count()])
                 .toArray();
@@ -325,22 +384,6 @@ public final class QuorumLoop implements TrainingLoop {
                                 .toArray(),
                         taken.get(group).centreMove()))
                 .toArray());
-    }
-
-    /** Of a group in the round that ends; null where the quorum variable does not move after it. */
-    private @Nullable QuorumDynamics dynamics(CommonVectors group, RoundRule.Round round) {
-        if (!rules.dynamics()
-                .movesAfter(period.exchangesBefore(state.rounds()), period.exchangesBefore(state.rounds() + 1))) {
-            return null;
-        }
-        Vector centre = group.weightedCentre();
-        Vector quorum = group.quorum().quorum();
-        // Not slice by slice: the order of this sum decides the bits of the run.
-        return rules.dynamics()
-                .withMomentumShare(rule.momentumShare(pace))
-                .byCoordinate(() ->
-                        ensemble.store().whole("lag of the quorum", () -> Math.sqrt(centre.squaredDistance(quorum))))
-                .pulledBy(round.pull().orElse(1));
     }
 
     /** Lets the following exchanges apply a function to the centre and the agents' positions, while they have them at hand; null for none. */

@@ -6,6 +6,7 @@ import org.quorumsgd.coupling.Coupled;
 import org.quorumsgd.coupling.Gains;
 import org.quorumsgd.quorum.Merging;
 import org.quorumsgd.quorum.QuorumDynamics;
+import org.quorumsgd.rule.CouplingRule;
 import org.quorumsgd.schedule.Delay;
 import org.quorumsgd.schedule.Pacing;
 import org.quorumsgd.schedule.RoundRule;
@@ -17,7 +18,7 @@ import org.quorumsgd.schedule.Steering;
  * @param gains k^j of the agents
  * @param velocityGain k_2, the gain of the pull to the mean velocity; 0 couples positions only
  * @param betaLimit beta = p eta k is kept at or below it; infinite: no limit
- * @param dynamics of the quorum variable
+ * @param rule moves the quorum variable, and may change the gains
  * @param groups within which agents are coupled; each has a quorum variable of its own, and p above is its size
  * @param roundRule decides each round; null for a fixed period
  * @param merging says where a steered run takes no plain mean of the agents
@@ -28,7 +29,7 @@ public record QuorumRules(
         Gains gains,
         double velocityGain,
         double betaLimit,
-        QuorumDynamics dynamics,
+        CouplingRule rule,
         AgentLearningRates learningRates,
         Judging judging,
         Reporting reporting,
@@ -55,7 +56,7 @@ public record QuorumRules(
                 gains,
                 velocityGain,
                 betaLimit,
-                dynamics,
+                new DynamicsRule(dynamics),
                 learningRates,
                 judging,
                 reporting,
@@ -93,59 +94,53 @@ public record QuorumRules(
     }
 
     /** Returns the rules of a steered run, whose agents must be one group. */
-    public QuorumRules steeredBy(Steering rule, Merging how) {
-        return decidedBy(rule, how);
+    public QuorumRules steeredBy(Steering steering, Merging how) {
+        return decidedBy(steering, how);
     }
 
-    /** Does the same for any rule. */
-    public QuorumRules decidedBy(RoundRule rule, Merging how) {
-        return new QuorumRules(
-                gains,
-                velocityGain,
-                betaLimit,
-                dynamics,
-                learningRates,
-                judging,
-                reporting,
-                groups,
-                rule,
-                how,
-                delay,
-                isPiecewise);
+    /** Does the same for any rule of the rounds. */
+    public QuorumRules decidedBy(RoundRule other, Merging how) {
+        return with(rule, other, how, delay, isPiecewise);
     }
 
     /** Returns these rules with another delay. */
     public QuorumRules delayedBy(Delay other) {
-        return new QuorumRules(
-                gains,
-                velocityGain,
-                betaLimit,
-                dynamics,
-                learningRates,
-                judging,
-                reporting,
-                groups,
-                roundRule,
-                merging,
-                other,
-                isPiecewise);
+        return with(rule, roundRule, merging, other, isPiecewise);
     }
 
     /** Returns these rules with exchanges that do or do not work in pieces. */
     public QuorumRules piecewise(boolean inPieces) {
+        return with(rule, roundRule, merging, delay, inPieces);
+    }
+
+    /** Returns these rules with another coupling in place of their dynamics. */
+    public QuorumRules coupledBy(CouplingRule other) {
+        return with(other, roundRule, merging, delay, isPiecewise);
+    }
+
+    private QuorumRules with(
+            CouplingRule coupling, @Nullable RoundRule rounds, Merging how, Delay delayed, boolean inPieces) {
         return new QuorumRules(
                 gains,
                 velocityGain,
                 betaLimit,
-                dynamics,
+                coupling,
                 learningRates,
                 judging,
                 reporting,
                 groups,
-                roundRule,
-                merging,
-                delay,
+                rounds,
+                how,
+                delayed,
                 inPieces);
+    }
+
+    /** Returns the dynamics of rules that were made from them. */
+    public QuorumDynamics dynamics() {
+        if (rule instanceof DynamicsRule plain) {
+            return plain.dynamics();
+        }
+        throw new IllegalStateException("These rules were made from a CouplingRule");
     }
 
     /** Makes the rules for a fixed period. */

@@ -7,8 +7,9 @@ import org.quorumsgd.compress.Compression;
 import org.quorumsgd.measure.CentreAndSpread;
 import org.quorumsgd.measure.Synchronization;
 import org.quorumsgd.quorum.Merging;
-import org.quorumsgd.quorum.QuorumDynamics;
 import org.quorumsgd.quorum.QuorumState;
+import org.quorumsgd.rule.Slice;
+import org.quorumsgd.rule.Update;
 import org.quorumsgd.vector.ExactSum;
 import org.quorumsgd.vector.HeapVector;
 import org.quorumsgd.vector.Piecewise;
@@ -21,8 +22,7 @@ import org.quorumsgd.vector.VectorStore;
  * All that a round does with long vectors once the agents have stepped: centres, quorum variable, average, distances.
  *
  * @param gains of the round to come
- * @param dynamics that go {@link QuorumDynamics#byCoordinate by coordinate}; null where the quorum variable rests
- * @param beta see {@link QuorumDynamics#next}
+ * @param update null where the quorum variable rests
  * @param averaged how many values the average holds so far
  * @param step local step with which the round ends
  * @param back that of the way to the agents, to which the quorum variable's moves are rounded
@@ -31,9 +31,7 @@ import org.quorumsgd.vector.VectorStore;
 @SuppressWarnings("ArrayRecordComponent") // no one compares steps
 record QuorumStep(
         double[] gains,
-        @Nullable QuorumDynamics dynamics,
-        double beta,
-        double agentsLearningRate,
+        @Nullable Update update,
         Reporting reporting,
         long averaged,
         long step,
@@ -50,10 +48,26 @@ record QuorumStep(
             Synchronization synchronization,
             List<ExactSum> measured) {}
 
-    /** @param agents p positions, then p velocities */
-    Taken take(VectorStore store, List<Vector> agents, CommonVectors before, boolean isPiecewise) {
-        List<Vector> inputs = new ArrayList<>(agents);
-        inputs.addAll(before.list());
+    /** @param centre the agents' plain mean, in which embeddings are undiluted */
+    record Gathered(CommonVectors before, CentreAndSpread spread, CommonVectors means, Vector centre, Slice slice) {
+        static Gathered of(int begin, List<Vector> inputs, double[] gains, Merging merging) {
+            List<Vector> agents = inputs.subList(0, gains.length);
+            CommonVectors before = CommonVectors.of(inputs.subList(2 * gains.length, inputs.size()));
+            CentreAndSpread spread = CentreAndSpread.of(agents);
+            CommonVectors means = CommonVectors.means(spread.centre(), inputs.subList(0, 2 * gains.length), gains);
+            Vector centre =
+                    merging.undiluted(begin, means.centre(), before.quorum().quorum(), agents);
+            Vector weighted = means.weightedCentre() == means.centre()
+                    ? centre
+                    : merging.undiluted(
+                            begin, means.weightedCentre(), before.quorum().quorum(), agents);
+            Slice slice = new Slice(begin, List.copyOf(agents), weighted, before.weightedCentre(), before.quorum());
+            return new Gathered(before, spread, means, centre, slice);
+        }
+    }
+
+    /** @param inputs p positions, p velocities, and the common vectors before the round */
+    Taken take(VectorStore store, List<Vector> inputs, boolean isPiecewise) {
         Result result = store.map("exchange", inputs, isPiecewise ? new Piecewise(this) : this);
         int own = 4 + gains.length;
         return new Taken(
@@ -66,24 +80,17 @@ record QuorumStep(
 
     @Override
     public Result apply(int begin, List<Vector> inputs) {
-        int agents = gains.length;
-        CommonVectors before = CommonVectors.of(inputs.subList(2 * agents, inputs.size()));
-        CentreAndSpread spread = CentreAndSpread.of(inputs.subList(0, agents));
-        CommonVectors means = CommonVectors.means(spread.centre(), inputs.subList(0, 2 * agents), gains);
-        Vector centre = merging.undiluted(begin, means.centre(), before.quorum().quorum(), inputs.subList(0, agents));
-        Vector weighted = means.weightedCentre() == means.centre()
-                ? centre
-                : merging.undiluted(
-                        begin, means.weightedCentre(), before.quorum().quorum(), inputs.subList(0, agents));
-        QuorumState quorum = dynamics == null
-                ? before.quorum()
-                : dynamics.next(before.quorum(), before.weightedCentre(), weighted, beta, agentsLearningRate);
-        if (dynamics != null && !back.isNone()) {
+        Gathered gathered = Gathered.of(begin, inputs, gains, merging);
+        CommonVectors before = gathered.before;
+        CommonVectors means = gathered.means;
+        CentreAndSpread spread = gathered.spread;
+        QuorumState quorum = update == null ? before.quorum() : update.next(gathered.slice);
+        if (update != null && !back.isNone()) {
             float[] rounded = back.rounded(
                     quorum.quorum().hostValues(), before.quorum().quorum().hostValues());
             quorum = new QuorumState(HeapVector.owning(rounded), quorum.rate(), quorum.squares());
         }
-        Vector source = reporting.sourceOf(quorum.quorum(), centre);
+        Vector source = reporting.sourceOf(quorum.quorum(), gathered.centre);
         Reporting.Average average = reporting.next(new Reporting.Average(before.average(), averaged), source, step);
 
         List<ExactSum> squares = Synchronization.squares(spread, quorum.quorum());
@@ -93,7 +100,7 @@ record QuorumStep(
         sums.addAll(squares);
         if (measures != null) {
             List<Vector> measured = new ArrayList<>(List.of(means.centre()));
-            measured.addAll(inputs.subList(0, agents));
+            measured.addAll(gathered.slice.agents());
             sums.addAll(measures.apply(begin, measured).sums());
         }
         return new Result(means.with(quorum, average.vector()).list(), sums);

@@ -1,5 +1,6 @@
 package org.quorumsgd.ensemble;
 
+import java.util.Map;
 import java.util.OptionalDouble;
 import org.quorumsgd.agent.EvaluationSums;
 import org.quorumsgd.agent.Model;
@@ -52,6 +53,11 @@ public interface TrainingLoop {
     /** Returns the factor on the agents' learning rate in the next round, if it is steered. */
     default OptionalDouble nextRateFactor() {
         return OptionalDouble.empty();
+    }
+
+    /** Returns what the coupling rule has reported of the last round; with several groups, of the first. */
+    default Map<String, Double> ruleNumbers() {
+        return Map.of();
     }
 
     /** Returns the rounds that the run has in all, as far as that is known now. Only a steered run comes to have more than at its start. */

@@ -113,7 +113,8 @@ public record Architecture(List<Input> inputs, List<Node> nodes) implements Seri
                         spec.kind() == ParameterSpec.Kind.WEIGHT
                                 ? ParameterBlock.Kind.WEIGHT
                                 : ParameterBlock.Kind.OTHER,
-                        sparse.contains(spec) ? spec.shape().get(1) : 0))
+                        sparse.contains(spec) ? spec.shape().get(1) : 0,
+                        spec.shape()))
                 .toList();
     }
 

@@ -26,6 +26,7 @@ import org.quorumsgd.config.InvalidInputException;
  * @param version of this format; version 1 did not write it and had no selection
  * @param selection the state of model selection, or null if there is none yet
  * @param pace null with a fixed period, as always before version 3
+ * @param rule null unless a coupling rule keeps numbers, as always before version 5
  */
 public record CheckpointState(
         int rounds,
@@ -51,9 +52,20 @@ public record CheckpointState(
         SelectionNumbers selection,
 
         @JsonInclude(JsonInclude.Include.NON_NULL) @JsonProperty @Nullable
-        PaceNumbers pace) {
-    /** The newest format. Only a steered run needs it, and others are written in the one before. */
-    public static final int VERSION = 4;
+        PaceNumbers pace,
+
+        @JsonInclude(JsonInclude.Include.NON_NULL) @JsonProperty @Nullable
+        RuleNumbers rule) {
+    /** The newest format. A state is written in the oldest one that holds it, from 3 on. */
+    public static final int VERSION = 5;
+
+    /**
+     * What a coupling rule remembers.
+     *
+     * @param memories that of each group, or none
+     * @param gains of the agents in the next round; none if they are those of the configuration
+     */
+    public record RuleNumbers(List<Map<String, Double>> memories, List<Double> gains) {}
 
     /** What the plateau rule remembers of one agent. */
     public record AgentPlateau(double reference, int stalled, int divisions) {}
@@ -78,7 +90,7 @@ public record CheckpointState(
 
     /** Returns the oldest format that holds a state with this pace. */
     public static int versionFor(@Nullable PaceNumbers pace) {
-        return pace != null && pace.steering != null ? VERSION : 3;
+        return pace != null && pace.steering != null ? 4 : 3;
     }
 
     public CheckpointState {
@@ -86,6 +98,42 @@ public record CheckpointState(
         success = List.copyOf(success);
         vectors = new TreeMap<>(vectors);
         rows = new TreeMap<>(rows);
+    }
+
+    /** Makes a state with the components of version 4. */
+    public CheckpointState(
+            int rounds,
+            long steps,
+            int agents,
+            long averaged,
+            List<AgentPlateau> plateaus,
+            long judgedAtStep,
+            List<Double> success,
+            String experimentSha256,
+            Map<String, String> vectors,
+            Map<String, String> rows,
+            @Nullable AsynchronousNumbers asynchronous,
+            @Nullable DecentralizedNumbers decentralized,
+            @Nullable Integer version,
+            @Nullable SelectionNumbers selection,
+            @Nullable PaceNumbers pace) {
+        this(
+                rounds,
+                steps,
+                agents,
+                averaged,
+                plateaus,
+                judgedAtStep,
+                success,
+                experimentSha256,
+                vectors,
+                rows,
+                asynchronous,
+                decentralized,
+                version,
+                selection,
+                pace,
+                null);
     }
 
     /** Makes a state with the components of version 2. */
@@ -168,9 +216,10 @@ public record CheckpointState(
                 rows,
                 asynchronous,
                 decentralized,
-                versionFor(pace),
+                rule == null ? versionFor(pace) : VERSION,
                 numbers,
-                pace);
+                pace,
+                rule);
     }
 
     public byte[] toJson() {

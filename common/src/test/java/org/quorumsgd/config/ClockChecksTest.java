@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 class ClockChecksTest {
     @ParameterizedTest
-    @EnumSource(Algorithm.class)
+    @EnumSource(value = Algorithm.class, mode = EnumSource.Mode.EXCLUDE, names = "CUSTOM")
     void everyAlgorithmRunsTogetherOrOnAClock(Algorithm algorithm) {
         Configuration configuration = load("algorithm = " + algorithm.label());
         assertThat(configuration.value(Keys.CLOCK))

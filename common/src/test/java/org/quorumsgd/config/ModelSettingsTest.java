@@ -43,14 +43,31 @@ final class ModelSettingsTest {
     }
 
     @Test
-    void theirAlgorithmAppliesOnlyToSeveralAgentsWhoseCouplingIsOpen() {
-        ModelSettings settings = new ModelSettings(Map.of("algorithm", "easgd"), Map.of());
-
-        assertThat(chosen(given(), settings).value(Keys.ALGORITHM)).isEqualTo(Algorithm.EASGD);
-        for (String stated : List.of("agents=1", "coupling.period=50", "exchange.delay=0.25", "algorithm=diloco")) {
-            assertThat(chosen(given(stated), settings))
-                    .isEqualTo(chosen(given(stated), new ModelSettings(Map.of(), Map.of())));
+    void aPretrainedModelGetsQsgdOnlyOnSeveralAgentsWhoseCouplingIsOpen() {
+        assertThat(fineTuned(given(), 110_000_000)).isEqualTo(Algorithm.QSGD);
+        assertThat(fineTuned(given(), 200_000_001)).isEqualTo(Algorithm.DILOCO);
+        assertThat(fineTuned(given("agents=1"), 110_000_000)).isEqualTo(Algorithm.LOCAL_SGD);
+        for (String stated : List.of("coupling.period=50", "exchange.delay=0.25", "algorithm=diloco")) {
+            assertThat(fineTuned(given(stated), 110_000_000)).as(stated).isEqualTo(Algorithm.DILOCO);
         }
+    }
+
+    @Test
+    void aKeyThatHasNothingToDoWithTheCouplingLeavesTheAlgorithm() {
+        for (String stated : List.of("deadline.action=wait", "quorum.reported=centre", "exchange.delay=0")) {
+            assertThat(fineTuned(given(stated), 110_000_000)).as(stated).isEqualTo(Algorithm.QSGD);
+            assertThat(fineTuned(given(stated, "behaviour=6"), 110_000_000))
+                    .as(stated)
+                    .isEqualTo(Algorithm.DILOCO);
+        }
+    }
+
+    private static Algorithm fineTuned(Configuration given, long parameters) {
+        return given.with(
+                        new LongRounds(6400, false, true, false, true),
+                        OptionalDouble.of(5e-5),
+                        new ModelSettings(Map.of(), Map.of(), parameters))
+                .value(Keys.ALGORITHM);
     }
 
     @Test

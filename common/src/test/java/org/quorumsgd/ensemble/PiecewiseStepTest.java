@@ -3,6 +3,7 @@ package org.quorumsgd.ensemble;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
@@ -32,12 +33,12 @@ final class PiecewiseStepTest {
     void piecesGiveTheVectorsOfTheWholeStep(Quantizer back) {
         Vector centre = vector();
         CommonVectors before = new CommonVectors(centre, centre, NONE, new QuorumState(vector(), vector()), vector());
-        List<Vector> agents = List.of(vector(), vector(), vector(), NONE, NONE, NONE);
+        List<Vector> inputs = new ArrayList<>(List.of(vector(), vector(), vector(), NONE, NONE, NONE));
+        inputs.addAll(before.list());
+        OuterMomentum outer = new OuterMomentum(0.7, 0.5, OuterMomentum.Form.NESTEROV);
         QuorumStep step = new QuorumStep(
                 new double[3],
-                new OuterMomentum(0.7, 0.5, OuterMomentum.Form.NESTEROV),
-                0,
-                0.1,
+                slice -> outer.next(slice.state(), slice.earlierCentre(), slice.centre(), 0, 0.1),
                 new Reporting(
                         Reporting.Source.CENTRE, new ExponentialAveraging(0.5), 0, Reporting.Statistics.MEAN_OF_AGENTS),
                 1,
@@ -45,11 +46,11 @@ final class PiecewiseStepTest {
                 new Merging(List.of(new Merging.Span(7, Piecewise.LENGTH + 999)), List.of()),
                 new Compression(back, 1),
                 null);
-        QuorumStep.Taken whole = step.take(VectorStore.HEAP, agents, before, false);
+        QuorumStep.Taken whole = step.take(VectorStore.HEAP, inputs, false);
 
-        QuorumStep.Taken parallel = step.take(VectorStore.HEAP, agents, before, true);
+        QuorumStep.Taken parallel = step.take(VectorStore.HEAP, inputs, true);
         try (SliceArrays arrays = SliceArrays.open()) {
-            QuorumStep.Taken pieces = step.take(VectorStore.HEAP, agents, before, true);
+            QuorumStep.Taken pieces = step.take(VectorStore.HEAP, inputs, true);
             arrays.reuse();
 
             assertThat(pieces.vectors()).isEqualTo(whole.vectors());

@@ -57,7 +57,8 @@ final class EarlierExport {
                 BufferedReader lines = new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8))) {
             String header = lines.readLine();
             List<String> columns = header == null ? List.of() : Arrays.asList(header.split(","));
-            return columns.contains(SummaryTable.RUN.name()) && known.containsAll(columns);
+            return columns.contains(SummaryTable.RUN.name())
+                    && columns.stream().allMatch(column -> known.contains(column) || column.startsWith("rule."));
         }
     }
 

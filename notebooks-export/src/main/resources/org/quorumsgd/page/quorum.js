@@ -172,7 +172,7 @@ const Quorum = (() => {
     const period = values.get('coupling.period');
     const clock = clockOf(run);
     return [
-      `${run.algorithm.toUpperCase()}: ${run.agents} agents${values.get('groups') > 1 ? ` in ${values.get('groups')} groups` : ''}`,
+      `${run.algorithm.includes('.') ? run.algorithm : run.algorithm.toUpperCase()}: ${run.agents} agents${values.get('groups') > 1 ? ` in ${values.get('groups')} groups` : ''}`,
       ...(clock === 'none' ? [values.get('groups') > 1 ? PULLS[run.algorithm]?.replace('of all', 'of its group') : PULLS[run.algorithm]] : [`asynchronously${clock === 'virtual' ? ' on a virtual clock' : ''}`, COMMITS[run.algorithm]]),
       period && !['none', 'dasgd'].includes(run.algorithm) && howOften(period, clock) + (['spread', 'quadratic'].includes(values.get('coupling.period-rule')) ? ' on average' : ''),
       values.get('optimiser.name'), `${run.parameters.toLocaleString('en')} parameters`,
@@ -642,11 +642,12 @@ const Quorum = (() => {
       const nameOf = line => line.name.replace(/^(train|validation)_/, '');
       for (const name of new Set((run.own ?? []).map(nameOf))) {
         const lines = run.own.filter(line => nameOf(line) === name);
-        if (!charts.has(name)) charts.set(name, new Chart(parts.charts, {title: name, unit: 'the model’s own'}, 1));
+        const isOfRule = lines[0].name.startsWith('rule_');
+        if (!charts.has(name)) charts.set(name, new Chart(parts.charts, {title: name, unit: isOfRule ? 'the rule’s own' : 'the model’s own'}, 1));
         const [x, ...values] = uPlot.join(lines.map(line => within(view, line.round, line.value)));
         charts.get(name).show(x, lines.map((line, at) => {
           const isTrain = line.name.startsWith('train_');
-          return {label: isTrain ? 'train, mean of agents' : 'validation', colour: colour(isTrain ? 'c0' : 'c1'), values: values[at]};
+          return {label: isTrain ? 'train, mean of agents' : isOfRule ? 'rule' : 'validation', colour: colour(isTrain ? 'c0' : 'c1'), values: values[at]};
         }), {chosen: run.summary?.delivered?.best ? run.summary.delivered.round : null});
       }
       for (const chart of OF_EACH_AGENT) {

@@ -37,6 +37,7 @@ import picocli.CommandLine.Command;
             SimulateCommand.class,
             BatchCommand.class,
             CheckCommand.class,
+            CheckRuleCommand.class,
             HistoryCommand.class,
             ExportCommand.class,
             ReportCommand.class,

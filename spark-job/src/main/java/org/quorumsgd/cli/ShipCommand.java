@@ -40,7 +40,7 @@ final class ShipCommand implements Callable<Integer> {
     /** What the unpacked archive is to be called in the driver's working directory. */
     private static final String DIRECTORY = "configuration";
 
-    private static final Set<String> CONFIGURED = Set.of("train", "simulate", "batch", "check");
+    private static final Set<String> CONFIGURED = Set.of("train", "simulate", "batch", "check", "check-rule");
 
     @Option(
             names = "--to",

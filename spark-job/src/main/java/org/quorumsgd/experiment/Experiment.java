@@ -5,12 +5,11 @@ import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.AgentRules;
+import org.quorumsgd.algorithm.SynchronousRule;
 import org.quorumsgd.asynchronous.AsynchronousRules;
-import org.quorumsgd.config.Algorithm;
 import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.ClockName;
 import org.quorumsgd.config.Configuration;
-import org.quorumsgd.config.CouplingStrength;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.OptimiserName;
@@ -24,9 +23,7 @@ import org.quorumsgd.engine.NextGradient;
 import org.quorumsgd.ensemble.QuorumRules;
 import org.quorumsgd.run.Manifest;
 import org.quorumsgd.schedule.Delay;
-import org.quorumsgd.schedule.GainSteering;
 import org.quorumsgd.schedule.Schedule;
-import org.quorumsgd.schedule.Steering;
 import org.quorumsgd.selection.SelectionRules;
 import org.quorumsgd.workload.PlateauScheduler;
 import org.quorumsgd.workload.RunLength;
@@ -100,31 +97,20 @@ public record Experiment(
                         agentRules().learningRate(),
                         workload.plateauScheduler().map(PlateauScheduler::rule).orElse(null))
                 .delayedBy(new Delay(configuration.value(Keys.EXCHANGE_DELAY), length().plannedSteps(configuration)))
-                .piecewise(configuration.behaviour().has(BehaviourChange.LEAN_LARGE_MODELS)
-                        && configuration.value(Keys.GROUPS) == 1
-                        && workload.workers().filter(WorkerNeeds::isLarge).isPresent());
-        return length().steering(configuration)
-                .map(rule -> rules.decidedBy(
-                        configuration.value(Keys.ALGORITHM).hasGain() ? withGain(rule) : rule, workload.merging()))
-                .orElse(rules);
-    }
-
-    /** An adaptive optimiser divides by the noise of one agent's minibatch, which shortens the mean step by up to sqrt(p). */
-    private GainSteering withGain(Steering byLoss) {
+                // A user's rule gets the same pieces in every placement.
+                .piecewise(configuration.rule().isCustom()
+                        || (configuration.behaviour().has(BehaviourChange.LEAN_LARGE_MODELS)
+                                && configuration.value(Keys.GROUPS) == 1
+                                && workload.workers()
+                                        .filter(WorkerNeeds::isLarge)
+                                        .isPresent()));
         boolean isAdaptive = workload.hasAdaptiveRate()
                 || configuration.value(Keys.OPTIMISER_NAME).isAdam();
-        double ofOptimiser = isAdaptive ? Math.sqrt(agents()) : 1;
-        // The agents of EASGD drag the quorum variable along, which weighs as much as one of them.
-        double ofFilter =
-                configuration.value(Keys.ALGORITHM) == Algorithm.EASGD && agents() > 1 && !workload.findsOwnRate()
-                        ? 1 + 1.0 / agents()
-                        : 1;
-        return new GainSteering(
-                byLoss,
-                CouplingStrength.slowestLearningRate(configuration),
-                Math.min(GainSteering.LARGEST_FACTOR, ofOptimiser * ofFilter),
-                // After a partial pull, the spread holds that of earlier rounds too.
-                GainSteering.WIDE * (configuration.pullsAllTheWay() ? 1 : 2));
+        return length().steering(configuration)
+                .map(byLoss -> SynchronousRule.of(configuration)
+                        .steer(byLoss, configuration, isAdaptive, workload.findsOwnRate()))
+                .map(steered -> rules.decidedBy(steered, workload.merging()))
+                .orElse(rules);
     }
 
     /** Multiplications with an addition each in the forward passes of a round, of all agents; NaN where nobody knows. */
@@ -180,7 +166,7 @@ public record Experiment(
     /** A round that begins with its exchange has no gradient that could be begun before the quorum variable is known. */
     public NextGradient nextGradient() {
         return configuration.value(Keys.GRADIENT_PREFETCH)
-                        && !configuration.value(Keys.ALGORITHM).beginsAtQuorum()
+                        && !configuration.rule().beginsAtQuorum()
                         && !configuration.value(Keys.COUPLING_PERIOD_RULE).isSteered()
                 ? NextGradient.EARLY
                 : NextGradient.WHEN_ASKED;
@@ -216,15 +202,14 @@ public record Experiment(
     }
 
     private String coupling() {
-        Algorithm algorithm = configuration.value(Keys.ALGORITHM);
-        if (algorithm == Algorithm.NONE) {
+        if (!configuration.rule().isCoupled()) {
             return "uncoupled";
         }
-        String gain = algorithm.hasGain() ? ", gain " + configuration.value(Keys.COUPLING_GAIN) : "";
-        String graph = algorithm.isDecentralized()
+        String gain = configuration.rule().hasGain() ? ", gain " + configuration.value(Keys.COUPLING_GAIN) : "";
+        String graph = isDecentralized()
                 ? ", " + configuration.value(Keys.TOPOLOGY_GRAPH).label()
                 : "";
-        return algorithm.label()
+        return configuration.algorithm()
                 + (isAsynchronous() ? " on a " + configuration.value(Keys.CLOCK).label() + " clock" : "")
                 + gain
                 + graph;

@@ -4,10 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
-import org.quorumsgd.config.Algorithm;
+import org.quorumsgd.algorithm.PublishedRule;
+import org.quorumsgd.algorithm.SynchronousRule;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.CouplingStrength;
-import org.quorumsgd.config.FilterName;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.OptimiserName;
 import org.quorumsgd.coupling.Judgement;
@@ -39,7 +39,8 @@ public final class Forecasts {
         SynchronizationBound spread = SynchronizationBound.of(
                 GradientNoise.of(agents, fastest, 1, estimate.noise().agent()), hessian, gain);
         double h = fastest * hessian.largest();
-        Algorithm algorithm = configuration.value(Keys.ALGORITHM);
+        SynchronousRule algorithm = SynchronousRule.of(configuration);
+        StabilityEdge edge = edge(configuration, h);
         return new Forecast(
                 estimate.hessian().smallest(),
                 estimate.hessian().smallestResidual(),
@@ -49,13 +50,17 @@ public final class Forecasts {
                 estimate.noise().agent(),
                 SynchronizationRate.gainThreshold(hessian),
                 gain,
-                agents > 1 && !algorithm.beginsAtQuorum() && !configuration.steersGain() && spread.holds()
+                agents > 1
+                                && !algorithm.beginsAtQuorum()
+                                && !algorithm.isCustom()
+                                && !configuration.steersGain()
+                                && spread.holds()
                         ? (Double) spread.spread()
                         : null,
                 fastest,
                 learningRateLimit(configuration, hessian.largest()),
                 CouplingStrength.largest(configuration),
-                algorithm.beginsAtQuorum() ? null : couplingLimit(configuration, edge(configuration, h)),
+                edge == null || !edge.holds() ? null : algorithm.couplingLimit(edge),
                 algorithm.hasOuterStep() ? configuration.value(Keys.OUTER_LEARNING_RATE) : null,
                 algorithm.hasOuterStep() ? outerLimit(experiment, h) : null);
     }
@@ -77,7 +82,8 @@ public final class Forecasts {
      * whose minimum they come to rest within a round. None is known with top-k, which delays moves.
      */
     private static @Nullable Double outerLimit(Experiment experiment, double h) {
-        if (!(experiment.quorumRules().dynamics() instanceof OuterMomentum outer)
+        if (!(experiment.configuration().rule() instanceof PublishedRule rule
+                        && rule.dynamics() instanceof OuterMomentum outer)
                 || experiment.quorumRules().pacing() != null
                 || experiment.delays()
                 || experiment.configuration().value(Keys.EXCHANGE_TOP_K) < 1) {
@@ -102,15 +108,6 @@ public final class Forecasts {
             case NESTEROV -> StabilityEdge.nesterov(step, momentum);
             case ADAM, ADAMW, PYTHON -> null;
         };
-    }
-
-    private static @Nullable Double couplingLimit(Configuration configuration, @Nullable StabilityEdge edge) {
-        if (edge == null || !edge.holds() || configuration.value(Keys.QUORUM_FILTER) == FilterName.SECOND_ORDER) {
-            return null;
-        }
-        return configuration.value(Keys.ALGORITHM) == Algorithm.EASGD
-                ? (Double) edge.easgd(configuration.value(Keys.AGENTS))
-                : (Double) edge.qsgd();
     }
 
     /** For a reader, before the first round. */
@@ -138,7 +135,7 @@ public final class Forecasts {
                     forecast.outerLearningRate(),
                     there(forecast.outerLearningRate(), limit == null ? Double.NaN : limit)));
         }
-        if (configuration.value(Keys.ALGORITHM).hasGain()) {
+        if (configuration.rule().hasGain()) {
             lines.add(String.format(
                     Locale.ROOT,
                     "  coupling gain      %.3g, gradient agents synchronize above %.3g%s",

@@ -7,9 +7,9 @@ import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.AgentRules;
 import org.quorumsgd.agent.Groups;
 import org.quorumsgd.agent.WeightDecay;
+import org.quorumsgd.algorithm.SynchronousRule;
 import org.quorumsgd.compress.Compression;
 import org.quorumsgd.compress.Quantizer;
-import org.quorumsgd.config.Algorithm;
 import org.quorumsgd.config.BatchNormEvaluation;
 import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.Configuration;
@@ -20,10 +20,6 @@ import org.quorumsgd.config.Key;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.OptimiserName;
 import org.quorumsgd.config.ScheduleName;
-import org.quorumsgd.coupling.EqualGains;
-import org.quorumsgd.coupling.Gains;
-import org.quorumsgd.coupling.SpikingGains;
-import org.quorumsgd.coupling.SuccessGains;
 import org.quorumsgd.ensemble.AgentLearningRates;
 import org.quorumsgd.ensemble.Judging;
 import org.quorumsgd.ensemble.QuorumRules;
@@ -38,17 +34,12 @@ import org.quorumsgd.optimise.Sgd;
 import org.quorumsgd.python.PythonOptimiser;
 import org.quorumsgd.quorum.Averaging;
 import org.quorumsgd.quorum.ExponentialAveraging;
-import org.quorumsgd.quorum.InstantMean;
-import org.quorumsgd.quorum.LowPassFilter;
+import org.quorumsgd.quorum.Merging;
 import org.quorumsgd.quorum.NoAveraging;
-import org.quorumsgd.quorum.OuterAdam;
-import org.quorumsgd.quorum.OuterMomentum;
 import org.quorumsgd.quorum.PolyakAveraging;
-import org.quorumsgd.quorum.QuorumDynamics;
-import org.quorumsgd.quorum.SaturatingFilter;
-import org.quorumsgd.quorum.SecondOrderFilter;
 import org.quorumsgd.schedule.ConstantSchedule;
 import org.quorumsgd.schedule.CosineSchedule;
+import org.quorumsgd.schedule.Delay;
 import org.quorumsgd.schedule.ExponentialSchedule;
 import org.quorumsgd.schedule.InverseTimeSchedule;
 import org.quorumsgd.schedule.LinearSchedule;
@@ -92,16 +83,20 @@ final class Rules {
 
     static QuorumRules quorumRules(
             Configuration configuration, RunLength length, Schedule rate, @Nullable ReduceOnPlateau scheduler) {
+        SynchronousRule rule = SynchronousRule.of(configuration);
         return new QuorumRules(
-                gains(configuration, length),
-                configuration.value(Keys.ALGORITHM).hasGain() ? configuration.value(Keys.COUPLING_VELOCITY_GAIN) : 0,
+                rule.gains(rule.hasGain() ? gain(configuration, length) : new ConstantSchedule(0), length::steps),
+                rule.hasGain() ? configuration.value(Keys.COUPLING_VELOCITY_GAIN) : 0,
                 configuration.value(Keys.COUPLING_BETA_LIMIT).orElse(Double.POSITIVE_INFINITY),
-                dynamics(configuration),
+                rule,
                 new AgentLearningRates(multipliers(configuration), plateau(configuration), scheduler),
                 judging(configuration, length),
                 reporting(configuration, length),
                 new Groups(configuration.value(Keys.GROUPS)),
-                pacing(configuration, length, rate));
+                pacing(configuration, length, rate),
+                Merging.MEAN,
+                Delay.NONE,
+                false);
     }
 
     private static List<Double> multipliers(Configuration configuration) {
@@ -119,69 +114,6 @@ final class Rules {
             case FIXED, STEERED, STEERED_FIXED -> null;
             case QUADRATIC -> Pacing.quadratic(rate, length.planned(configuration), length.localSteps());
             case SPREAD -> Pacing.bySpread(rate, length.planned(configuration), length.localSteps());
-        };
-    }
-
-    private static QuorumDynamics dynamics(Configuration configuration) {
-        Algorithm algorithm = configuration.value(Keys.ALGORITHM);
-        if (algorithm.beginsAtQuorum()) {
-            return outer(configuration);
-        }
-        if (algorithm != Algorithm.EASGD) {
-            return new InstantMean();
-        }
-        return switch (configuration.value(Keys.QUORUM_FILTER)) {
-            case LOW_PASS -> new LowPassFilter();
-            case SECOND_ORDER -> new SecondOrderFilter(configuration.value(Keys.QUORUM_DAMPING));
-            case SATURATING -> new SaturatingFilter(required(configuration, Keys.QUORUM_SATURATION));
-        };
-    }
-
-    private static QuorumDynamics outer(Configuration configuration) {
-        if (!configuration.value(Keys.ALGORITHM).hasOuterStep()) {
-            return new OuterMomentum(1, 0, OuterMomentum.Form.HEAVY_BALL);
-        }
-        double learningRate = configuration.value(Keys.OUTER_LEARNING_RATE);
-        double momentum = configuration.value(Keys.OUTER_MOMENTUM);
-        return switch (configuration.value(Keys.OUTER_FORM)) {
-            case HEAVY_BALL -> new OuterMomentum(learningRate, momentum, OuterMomentum.Form.HEAVY_BALL);
-            case SLOWMO -> new OuterMomentum(learningRate, momentum, OuterMomentum.Form.SLOWMO);
-            case NESTEROV -> new OuterMomentum(learningRate, momentum, OuterMomentum.Form.NESTEROV);
-            case NBM -> new OuterMomentum(learningRate, momentum, OuterMomentum.Form.NBM);
-            case ADAM ->
-                new OuterAdam(
-                        learningRate,
-                        momentum,
-                        configuration.value(Keys.OUTER_BETA2),
-                        configuration.value(Keys.OUTER_EPSILON));
-        };
-    }
-
-    private static Gains gains(Configuration configuration, RunLength length) {
-        Algorithm algorithm = configuration.value(Keys.ALGORITHM);
-        if (!algorithm.hasGain()) {
-            return new EqualGains(new ConstantSchedule(0));
-        }
-        Schedule gain = gain(configuration, length);
-        if (algorithm != Algorithm.SD_QSGD) {
-            return new EqualGains(gain);
-        }
-        return switch (configuration.value(Keys.STATE_GAINS)) {
-            case SPIKING ->
-                new SpikingGains(
-                        gain,
-                        configuration.value(Keys.STATE_MAGNIFICATION),
-                        length.steps(configuration.value(Keys.STATE_SPIKE_EPOCHS)),
-                        configuration.value(Keys.STATE_RELAXATION),
-                        others(configuration));
-            case SUCCESS -> new SuccessGains(gain, configuration.value(Keys.STATE_SHARPNESS));
-        };
-    }
-
-    private static SpikingGains.Others others(Configuration configuration) {
-        return switch (configuration.value(Keys.STATE_OTHERS)) {
-            case RELAXING -> SpikingGains.Others.RELAXING;
-            case CONSTANT_TOTAL -> SpikingGains.Others.CONSTANT_TOTAL;
         };
     }
 
@@ -234,7 +166,7 @@ final class Rules {
         };
         return new Judging(
                 length.steps(configuration.value(Keys.EVALUATION_AGENTS_EVERY_EPOCHS)),
-                configuration.value(Keys.ALGORITHM) == Algorithm.SD_QSGD,
+                configuration.rule().judgesAgents(),
                 success);
     }
 

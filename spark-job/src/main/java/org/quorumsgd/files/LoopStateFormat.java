@@ -8,6 +8,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.coupling.Judgement;
 import org.quorumsgd.ensemble.LoopState;
+import org.quorumsgd.ensemble.RuleState;
 import org.quorumsgd.quorum.QuorumState;
 import org.quorumsgd.run.CheckpointState;
 import org.quorumsgd.schedule.Pace;
@@ -50,6 +51,10 @@ final class LoopStateFormat {
                 .map(each -> new CheckpointState.AgentPlateau(each.reference(), each.stalled(), each.divisions()))
                 .toList();
         CheckpointState.PaceNumbers pace = numbers(state.pace());
+        CheckpointState.RuleNumbers rule = state.rule().equals(RuleState.NONE)
+                ? null
+                : new CheckpointState.RuleNumbers(
+                        state.rule().memories(), state.rule().gains());
         return new CheckpointState(
                 state.rounds(),
                 steps,
@@ -63,9 +68,10 @@ final class LoopStateFormat {
                 rows,
                 null,
                 null,
-                CheckpointState.versionFor(pace),
+                rule == null ? CheckpointState.versionFor(pace) : CheckpointState.VERSION,
                 null,
-                pace);
+                pace,
+                rule);
     }
 
     private static CheckpointState.@Nullable PaceNumbers numbers(@Nullable Pace pace) {
@@ -106,7 +112,19 @@ final class LoopStateFormat {
                         .map(each -> new Plateau.State(each.reference(), each.stalled(), each.divisions()))
                         .toList(),
                 new Judgement(state.judgedAtStep(), state.success()),
-                pace(state));
+                pace(state),
+                rule(state));
+    }
+
+    private static RuleState rule(CheckpointState state) {
+        CheckpointState.RuleNumbers rule = state.rule();
+        if (rule == null) {
+            return RuleState.NONE;
+        }
+        if (!rule.gains().isEmpty()) {
+            StateChecks.size("gains", rule.gains(), state.agents());
+        }
+        return new RuleState(rule.memories(), rule.gains());
     }
 
     private static @Nullable Pace pace(CheckpointState state) {

@@ -150,10 +150,14 @@ final class KeyParams {
     /** Returns the keys that have been set, each as {@code KEY=VALUE}. */
     static List<String> assignments(Params stage) {
         return EstimatorKeys.all().stream()
-                .flatMap(key -> value(stage, key.name())
-                        .map(value -> key.name() + "=" + (namesData(key) ? quoted(written(value)) : written(value)))
-                        .stream())
+                .flatMap(key -> value(stage, key.name()).stream().flatMap(value -> assignments(key, value)))
                 .toList();
+    }
+
+    private static Stream<String> assignments(Key<?> key, Object value) {
+        return key.equals(EstimatorKeys.RULE)
+                ? Stream.of((String[]) value).map(option -> key.name() + "." + option)
+                : Stream.of(key.name() + "=" + (namesData(key) ? quoted(written(value)) : written(value)));
     }
 
     private static boolean namesData(Key<?> key) {

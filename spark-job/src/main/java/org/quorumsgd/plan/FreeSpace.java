@@ -5,6 +5,7 @@ import java.util.Optional;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.FsStatus;
 import org.apache.hadoop.fs.Path;
+import org.quorumsgd.config.LongRounds;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.experiment.Experiment;
 import org.quorumsgd.workload.ByteSizes;
@@ -22,8 +23,6 @@ record FreeSpace(String output, double modelBytes, double checkpointBytes, long 
     private static final int COMMON_VECTORS = 3;
     /** The parameters are saved as a plain vector and in the model's own format. */
     private static final int MODEL_FILES = 2;
-    /** A smaller model is not worth the question to the file system. */
-    private static final int LEAST_PARAMETERS = 1_000_000;
 
     static FreeSpace of(Experiment experiment, org.apache.hadoop.conf.Configuration hadoop, String output) {
         int parameters = experiment.workload().parameters();
@@ -32,7 +31,7 @@ record FreeSpace(String output, double modelBytes, double checkpointBytes, long 
                 output,
                 MODEL_FILES * vector,
                 experiment.agents() * experiment.stateBytes() + COMMON_VECTORS * vector,
-                parameters < LEAST_PARAMETERS ? Long.MAX_VALUE : free(hadoop, new Path(output)));
+                parameters < LongRounds.LARGE ? Long.MAX_VALUE : free(hadoop, new Path(output)));
     }
 
     private static long free(org.apache.hadoop.conf.Configuration hadoop, Path output) {

@@ -90,7 +90,7 @@ public final class Planner {
 
     /** Checks the GPUs of a run, and returns its configuration with the backend that can use them. */
     public Configuration onDevice(Request request) throws IOException {
-        Configuration given = request.configuration();
+        Configuration given = request.configuration().withRuleLoaded();
         return request.resumes()
                 ? gpus.forResumedRun(given, request.output(), request.id())
                 : request.replay().isEmpty() ? gpus.forNewRun(given) : given;

@@ -2,9 +2,11 @@ package org.quorumsgd.plan;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.Configuration;
@@ -78,9 +80,11 @@ public final class RecordedRun {
     static void check(Manifest manifest, Configuration given, String same, Problems problems) {
         Configuration before = configuration(manifest);
         Configuration configuration = given.withBehaviour(before.behaviour()).withChoicesOf(before);
-        for (Key<?> key : Keys.all()) {
-            Object was = before.value(key);
-            Object is = configuration.value(key);
+        Set<Key<?>> keys = new LinkedHashSet<>(before.keys());
+        keys.addAll(configuration.keys());
+        for (Key<?> key : keys) {
+            Object was = key.equals(Keys.ALGORITHM) ? before.algorithm() : before.value(key);
+            Object is = key.equals(Keys.ALGORITHM) ? configuration.algorithm() : configuration.value(key);
             if (before.decidesResult(key) && !was.equals(is) && !was.toString().equals(Secrets.masked(is.toString()))) {
                 problems.invalid(key.name(), configuration.text(key), before.text(key) + ", " + same);
             }

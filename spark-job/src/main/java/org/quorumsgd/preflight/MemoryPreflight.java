@@ -200,7 +200,7 @@ public record MemoryPreflight(
             return 6 + agents * (4 + period + underWay + velocities);
         }
         if (configuration.value(Keys.CLOCK) != ClockName.NONE) {
-            long signal = configuration.value(Keys.ALGORITHM).hasGain() ? 1 : 0;
+            long signal = configuration.rule().hasGain() ? 1 : 0;
             long velocities = configuration.value(Keys.OPTIMISER_NAME) == OptimiserName.SGD ? 0 : 3;
             long remembered = configuration.value(Keys.ALGORITHM) == Algorithm.GEM ? 4 : 0;
             return 6 + agents * (5 + signal + velocities + remembered);

@@ -97,7 +97,9 @@ public record Layout(
                 .map(tensor -> new ParameterBlock(
                         tensor.name(),
                         (int) tensor.length(),
-                        tensor.shape().size() >= 2 ? ParameterBlock.Kind.WEIGHT : ParameterBlock.Kind.OTHER))
+                        tensor.shape().size() >= 2 ? ParameterBlock.Kind.WEIGHT : ParameterBlock.Kind.OTHER,
+                        0,
+                        tensor.shape().stream().map(Number::intValue).toList()))
                 .toList();
     }
 

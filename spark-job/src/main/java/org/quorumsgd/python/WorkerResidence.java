@@ -15,6 +15,7 @@ import org.quorumsgd.agent.Residence;
 import org.quorumsgd.agent.StepSums;
 import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.Configuration;
+import org.quorumsgd.config.LongRounds;
 import org.quorumsgd.disk.FileVector;
 import org.quorumsgd.vector.HeapVector;
 import org.quorumsgd.vector.StoredVector;
@@ -27,8 +28,6 @@ import org.quorumsgd.vector.Vector;
  * <p>A state leaves as it has arrived: on the heap, or in files. Steps overwrite a state from files, so the worker holds each vector once.
  */
 final class WorkerResidence implements Residence {
-    /** The moves of a smaller model take less time than measuring them would. */
-    private static final int TIMED_PARAMETERS = 1_000_000;
 
     private final Worker worker;
     private final boolean ownOptimiser;
@@ -57,7 +56,7 @@ final class WorkerResidence implements Residence {
         this.couplesMomentum = ownOptimiser && configuration.pullsAllTheWay();
         this.traits = findings.traits();
         this.hasNotes = findings.hasNotes();
-        this.isTimed = findings.layout().dimension() >= TIMED_PARAMETERS;
+        this.isTimed = findings.layout().dimension() >= LongRounds.LARGE;
         this.spares = !ownOptimiser && configuration.behaviour().has(BehaviourChange.PYTHON_UNUSED_PARAMETERS);
         this.worker = worker;
         this.ownOptimiser = ownOptimiser;

@@ -2,7 +2,6 @@ package org.quorumsgd.session;
 
 import java.util.Locale;
 import org.quorumsgd.agent.EvaluationSums;
-import org.quorumsgd.config.Algorithm;
 import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.CouplingStrength;
@@ -10,6 +9,7 @@ import org.quorumsgd.config.GainScheduleName;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.ModelPreset;
 import org.quorumsgd.config.PeriodRule;
+import org.quorumsgd.config.RuleTraits;
 import org.quorumsgd.config.SelectionMetric;
 import org.quorumsgd.experiment.Experiment;
 import org.quorumsgd.page.Alarm;
@@ -44,7 +44,7 @@ final class CouplingWatch {
         this.configuration = experiment.configuration();
         this.warnings = warnings;
         this.watches = configuration.behaviour().has(BehaviourChange.COUPLING_WARNINGS);
-        this.alarms = new AlarmRules(configuration.value(Keys.ALGORITHM).beginsAtQuorum());
+        this.alarms = new AlarmRules(configuration.rule().beginsAtQuorum());
     }
 
     /** Takes a logged round with its row of {@code rounds.csv}. */
@@ -73,7 +73,7 @@ final class CouplingWatch {
                 || isChosenByAnotherMetric()
                 || experiment.agents() == 1
                 || configuration.value(Keys.GROUPS) > 1
-                || configuration.value(Keys.ALGORITHM) == Algorithm.NONE) {
+                || !configuration.rule().isCoupled()) {
             return;
         }
         double own = exchange.ownValidation().meanLoss();
@@ -112,8 +112,8 @@ final class CouplingWatch {
 
     /** A gain pulls in proportion to the learning rate, so a lower rate would weaken it further. */
     private boolean isPullWeak() {
-        Algorithm algorithm = configuration.value(Keys.ALGORITHM);
-        int pulls = algorithm == Algorithm.EASGD && !experiment.isAsynchronous() ? experiment.agents() : 1;
+        RuleTraits algorithm = configuration.rule();
+        int pulls = algorithm.lags() && !experiment.isAsynchronous() ? experiment.agents() : 1;
         double pull = CouplingStrength.largest(configuration);
         double limit = configuration.value(Keys.COUPLING_BETA_LIMIT).orElse(Double.POSITIVE_INFINITY);
         return algorithm.hasGain() && pulls * pull <= WEAK_PULL && pull < limit / experiment.agents();

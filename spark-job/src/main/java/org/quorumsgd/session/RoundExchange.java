@@ -51,7 +51,7 @@ final class RoundExchange implements Exchange {
         QuorumRules rules = experiment.quorumRules();
         Period period = experiment.length().period();
         this.groups = rules.groups();
-        this.isPiecewise = rules.isPiecewise();
+        this.isPiecewise = rules.isPiecewise() && groups.count() == 1;
         this.hasWorkers = problem.movesAgents();
         Problem starting = from.map(checkpoint -> resumed(problem, checkpoint.directory(), checkpoint.steps()))
                 .orElseGet(() -> groups.withSharedStarts(problem));
@@ -61,6 +61,7 @@ final class RoundExchange implements Exchange {
                 () -> from.map(checkpoint ->
                                 QuorumLoop.resume(ensemble, agents, rules, period, (LoopState) checkpoint.state()))
                         .orElseGet(() -> new QuorumLoop(ensemble, agents, rules, period)));
+        loop.describe(problem.blocks());
     }
 
     private static Problem resumed(Problem problem, String checkpoint, long step) {

@@ -250,6 +250,6 @@ final class RunRecord {
     }
 
     private String algorithm() {
-        return experiment.configuration().value(Keys.ALGORITHM).label();
+        return experiment.configuration().algorithm();
     }
 }

@@ -67,6 +67,7 @@ final class RunTables implements Closeable {
             all.add(order);
         }
         this.metrics = experiment.workload().hasOwnMetrics()
+                        || experiment.configuration().rule().isCustom()
                 ? new CheckpointedTable(directory, checkpoints, MetricsTable.SCHEMA, from)
                 : null;
         if (metrics != null) {

@@ -307,6 +307,7 @@ final class TrainingSession {
                 RoundDetail detail = round.detail();
                 if (detail != null) {
                     Map<String, Double> own = ownMetrics.completed(round);
+                    loop.ruleNumbers().forEach((name, value) -> own.put("rule_" + name, value));
                     Row row = tables.append(round, detail, own);
                     watch.completed(round, row); // first, so that the log's alarm does not repeat its warning
                     record.events().completed(row, round.record(), detail, own);

@@ -20,6 +20,7 @@ import org.quorumsgd.agent.Objective;
 import org.quorumsgd.agent.Problem;
 import org.quorumsgd.agent.RoundPlan;
 import org.quorumsgd.compress.Compression;
+import org.quorumsgd.config.LongRounds;
 import org.quorumsgd.coupling.Coupled;
 import org.quorumsgd.engine.DeadlineRule;
 import org.quorumsgd.engine.ExecutorObjectives;
@@ -40,9 +41,6 @@ import org.slf4j.LoggerFactory;
 public final class ShardedEnsemble implements Ensemble {
     private static final Logger LOG = LoggerFactory.getLogger(ShardedEnsemble.class);
     private static final Vector NONE = HeapVector.zeros(0);
-
-    /** From so many parameters on, a round gains more by holding an agent on its device than a restart after a worker's death costs. */
-    private static final int HELD_PARAMETERS = 1_000_000;
 
     /** Other jobs can push a task away from its held agent, so a run stops holding them after so many restarts. */
     private static final int MOST_LOSSES = 2;
@@ -84,7 +82,7 @@ public final class ShardedEnsemble implements Ensemble {
         this.count = agents;
         this.dimension = problem.dimension();
         this.coupled = coupled;
-        this.isWorthHolding = problem.movesAgents() && dimension >= HELD_PARAMETERS;
+        this.isWorthHolding = problem.movesAgents() && dimension >= LongRounds.LARGE;
         this.workers =
                 new ShardTasks(context, labels, agents, deadline, problem.movesAgents() ? heap.withFiles() : heap);
         this.store = new ShardedStore(workers);

@@ -67,8 +67,7 @@ public record SimulatedModel(
                     agents + " in " + dimension + " dimensions",
                     "at most " + SimulationRules.MOST_NUMBERS + " numbers in a simulation");
         }
-        Algorithm algorithm = configuration.value(Keys.ALGORITHM);
-        if (algorithm == Algorithm.SD_QSGD || !algorithm.hasGain()) {
+        if (!List.of(Algorithm.QSGD, Algorithm.EASGD).contains(configuration.value(Keys.ALGORITHM))) {
             problems.invalid(
                     configuration, Keys.ALGORITHM, "qsgd or easgd in a simulation; use gain 0 for no coupling");
         } else if (configuration.value(Keys.CLOCK) != ClockName.NONE) {
@@ -89,9 +88,7 @@ public record SimulatedModel(
         SimulationRules rules = new SimulationRules(
                 loss(configuration),
                 configuration.value(Keys.AGENTS),
-                configuration.value(Keys.ALGORITHM) == Algorithm.EASGD
-                        ? CommonVariable.LOW_PASS
-                        : CommonVariable.CENTRE,
+                configuration.rule().lags() ? CommonVariable.LOW_PASS : CommonVariable.CENTRE,
                 learningRate(configuration),
                 configuration.value(Keys.SIMULATION_MOMENTUM),
                 configuration.value(Keys.SIMULATION_NOISE),

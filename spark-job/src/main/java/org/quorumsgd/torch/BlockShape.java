@@ -45,7 +45,11 @@ record BlockShape(String name, Kind kind, List<Long> shape) implements Serializa
     /** The same in the flat parameter vector. */
     ParameterBlock named(String unique) {
         return new ParameterBlock(
-                unique, length(), kind == Kind.WEIGHT ? ParameterBlock.Kind.WEIGHT : ParameterBlock.Kind.OTHER);
+                unique,
+                length(),
+                kind == Kind.WEIGHT ? ParameterBlock.Kind.WEIGHT : ParameterBlock.Kind.OTHER,
+                0,
+                shape.stream().map(Long::intValue).toList());
     }
 
     boolean isStatistic() {

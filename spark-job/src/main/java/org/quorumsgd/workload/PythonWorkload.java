@@ -17,7 +17,6 @@ import org.apache.spark.sql.SparkSession;
 import org.quorumsgd.agent.EvaluationSums;
 import org.quorumsgd.arrow.ArrowPartitions;
 import org.quorumsgd.arrow.ArrowTable;
-import org.quorumsgd.config.Algorithm;
 import org.quorumsgd.config.BehaviourChange;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.InvalidInputException;
@@ -108,7 +107,7 @@ record PythonWorkload(
                                     .anyMatch(buffer -> buffer.name().endsWith("running_var")),
                             trial.findings().traits().adaptive(),
                             suitsDelay(trial.findings()),
-                            trial.size().parameters() >= WorkerNeeds.LARGE),
+                            trial.size().parameters() >= LongRounds.LARGE),
                     trial.findings().optimiser() == null
                             ? OptionalDouble.empty()
                             : OptionalDouble.of(trial.findings().learningRate()),
@@ -149,7 +148,7 @@ record PythonWorkload(
                 .filter(tensor -> findings.embeddings().contains(tensor.name()))
                 .mapToLong(Safetensors.Tensor::length)
                 .sum();
-        return layout.dimension() >= WorkerNeeds.LARGE
+        return layout.dimension() >= LongRounds.LARGE
                 && embedded < 0.75 * layout.dimension()
                 && layout.buffers().isEmpty()
                 && !findings.traits().projects();
@@ -198,7 +197,7 @@ record PythonWorkload(
                     Keys.DATA_VALIDATION_FRACTION,
                     "more, so that there is at least one row to evaluate agents on");
         }
-        if (configuration.value(Keys.ALGORITHM) == Algorithm.SD_QSGD
+        if (configuration.rule().judgesAgents()
                 && configuration.value(Keys.STATE_MEASURE) == SuccessMeasure.VALIDATION_ERROR
                 && findings.layout().label() == null) {
             problems.invalid(configuration, Keys.STATE_MEASURE, "another one, because the model is no classifier");

@@ -5,7 +5,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import org.quorumsgd.agent.AgentReport;
-import org.quorumsgd.config.Algorithm;
 import org.quorumsgd.config.ClockName;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.FilterName;
@@ -104,7 +103,7 @@ final class QuadraticBounds {
 
     private void distances(List<String> lines) {
         QuorumErrorBounds bounds = new QuorumErrorBounds(noise, hessian, theory.gain(), dimension, 0);
-        if (configuration.value(Keys.ALGORITHM) == Algorithm.EASGD) {
+        if (configuration.rule().lags()) {
             lines.add(line("distance of centre and quorum to the minimum", "bound (51)", bounds.easgd(), jointNorms));
             lines.add(line(
                     "variance of the centre over QSGD's",
@@ -114,7 +113,7 @@ final class QuadraticBounds {
         } else {
             lines.add(line("distance of the centre to the minimum", "bound (47)", bounds.qsgd(), centreNorms));
         }
-        if (configuration.value(Keys.ALGORITHM) == Algorithm.NONE) {
+        if (!configuration.rule().isCoupled()) {
             lines.add(line("distance of an agent to the minimum", "bound (49)", bounds.sgd(), agentNorms));
         }
         lines.add(String.format(
@@ -153,8 +152,7 @@ final class QuadraticBounds {
     }
 
     private void gainsOfSuccess(List<String> lines) {
-        if (configuration.value(Keys.ALGORITHM) == Algorithm.SD_QSGD
-                && configuration.value(Keys.STATE_GAINS) == StateGains.SUCCESS) {
+        if (configuration.rule().judgesAgents() && configuration.value(Keys.STATE_GAINS) == StateGains.SUCCESS) {
             List<Double> gains = Collections.nCopies(theory.agents(), theory.gain());
             SynchronizationBound bound = new SynchronizationBound(noise, StateDependentRate.of(hessian, gains));
             lines.add(line("spread of the agents", "bound (56)", bound.spread(), spreads));

@@ -4,7 +4,6 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import org.quorumsgd.config.Algorithm;
 import org.quorumsgd.config.ClockName;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.Keys;
@@ -73,7 +72,8 @@ final class QuadraticComparison implements LoadedWorkload.Comparison {
         line(text, "quantity", "bound (22)", "closed form", "measured", "measured / closed form");
         for (Quantity quantity : Quantity.values()) {
             if (quantity == Quantity.QUORUM
-                    && configuration.value(Keys.ALGORITHM) != Algorithm.EASGD
+                    && !configuration.rule().lags()
+                    && !configuration.rule().isCustom()
                     && configuration.value(Keys.CLOCK) == ClockName.NONE) {
                 continue; // it is the centre
             }

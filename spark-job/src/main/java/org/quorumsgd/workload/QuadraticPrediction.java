@@ -3,13 +3,13 @@ package org.quorumsgd.workload;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.quorumsgd.config.Algorithm;
 import org.quorumsgd.config.ClockName;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.FilterName;
 import org.quorumsgd.config.GainScheduleName;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.OptimiserName;
+import org.quorumsgd.config.RuleTraits;
 import org.quorumsgd.config.ScheduleName;
 import org.quorumsgd.theory.QuadraticTheory;
 
@@ -73,7 +73,7 @@ public record QuadraticPrediction(Optional<String> obstacle, List<Value> values)
 
     /** k, 0 without coupling. */
     static double gain(Configuration configuration) {
-        return configuration.value(Keys.ALGORITHM).hasGain() ? configuration.value(Keys.COUPLING_GAIN) : 0;
+        return configuration.rule().hasGain() ? configuration.value(Keys.COUPLING_GAIN) : 0;
     }
 
     private static List<Value> values(Configuration configuration, QuadraticTheory theory) {
@@ -92,7 +92,7 @@ public record QuadraticPrediction(Optional<String> obstacle, List<Value> values)
                     ball ? theory.heavyBallDispersion(momentum) : theory.nesterovDispersion(momentum)));
             return values;
         }
-        boolean easgd = configuration.value(Keys.ALGORITHM) == Algorithm.EASGD;
+        boolean easgd = configuration.rule().lags();
         values.add(new Value(
                 Quantity.CENTRE, Double.NaN, easgd ? theory.easgdCentreVariance() : theory.qsgdCentreVariance()));
         values.add(new Value(Quantity.DISPERSION, theory.synchronizationBound() / agents, theory.dispersion()));
@@ -103,17 +103,17 @@ public record QuadraticPrediction(Optional<String> obstacle, List<Value> values)
     }
 
     private static Optional<String> obstacle(Configuration configuration, QuadraticTheory theory) {
-        Algorithm algorithm = configuration.value(Keys.ALGORITHM);
+        RuleTraits algorithm = configuration.rule();
         if (configuration.value(Keys.CLOCK) != ClockName.NONE) {
             return Optional.of("the run is asynchronous");
         }
         if (configuration.value(Keys.GROUPS) > 1) {
             return Optional.of("the agents are divided into groups");
         }
-        if (algorithm == Algorithm.SD_QSGD) {
+        if (algorithm.judgesAgents()) {
             return Optional.of("the gains of sd-qsgd depend on the agents' states");
         }
-        if (algorithm == Algorithm.EASGD) {
+        if (algorithm.lags()) {
             if (momentum(configuration) != 0) {
                 return Optional.of("EASGD has momentum");
             }
@@ -130,8 +130,11 @@ public record QuadraticPrediction(Optional<String> obstacle, List<Value> values)
 
     /** What changes from step to step or from agent to agent, so that there is no stationary law to speak of. */
     static Optional<String> change(Configuration configuration) {
-        boolean coupled = configuration.value(Keys.ALGORITHM) != Algorithm.NONE;
-        if (configuration.value(Keys.ALGORITHM).beginsAtQuorum()) {
+        boolean coupled = configuration.rule().isCoupled();
+        if (configuration.rule().isCustom()) {
+            return Optional.of("the rule is your own");
+        }
+        if (configuration.rule().beginsAtQuorum()) {
             return Optional.of("rounds begin at the quorum variable");
         }
         if (configuration.value(Keys.OPTIMISER_NAME).isAdam()) {
@@ -165,7 +168,7 @@ public record QuadraticPrediction(Optional<String> obstacle, List<Value> values)
 
     private static boolean stable(Configuration configuration, QuadraticTheory theory) {
         double momentum = momentum(configuration);
-        if (configuration.value(Keys.ALGORITHM) == Algorithm.EASGD) {
+        if (configuration.rule().lags()) {
             return theory.stableEasgd();
         }
         return switch (configuration.value(Keys.OPTIMISER_NAME)) {

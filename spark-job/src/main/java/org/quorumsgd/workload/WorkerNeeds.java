@@ -9,6 +9,7 @@ import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.DeadlineAction;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Keys;
+import org.quorumsgd.config.LongRounds;
 import org.quorumsgd.config.OptimiserName;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.python.ModelSize;
@@ -34,8 +35,6 @@ public record WorkerNeeds(
         boolean usesOwnOptimiser,
         boolean projects,
         MemoryEstimate rows) {
-    /** From so many parameters on, a model is large. */
-    static final int LARGE = 1_000_000;
 
     private static final long LONGEST_VECTOR = Integer.MAX_VALUE - 8;
 
@@ -86,7 +85,7 @@ public record WorkerNeeds(
     }
 
     public boolean isLarge() {
-        return size.parameters() >= LARGE;
+        return size.parameters() >= LongRounds.LARGE;
     }
 
     /** Returns whether the run is best sharded, whatever the cluster. The forecast and large buffers go through the driver in any case. */

@@ -31,7 +31,8 @@ public interface Workload {
      *
      * @throws InvalidInputException with every problem of data and model
      */
-    static Workload prepare(Configuration configuration, org.apache.hadoop.conf.Configuration hadoop) {
+    static Workload prepare(Configuration given, org.apache.hadoop.conf.Configuration hadoop) {
+        Configuration configuration = given.withRuleLoaded();
         if (configuration.value(Keys.PROBLEM) == ProblemName.IMAGES
                 && configuration.value(Keys.MODEL_PYTHON).isPresent()) {
             return PythonWorkload.prepare(configuration, hadoop);

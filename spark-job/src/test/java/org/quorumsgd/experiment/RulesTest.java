@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.quorumsgd.agent.AgentRules;
+import org.quorumsgd.algorithm.PublishedRule;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.coupling.EqualGains;
@@ -159,8 +160,11 @@ final class RulesTest {
                 .isEqualTo(new WarmUp(new ConstantSchedule(0.02), 150));
     }
 
+    /** Returns them with the rule's dynamics in its place, because those can be compared. */
     private static QuorumRules quorumRules(String text) {
-        return Rules.quorumRules(configuration(text), LENGTH, step -> 1, null);
+        QuorumRules rules = Rules.quorumRules(configuration(text), LENGTH, step -> 1, null);
+        return rules.coupledBy(QuorumRules.of(rules.gains(), ((PublishedRule) rules.rule()).dynamics())
+                .rule());
     }
 
     private static AgentRules rules(Configuration configuration) {

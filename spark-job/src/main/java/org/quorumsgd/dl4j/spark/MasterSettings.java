@@ -68,7 +68,9 @@ final class MasterSettings implements Cloneable {
                     algorithm,
                     "QSGD, EASGD or NONE: a training master has no validation data to evaluate agents on");
         }
-        if (algorithm.beginsAtQuorum()) {
+        if (algorithm == Algorithm.CUSTOM) {
+            problems.invalid("algorithm", algorithm, "QSGD, EASGD or NONE: a training master loads no rule");
+        } else if (algorithm.beginsAtQuorum()) {
             problems.invalid("algorithm", algorithm, "QSGD, EASGD or NONE: a training master has no outer step");
         }
         if (!algorithm.runsWithoutClock()) {

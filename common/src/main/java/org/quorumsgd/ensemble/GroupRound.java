@@ -1,0 +1,159 @@
+package org.quorumsgd.ensemble;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.quorumsgd.agent.AgentReport;
+import org.quorumsgd.quorum.Merging;
+import org.quorumsgd.quorum.QuorumDynamics;
+import org.quorumsgd.quorum.QuorumState;
+import org.quorumsgd.rule.CouplingRule;
+import org.quorumsgd.rule.Round;
+import org.quorumsgd.rule.Slice;
+import org.quorumsgd.rule.Tensor;
+import org.quorumsgd.rule.Update;
+import org.quorumsgd.vector.ExactSum;
+import org.quorumsgd.vector.Piecewise;
+import org.quorumsgd.vector.SliceFunction;
+import org.quorumsgd.vector.Vector;
+import org.quorumsgd.vector.VectorStore;
+
+/** Shows one group's round to the rule, and takes the step that the rule decides on. */
+final class GroupRound implements Round {
+    /**
+     * What the groups share.
+     *
+     * @param exchanged whether the round began with an exchange
+     * @param exchangesNext whether the next one will
+     * @param beta see {@link QuorumDynamics#next}, also for the learning rate
+     * @param pull the factor of an outer step
+     */
+    record Shared(
+            VectorStore store,
+            List<Tensor> tensors,
+            Merging merging,
+            long step,
+            boolean exchanged,
+            boolean exchangesNext,
+            double beta,
+            double learningRate,
+            double momentumShare,
+            double pull) {}
+
+    private record Following(QuorumDynamics dynamics, double beta, double learningRate, boolean moves)
+            implements Update {
+        @Override
+        public QuorumState next(Slice slice) {
+            return moves
+                    ? dynamics.next(slice.state(), slice.earlierCentre(), slice.centre(), beta, learningRate)
+                    : slice.state();
+        }
+    }
+
+    private final Shared shared;
+    private final List<AgentReport> reports;
+    private final List<Vector> inputs;
+    private final CommonVectors before;
+    private final double[] configured;
+    private final Map<String, Double> memory;
+    private final Map<String, Double> reported = new LinkedHashMap<>();
+    private double[] gains;
+
+    /** @param agents their positions, then their velocities */
+    GroupRound(
+            Shared shared,
+            List<AgentReport> reports,
+            List<Vector> agents,
+            CommonVectors before,
+            double[] configured,
+            Map<String, Double> memory) {
+        this.shared = shared;
+        this.reports = reports;
+        this.inputs = Stream.concat(agents.stream(), before.list().stream()).toList();
+        this.before = before;
+        this.configured = configured;
+        this.gains = configured;
+        this.memory = new TreeMap<>(memory);
+    }
+
+    /** Asks the rule for the gains and the update. Returns null if the quorum variable rests. */
+    @Nullable
+    Update decide(CouplingRule rule) {
+        gains = rule.gains(this);
+        Update update = rule.update(this);
+        return (update instanceof Following following ? following.moves : shared.exchangesNext) ? update : null;
+    }
+
+    double[] decidedGains() {
+        return gains;
+    }
+
+    Map<String, Double> reported() {
+        return reported;
+    }
+
+    List<Vector> inputs() {
+        return inputs;
+    }
+
+    @Override
+    public long step() {
+        return shared.step;
+    }
+
+    @Override
+    public double[] losses() {
+        return reports.stream().mapToDouble(AgentReport::trainLoss).toArray();
+    }
+
+    @Override
+    public double[] gains() {
+        return configured.clone();
+    }
+
+    @Override
+    public List<Tensor> tensors() {
+        return shared.tensors;
+    }
+
+    @Override
+    public Map<String, Double> memory() {
+        return memory;
+    }
+
+    @Override
+    public void report(String name, double value) {
+        reported.put(Objects.requireNonNull(name, "name"), value);
+    }
+
+    @Override
+    public double sum(Term term) {
+        return shared.store
+                .map("sum for the rule", inputs, new Piecewise(summing(term, gains, shared.merging)))
+                .sum(0);
+    }
+
+    private static SliceFunction summing(Term term, double[] gains, Merging merging) {
+        return (begin, values) -> SliceFunction.Result.of(List.of(ExactSum.of(
+                term.of(QuorumStep.Gathered.of(begin, values, gains, merging).slice()))));
+    }
+
+    @Override
+    public Update follow(QuorumDynamics dynamics) {
+        if (!dynamics.movesAfter(shared.exchanged, shared.exchangesNext)) {
+            return new Following(dynamics, 0, 0, false);
+        }
+        Vector centre = before.weightedCentre();
+        Vector quorum = before.quorum().quorum();
+        // Not slice by slice: the order of this sum decides the bits of the run.
+        QuorumDynamics steered = dynamics.withMomentumShare(shared.momentumShare)
+                .byCoordinate(
+                        () -> shared.store.whole("lag of the quorum", () -> Math.sqrt(centre.squaredDistance(quorum))))
+                .pulledBy(shared.pull);
+        return new Following(steered, shared.beta, shared.learningRate, true);
+    }
+}

@@ -31,7 +31,7 @@ final class CustomRule extends SynchronousRule {
     CustomRule(RuleSettings settings, String name, CouplingRule rule) {
         super(settings);
         this.name = name;
-        this.rule = rule;
+        this.rule = guarded("its fields", () -> sendable(rule));
     }
 
     @Override
@@ -42,6 +42,11 @@ final class CustomRule extends SynchronousRule {
     @Override
     public boolean beginsAtQuorum() {
         return guarded("beginsAtQuorum", rule::beginsAtQuorum);
+    }
+
+    @Override
+    public boolean lags() {
+        return guarded("lags", rule::lags);
     }
 
     @Override

@@ -2,6 +2,7 @@ package org.quorumsgd.algorithm;
 
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.quorum.QuorumDynamics;
@@ -9,7 +10,7 @@ import org.quorumsgd.rule.Round;
 import org.quorumsgd.rule.Tensor;
 import org.quorumsgd.rule.Update;
 
-/** The round that a user's rule sees. It guards the rule's terms, and remembers a sum that has failed. */
+/** The round that a user's rule sees. It guards the rule's terms, and remembers a job that has failed. */
 final class GuardedRound implements Round {
     private final Round round;
     private final UnaryOperator<Term> guard;
@@ -23,8 +24,12 @@ final class GuardedRound implements Round {
     @Override
     public double sum(Term term) {
         Term guarded = guard.apply(term);
+        return remembering(() -> round.sum(guarded));
+    }
+
+    private <T> T remembering(Supplier<T> job) {
         try {
-            return round.sum(guarded);
+            return job.get();
         } catch (Exception e) { // Spark's exceptions are checked but not declared
             failure = e;
             throw e;
@@ -70,6 +75,6 @@ final class GuardedRound implements Round {
 
     @Override
     public Update follow(QuorumDynamics dynamics) {
-        return round.follow(dynamics);
+        return remembering(() -> round.follow(dynamics));
     }
 }

@@ -103,9 +103,6 @@ public record LongRounds(
                 .filter(LongRounds::yieldsTo)
                 .filter(stated::states)
                 .forEach(key -> values.put(key, stated.value(key)));
-        if (stated.rule().isCustom()) {
-            values.put(Keys.RULE_CLASS, new RuleClass(stated.algorithm(), stated.knowsRule()));
-        }
         if (rules.has(BehaviourChange.COMPLETED_COUPLINGS)) {
             values.put(Keys.DEADLINE_ACTION, stated.value(Keys.DEADLINE_ACTION));
         }
@@ -116,12 +113,12 @@ public record LongRounds(
         return rules.has(BehaviourChange.LONG_ROUNDS)
                 && value(stated, Keys.DEADLINE_ACTION) != DeadlineAction.QUORUM_FRACTION
                 && (rules.has(BehaviourChange.COMPLETED_COUPLINGS)
-                        ? isOpen(stated)
+                        ? isOpen(stated, rules)
                         : stated.keySet().stream().noneMatch(LongRounds::yieldsTo));
     }
 
     /** A run that states its gain, or its outer step and its period, is the published algorithm. A gain is meant for one period and one schedule. */
-    private static boolean isOpen(Map<Key<?>, Object> stated) {
+    private static boolean isOpen(Map<Key<?>, Object> stated, AutomaticSettings rules) {
         RuleTraits algorithm = RuleTraits.of(stated);
         boolean isFullyStated = algorithm.hasGain()
                 ? stated.containsKey(Keys.COUPLING_GAIN) && !stated.containsKey(Keys.COUPLING_PERIOD_RULE)
@@ -132,7 +129,9 @@ public record LongRounds(
                         || value(stated, Keys.COUPLING_PERIOD_RULE).isSteered())
                 && stated.keySet().stream()
                         .filter(LongRounds::yieldsTo)
-                        .allMatch(key -> key.name().matches(COMPLETED));
+                        .allMatch(key -> key.name().matches(COMPLETED)
+                                || (rules.has(BehaviourChange.UNRELATED_KEYS)
+                                        && key.name().startsWith("quorum.average")));
     }
 
     /** Returns the stated values with the algorithm that they imply, so that its keys do not count as unused. */

@@ -1,5 +1,6 @@
 package org.quorumsgd.config;
 
+import com.typesafe.config.ConfigValueFactory;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -34,6 +35,10 @@ public final class RuleSettings {
     public String choice(String name, String byDefault, String... others) {
         List<String> words =
                 Stream.concat(Stream.of(byDefault), Stream.of(others)).toList();
+        if (!words.stream().allMatch(word -> word.matches("\\p{L}.*"))) {
+            throw new IllegalArgumentException(
+                    "Invalid choices: " + words + " (expected words that begin with a letter)");
+        }
         Object value = option(name, byDefault);
         if (value instanceof String word && words.contains(word)) {
             return word;
@@ -50,7 +55,7 @@ public final class RuleSettings {
         return value(key).orElse(byDefault);
     }
 
-    /** Returns the value of one of Quorum's keys. */
+    /** Returns the value of one of Quorum's keys. At first that is the stated one or its default, and not yet what the run chooses from its data. */
     public <T> T value(Key<T> key) {
         read.add(key);
         return PythonSettings.value(given.containsKey(key) ? given : defaults, key);
@@ -58,6 +63,10 @@ public final class RuleSettings {
 
     /** Gives one of Quorum's keys another default. Call it before {@link #value}. */
     public <T> void byDefault(Key<T> key, T value) {
+        if (!key.read(ConfigValueFactory.fromAnyRef(key.json(value))).equals(Optional.of(value))) {
+            throw new IllegalArgumentException(
+                    "Invalid default of " + key + ": " + key.json(value) + " (expected " + key.expected() + ")");
+        }
         defaults.put(key, value);
     }
 

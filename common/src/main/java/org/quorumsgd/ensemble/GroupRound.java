@@ -10,7 +10,6 @@ import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.AgentReport;
 import org.quorumsgd.quorum.Merging;
 import org.quorumsgd.quorum.QuorumDynamics;
-import org.quorumsgd.quorum.QuorumState;
 import org.quorumsgd.rule.CouplingRule;
 import org.quorumsgd.rule.Round;
 import org.quorumsgd.rule.Slice;
@@ -44,16 +43,6 @@ final class GroupRound implements Round {
             double momentumShare,
             double pull) {}
 
-    private record Following(QuorumDynamics dynamics, double beta, double learningRate, boolean moves)
-            implements Update {
-        @Override
-        public QuorumState next(Slice slice) {
-            return moves
-                    ? dynamics.next(slice.state(), slice.earlierCentre(), slice.centre(), beta, learningRate)
-                    : slice.state();
-        }
-    }
-
     private final Shared shared;
     private final List<AgentReport> reports;
     private final List<Vector> inputs;
@@ -62,6 +51,8 @@ final class GroupRound implements Round {
     private final Map<String, Double> memory;
     private final Map<String, Double> reported = new LinkedHashMap<>();
     private double[] gains;
+    /** The dynamics that a rule follows say in which rounds without an exchange they move. */
+    private boolean moves;
 
     /** @param agents their positions, then their velocities */
     GroupRound(
@@ -77,6 +68,7 @@ final class GroupRound implements Round {
         this.before = before;
         this.configured = configured;
         this.gains = configured;
+        this.moves = shared.exchangesNext;
         this.memory = new TreeMap<>(memory);
     }
 
@@ -85,7 +77,7 @@ final class GroupRound implements Round {
     Update decide(CouplingRule rule) {
         gains = rule.gains(this);
         Update update = rule.update(this);
-        return (update instanceof Following following ? following.moves : shared.exchangesNext) ? update : null;
+        return moves ? update : null;
     }
 
     double[] decidedGains() {
@@ -144,8 +136,9 @@ final class GroupRound implements Round {
 
     @Override
     public Update follow(QuorumDynamics dynamics) {
-        if (!dynamics.movesAfter(shared.exchanged, shared.exchangesNext)) {
-            return new Following(dynamics, 0, 0, false);
+        moves = dynamics.movesAfter(shared.exchanged, shared.exchangesNext);
+        if (!moves) {
+            return Slice::state;
         }
         Vector centre = before.weightedCentre();
         Vector quorum = before.quorum().quorum();
@@ -154,6 +147,8 @@ final class GroupRound implements Round {
                 .byCoordinate(
                         () -> shared.store.whole("lag of the quorum", () -> Math.sqrt(centre.squaredDistance(quorum))))
                 .pulledBy(shared.pull);
-        return new Following(steered, shared.beta, shared.learningRate, true);
+        double beta = shared.beta;
+        double learningRate = shared.learningRate;
+        return slice -> steered.next(slice.state(), slice.earlierCentre(), slice.centre(), beta, learningRate);
     }
 }

@@ -100,31 +100,25 @@ public record QuorumRules(
 
     /** Does the same for any rule of the rounds. */
     public QuorumRules decidedBy(RoundRule other, Merging how) {
-        return with(rule, other, how, delay, isPiecewise);
+        return with(other, how, delay, isPiecewise);
     }
 
     /** Returns these rules with another delay. */
     public QuorumRules delayedBy(Delay other) {
-        return with(rule, roundRule, merging, other, isPiecewise);
+        return with(roundRule, merging, other, isPiecewise);
     }
 
     /** Returns these rules with exchanges that do or do not work in pieces. */
     public QuorumRules piecewise(boolean inPieces) {
-        return with(rule, roundRule, merging, delay, inPieces);
+        return with(roundRule, merging, delay, inPieces);
     }
 
-    /** Returns these rules with another coupling in place of their dynamics. */
-    public QuorumRules coupledBy(CouplingRule other) {
-        return with(other, roundRule, merging, delay, isPiecewise);
-    }
-
-    private QuorumRules with(
-            CouplingRule coupling, @Nullable RoundRule rounds, Merging how, Delay delayed, boolean inPieces) {
+    private QuorumRules with(@Nullable RoundRule rounds, Merging how, Delay delayed, boolean inPieces) {
         return new QuorumRules(
                 gains,
                 velocityGain,
                 betaLimit,
-                coupling,
+                rule,
                 learningRates,
                 judging,
                 reporting,

@@ -21,6 +21,11 @@ public interface CouplingRule extends Serializable {
         return true;
     }
 
+    /** Returns whether the quorum variable trails pulled agents, as in EASGD. An automatic gain is then about 1 / p of the strongest. */
+    default boolean lags() {
+        return false;
+    }
+
     /**
      * Returns each agent's gain for the next round, and is called before {@link #update}. Their mean pulls all agents, and {@link Slice#centre} is
      * weighted by them. A rule that begins at the quorum variable has none.

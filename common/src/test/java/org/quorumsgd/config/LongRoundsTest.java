@@ -39,7 +39,7 @@ final class LongRoundsTest {
                 "coupling.gain = 0",
                 "algorithm = none",
                 "algorithm = qsgd, coupling.period-rule = fixed",
-                "quorum { average = exponential, average-weight = 0.99 }",
+                "quorum { average = exponential, average-weight = 0.99 }, behaviour = 6",
                 "algorithm = easgd, behaviour = 5",
                 "algorithm = qsgd, coupling { gain = 5, period = 4 }",
                 "algorithm = slowmo, coupling.period = 8, outer.momentum = 0.3",

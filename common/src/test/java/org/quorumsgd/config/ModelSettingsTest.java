@@ -62,6 +62,11 @@ final class ModelSettingsTest {
         }
     }
 
+    @Test
+    void neitherDoesTheWeightOfTheAverage() {
+        assertThat(fineTuned(given("quorum.average-weight=0.2"), 110_000_000)).isEqualTo(Algorithm.QSGD);
+    }
+
     private static Algorithm fineTuned(Configuration given, long parameters) {
         return given.with(
                         new LongRounds(6400, false, true, false, true),

@@ -114,6 +114,9 @@ final class CheckRuleCommand implements Callable<Integer> {
                 row(placement.label(), "left out. " + e.problems().get(0));
             }
         }
+        if (runs.size() == 1) {
+            throw InvalidInputException.of("Invalid placements: none (expected at least one to compare with)");
+        }
         return runs;
     }
 

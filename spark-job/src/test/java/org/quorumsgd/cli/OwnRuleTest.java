@@ -20,9 +20,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.quorumsgd.config.Keys;
 import org.quorumsgd.config.RuleSettings;
 import org.quorumsgd.driver.Versions;
+import org.quorumsgd.quorum.LowPassFilter;
 import org.quorumsgd.quorum.QuorumState;
 import org.quorumsgd.rule.CouplingRule;
 import org.quorumsgd.rule.Round;
+import org.quorumsgd.rule.Slice;
 import org.quorumsgd.rule.Update;
 import org.quorumsgd.run.MetricsTable;
 import org.quorumsgd.vector.HeapVector;
@@ -127,6 +129,43 @@ final class OwnRuleTest {
         }
     }
 
+    public static final class Filtering implements CouplingRule {
+        private static final long serialVersionUID = 1L;
+
+        @Override
+        public boolean beginsAtQuorum() {
+            return false;
+        }
+
+        @Override
+        public Update update(Round round) {
+            return round.follow(new LowPassFilter());
+        }
+    }
+
+    public static final class Careless implements CouplingRule {
+        private static final long serialVersionUID = 1L;
+
+        public Careless(RuleSettings settings) {
+            settings.number("clip", Double.POSITIVE_INFINITY, 0, Double.POSITIVE_INFINITY);
+        }
+
+        @Override
+        public Update update(Round round) {
+            return Slice::state;
+        }
+    }
+
+    @Test
+    void aRuleThatFollowsTheLowPassFilterIsEasgdEvenWithRareExchanges() throws IOException {
+        Training training = Training.of(directory, QUADRATIC + ", coupling.every-rounds = 2, quorum.reported = quorum");
+        training.run("own", "--set=algorithm=" + OWN + "Filtering");
+        training.run("easgd", "--set=algorithm=easgd");
+
+        assertThat(training.files("own").quorum())
+                .isEqualTo(training.files("easgd").quorum());
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             Missing     | seed=1         | Invalid algorithm: %s (expected a class on the class path; add its jar with --jars or spark.jars)
@@ -148,8 +187,12 @@ final class OwnRuleTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"Clinging, cannot be sent to executors", "TooShort, Invalid length of the quorum variable: 0"})
-    void anUpdateThatCannotWorkGetsOneLine(String name, String cause) throws IOException {
+    @CsvSource({
+        "Clinging, cannot be sent to executors",
+        "TooShort, Invalid length of the quorum variable: 0",
+        "Careless, Invalid default of rule.clip: Infinity"
+    })
+    void aRuleThatCannotWorkGetsOneLine(String name, String cause) throws IOException {
         InProcess run = Training.of(directory, QUADRATIC).run("run", "--set=algorithm=" + OWN + name);
 
         assertThat(run.exitCode()).isEqualTo(2);
@@ -229,7 +272,7 @@ final class OwnRuleTest {
                     "--set=epochs=1",
                     "--set=theory.lanczos-steps=0",
                     "--out=" + directory,
-                    "--batch-id=rules");
+                    "--run-id=rules");
             assertThat(ranked.exitCode()).as("%s", ranked).isZero();
             assertThat(String.join("\n", ranked.out())).contains("qsgd", "TrimmedMean", "LossGains", "SoftClipFilter");
         } finally {

@@ -163,8 +163,16 @@ final class RulesTest {
     /** Returns them with the rule's dynamics in its place, because those can be compared. */
     private static QuorumRules quorumRules(String text) {
         QuorumRules rules = Rules.quorumRules(configuration(text), LENGTH, step -> 1, null);
-        return rules.coupledBy(QuorumRules.of(rules.gains(), ((PublishedRule) rules.rule()).dynamics())
-                .rule());
+        return new QuorumRules(
+                rules.gains(),
+                rules.velocityGain(),
+                rules.betaLimit(),
+                ((PublishedRule) rules.rule()).dynamics(),
+                rules.learningRates(),
+                rules.judging(),
+                rules.reporting(),
+                rules.groups(),
+                rules.pacing());
     }
 
     private static AgentRules rules(Configuration configuration) {

@@ -1,12 +1,39 @@
-"""Couples the momentum of an agent's optimiser without exchanging it."""
+"""Couples the momentum of an agent's optimiser without exchanging it, or leaves it to the quorum variable."""
 
+from collections.abc import Iterator
+from contextlib import contextmanager
 from typing import Any
 
 import torch
 from torch import Tensor
-from torch.optim import SGD, Adam, AdamW, NAdam, Optimizer
+from torch.optim import SGD, Adadelta, Adagrad, Adam, Adamax, AdamW, NAdam, Optimizer, RAdam, RMSprop
 
 _PULL = 0.75
+_WITH_BETAS = (Adam, AdamW, Adamax, NAdam, RAdam)
+_WITH_VELOCITY = (SGD, RMSprop)
+
+
+def momentum_gain(optimizer: Optimizer) -> float | None:
+    """Returns the factor by which its momentum lengthens its steps, or None if `without_momentum` does not know it."""
+    if isinstance(optimizer, _WITH_VELOCITY):
+        momentum = max(float(group["momentum"]) for group in optimizer.param_groups)
+        return 1 / (1 - momentum) if momentum < 1 else None
+    return 1.0 if isinstance(optimizer, (*_WITH_BETAS, Adagrad, Adadelta)) else None
+
+
+@contextmanager
+def without_momentum(optimizer: Optimizer) -> Iterator[None]:
+    """Lasts for one step, because a scheduler may set the momentum too."""
+    key = "betas" if isinstance(optimizer, _WITH_BETAS) else "momentum"
+    groups = optimizer.param_groups if isinstance(optimizer, _WITH_BETAS + _WITH_VELOCITY) else []
+    own = [group[key] for group in groups]
+    for group, value in zip(groups, own, strict=True):
+        group[key] = (0 * value[0], value[1]) if key == "betas" else 0 * value
+    try:
+        yield
+    finally:
+        for group, value in zip(groups, own, strict=True):
+            group[key] = value
 
 
 class CommonMomentum:

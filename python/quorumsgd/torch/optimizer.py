@@ -17,7 +17,7 @@ from quorumsgd.torch import plateau, since
 from quorumsgd.torch.definition import Definition
 from quorumsgd.torch.epochs import epoch_of
 from quorumsgd.torch.files import VectorFile
-from quorumsgd.torch.momentum import CommonMomentum
+from quorumsgd.torch.momentum import CommonMomentum, without_momentum
 from quorumsgd.torch.network import Network
 from quorumsgd.torch.rejection import RejectedError
 from quorumsgd.torch.vectors import Flat
@@ -151,7 +151,7 @@ class Stepper:
         self._begin()
         return torch.tensor(factors, dtype=torch.float32)
 
-    def step(self, position: Flat, gradient: Flat, rate: float) -> None:
+    def step(self, position: Flat, gradient: Flat, rate: float, has_momentum: bool = True) -> None:
         network, groups = self._network, self._optimizer.param_groups
         network.bind(position)
         if not any(self._rates) and rate != self.first_rate:
@@ -169,7 +169,11 @@ class Stepper:
         if gradient.tables and self.is_plain and all(group.get("fused") for group in groups):
             for index in gradient.tables:  # The kernel only reads a gradient, but would mark it as overwritten.
                 network.parameters[index].grad = gradients[index].data
-        _step(self._optimizer)
+        if has_momentum:
+            _step(self._optimizer)
+        else:
+            with without_momentum(self._optimizer):
+                _step(self._optimizer)
         if self._momentum:
             self._momentum.count_step(self._optimizer)
         network.take_steps(position)

@@ -24,9 +24,9 @@ class Updates:
     def plateau(self) -> dict[str, Any] | None:
         return self._building.stepper.plateau
 
-    def step(self, position: int, gradient: Operand, rate: float) -> None:
+    def step(self, position: int, gradient: Operand, rate: float, has_momentum: bool = True) -> None:
         if not self._rounds.has_diverged:
-            self._building.stepper.step(self._flat(position), self._flat(gradient), rate)
+            self._building.stepper.step(self._flat(position), self._flat(gradient), rate, has_momentum)
 
     def follow(self, position: int, copies: list[str], projects: bool) -> None:
         traits.follow(self._building.network, self._building.stepper.optimizer, self._flat(position), copies, projects)

@@ -26,6 +26,7 @@ public final class Algorithms implements RuleTraits.Source {
             case SLOWMO -> new SlowMo(settings);
             case BMUF -> new Bmuf(settings);
             case DILOCO -> new Diloco(settings);
+            case SPECTRAL -> new Spectral(settings);
             case CUSTOM ->
                 new CustomRule(settings, "A class that is not loaded", round -> {
                     throw new IllegalStateException("call Configuration.withRuleLoaded");

@@ -47,17 +47,17 @@ public abstract class SynchronousRule extends RuleTraits implements CouplingRule
      * Returns the rule of steered rounds. An adaptive optimiser divides by the noise of one agent's minibatch, which shortens the mean step by up
      * to sqrt(p). An outer momentum makes up for that, and with a gain a factor on the rate does.
      */
-    public RoundRule steer(Steering byLoss, Configuration configuration, boolean isAdaptive, boolean findsOwnRate) {
+    public RoundRule steer(Steering byLoss, Configuration configuration, Stepping steps) {
         if (!hasGain()) {
             return byLoss;
         }
         int agents = byLoss.agents();
         // The agents drag a lagging quorum variable along, which weighs as much as one of them.
-        double ofFilter = lags() && agents > 1 && !findsOwnRate ? 1 + 1.0 / agents : 1;
+        double ofFilter = lags() && agents > 1 && !steps.findsOwnRate() ? 1 + 1.0 / agents : 1;
         return new GainSteering(
                 byLoss,
                 CouplingStrength.slowestLearningRate(configuration),
-                Math.min(GainSteering.LARGEST_FACTOR, (isAdaptive ? Math.sqrt(agents) : 1) * ofFilter),
+                Math.min(GainSteering.LARGEST_FACTOR, (steps.isAdaptive() ? Math.sqrt(agents) : 1) * ofFilter),
                 // After a partial pull, the spread holds that of earlier rounds too.
                 GainSteering.WIDE * (configuration.pullsAllTheWay() ? 1 : 2));
     }

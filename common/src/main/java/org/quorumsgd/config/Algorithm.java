@@ -42,6 +42,8 @@ public enum Algorithm implements Choice {
     GEM,
     /** Agents send each other their gradients, without a server. */
     DASGD,
+    /** Agents without momentum begin each round at a quorum variable whose move is flattened and stretched. */
+    SPECTRAL,
     /** A user's {@code CouplingRule}, which a configuration names by its class. {@link Configuration#rule} tells what it does. */
     CUSTOM;
 

@@ -115,7 +115,9 @@ public enum BehaviourChange {
     /** A single agent of a PyTorch model has nothing to exchange, and so takes longer rounds. */
     LONGER_ROUNDS_ALONE(Behaviour.V7),
     /** A deadline, or the choice of the reported model, does not change the algorithm that fine-tunes a model. */
-    UNRELATED_KEYS(Behaviour.V7);
+    UNRELATED_KEYS(Behaviour.V7),
+    /** From eight agents on, a PyTorch model gets the algorithm spectral. */
+    MANY_AGENTS(Behaviour.V7);
 
     final Behaviour since;
 

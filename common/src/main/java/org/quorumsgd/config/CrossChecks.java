@@ -247,7 +247,7 @@ final class CrossChecks {
             look.refuse(
                     !look.rule().beginsAtQuorum(),
                     Keys.ALGORITHM,
-                    "local-sgd, lookahead, slowmo, bmuf or diloco" + with);
+                    "local-sgd, lookahead, slowmo, bmuf, diloco or spectral" + with);
             look.refuse(!look.is(Keys.COUPLING_EVERY_ROUNDS, 1), Keys.COUPLING_EVERY_ROUNDS, "1" + with);
             look.refuse(
                     look.is(Keys.DEADLINE_ACTION, DeadlineAction.QUORUM_FRACTION),
@@ -267,7 +267,8 @@ final class CrossChecks {
         look.refuse(
                 !look.rule().beginsAtQuorum() && !steersGain,
                 Keys.ALGORITHM,
-                (isSteered ? "qsgd, easgd, sd-qsgd, " : "") + "local-sgd, lookahead, slowmo, bmuf or diloco" + rule);
+                (isSteered ? "qsgd, easgd, sd-qsgd, " : "") + "local-sgd, lookahead, slowmo, bmuf, diloco or spectral"
+                        + rule);
         look.refuse(steersGain && !look.is(Keys.CLOCK, ClockName.NONE), Keys.CLOCK, "none" + rule);
         look.refuse(steersGain && look.value(Keys.COUPLING_GAIN) == 0, Keys.COUPLING_GAIN, "> 0" + rule);
         if (isSteered) {

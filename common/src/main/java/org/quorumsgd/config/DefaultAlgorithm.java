@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 record DefaultAlgorithm(int tableGroup, @Nullable LongRounds deep, boolean findsRate, long fineTuned) {
     static final DefaultAlgorithm WITHOUT_DATA = new DefaultAlgorithm(0, null, false, 0);
 
+    /** The executors share the work of the filter, which for fewer would hold up the rounds of a large model. */
+    private static final int MANY = 8;
+
     /** QSGD fine-tunes more accurately than DiLoCo, but beyond this its memory and exchanges cost too much. */
     private static final long MOST_FINE_TUNED_BY_QSGD = 200_000_000;
 
@@ -24,6 +27,9 @@ record DefaultAlgorithm(int tableGroup, @Nullable LongRounds deep, boolean finds
     Algorithm choose(Map<Key<?>, Object> stated, AutomaticSettings rules) {
         if (tableGroup > 0) {
             return tableGroup > 2 ? Algorithm.DILOCO : Algorithm.LOCAL_SGD;
+        }
+        if (suitsMany(stated, rules)) {
+            return Algorithm.SPECTRAL;
         }
         if (stated.containsKey(Keys.COUPLING_GAIN) || suitsFineTuning(stated, rules)) {
             return Algorithm.QSGD;
@@ -47,6 +53,18 @@ record DefaultAlgorithm(int tableGroup, @Nullable LongRounds deep, boolean finds
                 : Algorithm.DILOCO;
     }
 
+    private boolean suitsMany(Map<Key<?>, Object> stated, AutomaticSettings rules) {
+        return rules.has(BehaviourChange.MANY_AGENTS)
+                && value(stated, Keys.AGENTS) >= MANY
+                && deep != null
+                && deep.shedsMomentum()
+                && !findsRate
+                && stated.getOrDefault(Keys.OPTIMISER_NAME, OptimiserName.PYTHON) == OptimiserName.PYTHON
+                && !stated.containsKey(Keys.COUPLING_GAIN)
+                && !LongRounds.statesOuterStep(stated)
+                && value(stated, Keys.EXCHANGE_DELAY) == 0;
+    }
+
     boolean suitsFineTuning(Map<Key<?>, Object> stated, AutomaticSettings rules) {
         Predicate<Key<?>> concernsCoupling = rules.has(BehaviourChange.UNRELATED_KEYS)
                 ? key -> key.name().matches("algorithm|(coupling|outer)\\..*")
@@ -54,6 +72,7 @@ record DefaultAlgorithm(int tableGroup, @Nullable LongRounds deep, boolean finds
                                 && !key.defaultValue().equals(stated.get(key)))
                 : key -> LongRounds.yieldsTo(key) || key.name().matches("(exchange|deadline)\\..*");
         return fineTuned > 0
+                && !suitsMany(stated, rules)
                 && fineTuned <= MOST_FINE_TUNED_BY_QSGD
                 && value(stated, Keys.AGENTS) > 1
                 && stated.keySet().stream().noneMatch(concernsCoupling);

@@ -15,9 +15,15 @@ import java.util.OptionalDouble;
  * @param hasAdaptiveOptimiser whether the model's own optimiser, if it has one, takes steps whose length does not follow the gradient's
  * @param suitsDelay whether the model is large enough for its exchanges to take time, and of a kind that hardly suffers from a delay
  * @param isLarge whether it is a PyTorch model whose vectors are kept off the heap
+ * @param shedsMomentum whether it has an optimiser of its own that can step without momentum
  */
 public record LongRounds(
-        long examples, boolean hasBatchNorm, boolean hasAdaptiveOptimiser, boolean suitsDelay, boolean isLarge) {
+        long examples,
+        boolean hasBatchNorm,
+        boolean hasAdaptiveOptimiser,
+        boolean suitsDelay,
+        boolean isLarge,
+        boolean shedsMomentum) {
     /** From so many trained parameters on, a model is large: its vectors are kept in workers and files. */
     public static final int LARGE = 1_000_000;
 
@@ -32,6 +38,12 @@ public record LongRounds(
 
     /** SGD has no outer momentum to keep going, and drifts further at the high rates that it is run with. */
     private static final int FEWEST_ROUNDS_OF_SGD = 70;
+
+    /** Where the quorum variable has all the momentum, each round is one step of the real optimiser. */
+    private static final int ROUNDS_WITH_MOMENTUM = 80;
+
+    /** Such rounds still have so many steps, unless the run would have fewer than a quarter of them. */
+    private static final int SHORTEST_WITH_MOMENTUM = 5;
 
     /** A single agent exchanges nothing, and its rounds only report on it. */
     private static final int FEWEST_ROUNDS_ALONE = 10;
@@ -54,6 +66,12 @@ public record LongRounds(
     /** Makes the coupling of a model whose vectors may be on the heap. */
     public LongRounds(long examples, boolean hasBatchNorm, boolean hasAdaptiveOptimiser, boolean suitsDelay) {
         this(examples, hasBatchNorm, hasAdaptiveOptimiser, suitsDelay, false);
+    }
+
+    /** Makes the coupling of a model whose optimiser keeps its momentum. */
+    public LongRounds(
+            long examples, boolean hasBatchNorm, boolean hasAdaptiveOptimiser, boolean suitsDelay, boolean isLarge) {
+        this(examples, hasBatchNorm, hasAdaptiveOptimiser, suitsDelay, isLarge, false);
     }
 
     /** Returns whether a key says how agents are coupled, or counts in rounds that must then keep their length. */
@@ -84,6 +102,9 @@ public record LongRounds(
     }
 
     private static String ownReason(Key<?> key, Map<Key<?>, Object> given) {
+        if (key.equals(Keys.ALGORITHM) && RuleTraits.of(given).takesMomentum()) {
+            return "It suits many agents. Your optimiser steps without its momentum (or beta1), and at a steered multiple of its learning rate.";
+        }
         if (key.equals(Keys.COUPLING_GAIN)) {
             return RuleTraits.of(given).lags()
                     ? "A pull of 0.9 / agents keeps EASGD stable."
@@ -163,7 +184,11 @@ public record LongRounds(
                 && value(given, Keys.ALGORITHM).runsWithoutClock()) {
             given.putIfAbsent(Keys.PROBE_EVERY_EPOCHS, 0.0);
         }
-        if (suitsDelay && isAdaptive(stated) && rules.has(BehaviourChange.DELAYED_EXCHANGES) && allowsDelay(given)) {
+        if (suitsDelay
+                && isAdaptive(stated)
+                && rules.has(BehaviourChange.DELAYED_EXCHANGES)
+                && allowsDelay(given)
+                && !RuleTraits.of(given).takesMomentum()) {
             given.putIfAbsent(Keys.EXCHANGE_DELAY, DELAY);
         }
         return given;
@@ -194,12 +219,16 @@ public record LongRounds(
         double longest = isSteered && agents > 1
                 ? steps / (isAdaptive(stated) ? FEWEST_STEERED_ROUNDS : FEWEST_ROUNDS_OF_SGD)
                 : steps * SHORTEST / FEWEST_STEPS;
-
+        if (algorithm.takesMomentum()) {
+            double share = steps / ROUNDS_WITH_MOMENTUM;
+            longest = Math.max(share, Math.min(SHORTEST_WITH_MOMENTUM, 4 * share));
+            isSteered = true;
+        }
         if (agents == 1
                 && isPython
                 && !algorithm.hasGain()
                 && !algorithm.hasOuterStep()
-                && !algorithm.isCustom()
+                && !algorithm.readsAgents()
                 && steps > FEWEST_STEPS
                 && rules.has(BehaviourChange.LONGER_ROUNDS_ALONE)) {
             longest = steps / FEWEST_ROUNDS_ALONE;
@@ -211,7 +240,9 @@ public record LongRounds(
         given.putIfAbsent(Keys.COUPLING_PERIOD, (int) Math.ceil(Math.min(period, Math.max(1, longest)) / split));
         boolean hasPeriod = stated.containsKey(Keys.COUPLING_PERIOD);
         if (isSteered) {
-            given.putIfAbsent(Keys.COUPLING_PERIOD_RULE, hasPeriod ? PeriodRule.STEERED_FIXED : PeriodRule.STEERED);
+            given.putIfAbsent(
+                    Keys.COUPLING_PERIOD_RULE,
+                    hasPeriod || algorithm.takesMomentum() ? PeriodRule.STEERED_FIXED : PeriodRule.STEERED);
         }
         given.putIfAbsent(Keys.PROBE_EVERY_EPOCHS, 0.0);
         if (agents == 1 && !algorithm.hasGain()) {

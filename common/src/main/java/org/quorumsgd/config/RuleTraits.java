@@ -79,6 +79,16 @@ public class RuleTraits implements Serializable {
         return 1;
     }
 
+    /** Returns whether it reads each agent's values, and so must get the same slices in every placement. */
+    public boolean readsAgents() {
+        return isCustom();
+    }
+
+    /** Returns whether the quorum variable has the momentum in place of the agents. */
+    public boolean takesMomentum() {
+        return false;
+    }
+
     /** Returns whether it is a user's class, of which theory knows nothing. */
     public boolean isCustom() {
         return false;

@@ -26,6 +26,7 @@ import org.quorumsgd.measure.CentreAndSpread;
 import org.quorumsgd.measure.Synchronization;
 import org.quorumsgd.measure.UpdateAlignment;
 import org.quorumsgd.optimise.GradientClip;
+import org.quorumsgd.quorum.Merging;
 import org.quorumsgd.quorum.QuorumState;
 import org.quorumsgd.rule.CouplingRule;
 import org.quorumsgd.rule.Tensor;
@@ -273,7 +274,8 @@ public final class QuorumLoop implements TrainingLoop {
                 pace,
                 localSteps,
                 record.synchronization().spread(),
-                record.synchronization().centreNorm());
+                record.synchronization().centreNorm(),
+                (Collections.min(learningRates) + lastRate) / 2 / round.rateFactor());
         gains = inAgentOrder(ended.stream().map(GroupRound::decidedGains).toList());
         ruleNumbers = ended.get(0).reported();
 
@@ -317,8 +319,14 @@ public final class QuorumLoop implements TrainingLoop {
         List<Tensor> all = new ArrayList<>();
         int begin = 0;
         for (ParameterBlock block : blocks) {
-            all.add(new Tensor(block.name(), block.shape(), begin, begin + block.length()));
-            begin += block.length();
+            Merging.Span span = new Merging.Span(begin, begin + block.length());
+            all.add(new Tensor(
+                    block.name(),
+                    block.shape(),
+                    begin,
+                    span.end(),
+                    rules.merging().embeddings().contains(span)));
+            begin = span.end();
         }
         tensors = List.copyOf(all);
     }
@@ -343,8 +351,9 @@ public final class QuorumLoop implements TrainingLoop {
 
     @Override
     public OptionalDouble nextRateFactor() {
-        RoundRule.Round round = rule.decide(state.rounds(), pace);
-        return round.couplingRate().isPresent() ? OptionalDouble.of(round.rateFactor()) : OptionalDouble.empty();
+        return rule.steersRate()
+                ? OptionalDouble.of(rule.decide(state.rounds(), pace).rateFactor())
+                : OptionalDouble.empty();
     }
 
     /** Groups share nothing, so they are worked on in parallel. */

@@ -10,8 +10,7 @@ import org.quorumsgd.vector.Vector;
  *
  * @param begin the first of these coordinates
  * @param agents the agents' parameters after the round
- * @param centre their mean, weighted by their gains of the next round. In steered rounds, a row of an embedding that few agents have moved
- *     may have their whole move
+ * @param centre their mean, weighted by their gains of the next round. But see {@link Tensor#isUndiluted}
  * @param earlierCentre their weighted mean before the round
  * @param state the quorum variable that the agents have felt in the round, and the rule's other vectors
  */

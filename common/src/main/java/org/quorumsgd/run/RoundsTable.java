@@ -98,7 +98,8 @@ public final class RoundsTable {
             "pull",
             "factor of this round's outer step, or learning rate x gain; empty if coupling.period-rule is fixed");
     public static final Column RATE_FACTOR = COLUMNS.doubles(
-            "rate_factor", "steered factor in learning_rate; only for qsgd, easgd and sd-qsgd in steered rounds");
+            "rate_factor",
+            "steered factor in learning_rate; only for qsgd, easgd, sd-qsgd and spectral in steered rounds");
 
     public static final TableSchema SCHEMA = COLUMNS.build();
 

@@ -49,6 +49,11 @@ public record GainSteering(Steering byLoss, double couplingRate, double largestF
         return new Round(round.steps(), round.pull(), round.clipNorm(), factor(pace), OptionalDouble.of(couplingRate));
     }
 
+    @Override
+    public boolean steersRate() {
+        return true;
+    }
+
     private double factor(Pace pace) {
         return 1 + byLoss.momentumShare(pace) * (largestFactor - 1);
     }

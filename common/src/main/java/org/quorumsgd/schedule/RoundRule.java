@@ -38,6 +38,16 @@ public interface RoundRule {
         return pace.after(steps, spread);
     }
 
+    /** Does the same with the round's mean learning rate before the factor. */
+    default Pace afterExchange(Pace pace, int steps, double spread, double centreNorm, double rate) {
+        return afterExchange(pace, steps, spread, centreNorm);
+    }
+
+    /** Returns whether it puts a factor on the learning rate. */
+    default boolean steersRate() {
+        return false;
+    }
+
     /** Returns how many rounds the run has at least, if the rule changes that number. */
     default OptionalLong plannedRounds(int rounds, Pace pace) {
         return OptionalLong.empty();

@@ -141,6 +141,7 @@ const Quorum = (() => {
     'qsgd': 'each pulled to the centre of mass of all',
     'easgd': 'each pulled to a low-pass filter of their centre of mass',
     'sd-qsgd': 'each pulled to a mean that favours the more successful',
+    'spectral': 'each beginning at a flattened and stretched mean',
     'none': 'not coupled',
   };
   /** The same where agents wait for nobody. */

@@ -1,11 +1,13 @@
 package org.quorumsgd.dl4j;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.LongStream;
 import org.deeplearning4j.nn.api.Layer;
 import org.deeplearning4j.nn.conf.MultiLayerConfiguration;
 import org.deeplearning4j.nn.conf.layers.BatchNormalization;
@@ -38,7 +40,15 @@ record ParameterLayout(List<Block> blocks) {
      * @param offset of its first number in the flat vector
      * @param weight whether weight decay is for it
      */
-    record Block(String name, int layer, String parameter, int offset, int length, Kind kind, boolean weight) {}
+    record Block(
+            String name,
+            int layer,
+            String parameter,
+            int offset,
+            int length,
+            Kind kind,
+            boolean weight,
+            List<Integer> shape) {}
 
     enum Kind {
         PARAMETER,
@@ -92,7 +102,8 @@ record ParameterLayout(List<Block> blocks) {
                         Math.toIntExact(view.offset() - params.offset()),
                         Math.toIntExact(view.length()),
                         statistic ? Kind.STATISTIC : Kind.PARAMETER,
-                        conf.initializer().isWeightParam(conf, entry.getKey())));
+                        conf.initializer().isWeightParam(conf, entry.getKey()),
+                        shape(view)));
             }
         }
         blocks.sort(Comparator.comparingInt(Block::offset));
@@ -107,6 +118,16 @@ record ParameterLayout(List<Block> blocks) {
         return new ParameterLayout(List.copyOf(blocks));
     }
 
+    /** Returns the extents in row-major order. A bias may be a matrix of one row. */
+    private static List<Integer> shape(INDArray view) {
+        List<Integer> shape = new ArrayList<>(
+                LongStream.of(view.shape()).mapToObj(Math::toIntExact).toList());
+        if (view.ordering() == 'f') {
+            Collections.reverse(shape);
+        }
+        return view.isVectorOrScalar() ? List.of(Math.toIntExact(view.length())) : List.copyOf(shape);
+    }
+
     /** What the parameters, without the statistics, consist of. */
     List<ParameterBlock> parameters() {
         return blocks.stream()
@@ -114,7 +135,9 @@ record ParameterLayout(List<Block> blocks) {
                 .map(block -> new ParameterBlock(
                         block.name(),
                         block.length(),
-                        block.weight() ? ParameterBlock.Kind.WEIGHT : ParameterBlock.Kind.OTHER))
+                        block.weight() ? ParameterBlock.Kind.WEIGHT : ParameterBlock.Kind.OTHER,
+                        0,
+                        block.shape()))
                 .toList();
     }
 

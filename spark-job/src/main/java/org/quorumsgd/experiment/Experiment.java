@@ -3,8 +3,10 @@ package org.quorumsgd.experiment;
 import java.io.Serializable;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.quorumsgd.agent.AgentRules;
+import org.quorumsgd.algorithm.Stepping;
 import org.quorumsgd.algorithm.SynchronousRule;
 import org.quorumsgd.asynchronous.AsynchronousRules;
 import org.quorumsgd.config.BehaviourChange;
@@ -97,20 +99,30 @@ public record Experiment(
                         agentRules().learningRate(),
                         workload.plateauScheduler().map(PlateauScheduler::rule).orElse(null))
                 .delayedBy(new Delay(configuration.value(Keys.EXCHANGE_DELAY), length().plannedSteps(configuration)))
-                // A user's rule gets the same pieces in every placement.
-                .piecewise(configuration.rule().isCustom()
+                .piecewise(configuration.rule().readsAgents()
                         || (configuration.behaviour().has(BehaviourChange.LEAN_LARGE_MODELS)
                                 && configuration.value(Keys.GROUPS) == 1
                                 && workload.workers()
                                         .filter(WorkerNeeds::isLarge)
                                         .isPresent()));
-        boolean isAdaptive = workload.hasAdaptiveRate()
-                || configuration.value(Keys.OPTIMISER_NAME).isAdam();
         return length().steering(configuration)
-                .map(byLoss -> SynchronousRule.of(configuration)
-                        .steer(byLoss, configuration, isAdaptive, workload.findsOwnRate()))
+                .map(byLoss -> SynchronousRule.of(configuration).steer(byLoss, configuration, stepping(byLoss.steps())))
                 .map(steered -> rules.decidedBy(steered, workload.merging()))
                 .orElse(rules);
+    }
+
+    private Stepping stepping(long steps) {
+        Schedule rate = agentRules().learningRate();
+        double peak = LongStream.iterate(0, step -> step < steps, step -> step + 1 + steps / 1000)
+                .mapToDouble(rate::at)
+                .max()
+                .orElseThrow();
+        return new Stepping(
+                workload.hasAdaptiveRate()
+                        || configuration.value(Keys.OPTIMISER_NAME).isAdam(),
+                workload.findsOwnRate(),
+                workload.momentumGain(),
+                peak);
     }
 
     /** Multiplications with an addition each in the forward passes of a round, of all agents; NaN where nobody knows. */

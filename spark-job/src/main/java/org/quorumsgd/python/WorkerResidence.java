@@ -35,6 +35,7 @@ final class WorkerResidence implements Residence {
     private final boolean hasNotes;
     private final boolean spares;
     private final boolean couplesMomentum;
+    private final boolean hasMomentum;
     private final AtomicLong numbers = new AtomicLong();
     private final AtomicLong crossedBytes = new AtomicLong();
     private final boolean isTimed;
@@ -54,6 +55,7 @@ final class WorkerResidence implements Residence {
     /** @param ownOptimiser whether the model's own optimiser takes the steps */
     WorkerResidence(Worker worker, boolean ownOptimiser, Trial.Findings findings, Configuration configuration) {
         this.couplesMomentum = ownOptimiser && configuration.pullsAllTheWay();
+        this.hasMomentum = !configuration.rule().takesMomentum();
         this.traits = findings.traits();
         this.hasNotes = findings.hasNotes();
         this.isTimed = findings.layout().dimension() >= LongRounds.LARGE;
@@ -258,7 +260,7 @@ final class WorkerResidence implements Residence {
     /** Lets the model's own optimiser take one step. */
     void step(WorkerVector position, Vector gradient, double learningRate) {
         stepped = true;
-        worker.send("step", position.number(), operand(gradient), learningRate);
+        worker.send("step", position.number(), operand(gradient), learningRate, hasMomentum);
     }
 
     private void keep(AgentState host, AgentState here, Leaving left) {

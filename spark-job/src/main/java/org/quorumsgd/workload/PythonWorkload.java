@@ -107,7 +107,8 @@ record PythonWorkload(
                                     .anyMatch(buffer -> buffer.name().endsWith("running_var")),
                             trial.findings().traits().adaptive(),
                             suitsDelay(trial.findings()),
-                            trial.size().parameters() >= LongRounds.LARGE),
+                            trial.size().parameters() >= LongRounds.LARGE,
+                            trial.findings().traits().momentumGain() != null),
                     trial.findings().optimiser() == null
                             ? OptionalDouble.empty()
                             : OptionalDouble.of(trial.findings().learningRate()),
@@ -275,6 +276,13 @@ record PythonWorkload(
         return usesOwnOptimiser() && trial.findings().learningRate() == 1;
     }
 
+    @Override
+    public double momentumGain() {
+        return usesOwnOptimiser()
+                ? Objects.requireNonNullElse(trial.findings().traits().momentumGain(), 1.0)
+                : 1;
+    }
+
     private static List<Merging.Span> spans(List<Safetensors.Tensor> tensors, Predicate<String> isWanted) {
         List<Merging.Span> spans = new ArrayList<>();
         int begin = 0;
@@ -342,6 +350,13 @@ record PythonWorkload(
         if (trial.findings().optimiser() != null && !usesOwnOptimiser()) {
             warnings.add("The model's " + trial.findings().optimiser() + " is not used with optimiser.name = "
                     + configuration.value(Keys.OPTIMISER_NAME).label());
+        }
+        if (usesOwnOptimiser()
+                && configuration.rule().takesMomentum()
+                && trial.findings().traits().momentumGain() == null) {
+            warnings.add("The optimiser " + trial.findings().optimiser()
+                    + " is not known, so it keeps any momentum, with which " + configuration.algorithm()
+                    + " may overshoot");
         }
         if (usesOwnOptimiser()
                 && configuration.value(Keys.AGENTS) > 1

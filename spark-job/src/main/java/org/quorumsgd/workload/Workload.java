@@ -92,6 +92,11 @@ public interface Workload {
         return false;
     }
 
+    /** Returns the factor by which the momentum of the model's own optimiser lengthens its steps. */
+    default double momentumGain() {
+        return 1;
+    }
+
     /** Returns the column that gives the examples a time, if they keep one. */
     default Optional<TimeColumn> time() {
         return Optional.empty();

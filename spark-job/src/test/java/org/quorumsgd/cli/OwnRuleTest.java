@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -244,7 +245,19 @@ final class OwnRuleTest {
 
     @Tag("slow")
     @ParameterizedTest
-    @ValueSource(strings = {"qsgd", "easgd", "sd-qsgd", "none", "local-sgd", "lookahead", "slowmo", "bmuf", "diloco"})
+    @ValueSource(
+            strings = {
+                "qsgd",
+                "easgd",
+                "sd-qsgd",
+                "none",
+                "local-sgd",
+                "lookahead",
+                "slowmo",
+                "bmuf",
+                "diloco",
+                "spectral"
+            })
     void ourOwnRulesPassTheCheck(String algorithm) throws IOException {
         assertPasses(check(QUADRATIC, algorithm), algorithm, 4);
     }
@@ -263,7 +276,7 @@ final class OwnRuleTest {
         try (URLClassLoader jar = new URLClassLoader(
                 new URL[] {ExampleRules.jar(directory).toUri().toURL()}, before)) {
             Thread.currentThread().setContextClassLoader(jar);
-            for (String rule : List.of("org.example.LossGains", "org.example.SoftClipFilter")) {
+            for (String rule : List.of("org.example.LossGains", "org.example.SoftClipFilter", "spectral")) {
                 assertPasses(check(DIGITS, rule), rule, 4);
             }
             InProcess ranked = InProcess.run(
@@ -288,6 +301,11 @@ final class OwnRuleTest {
             InProcess done = InProcess.run(command.toArray(String[]::new));
             assertThat(done.exitCode()).as("%s", done).isZero();
         }
+        assertThat(Stream.of("qsgd", "org.example.TrimmedMean", "org.example.LossGains", "org.example.SoftClipFilter")
+                        .map(rule -> new RunFiles(Path.of(batch, "algorithm=" + rule + ",seed=1"))
+                                .summary()
+                                .quorumSha256()))
+                .doesNotHaveDuplicates();
         assertThat(Path.of(run, "report.html")).content().contains("rule_leader_share");
     }
 

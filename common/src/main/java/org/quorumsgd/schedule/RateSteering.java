@@ -1,0 +1,60 @@
+package org.quorumsgd.schedule;
+
+import java.util.OptionalDouble;
+import java.util.OptionalLong;
+import org.quorumsgd.rule.Round;
+
+/**
+ * Steers a factor on the agents' learning rate, so that their spread would be a tenth of the centre's norm at the peak of the schedule. It thus
+ * raises a rate that was tuned for one device, and lowers one that was tuned for the whole batch. See docs/algorithms.md.
+ *
+ * @param byLoss gives the lengths, the clipping and the setbacks; its share of the momentum holds the share of the largest factor
+ */
+public record RateSteering(Steering byLoss, double peakRate, double largestFactor) implements RoundRule {
+    private static final double WIDE = 0.1;
+    private static final double FIRST_FACTOR = 0.5;
+    private static final double LEAST_FACTOR = 0.05;
+    private static final double FASTEST_GROWTH = 2;
+
+    /** In standard errors of the loss. It also divides the factor, which the exchange may then double. */
+    private static final double SETBACK = 3;
+
+    @Override
+    public Round decide(int rounds, Pace pace) {
+        Round round = byLoss.decide(rounds, pace);
+        return new Round(round.steps(), round.pull(), round.clipNorm(), factor(pace), OptionalDouble.empty());
+    }
+
+    @Override
+    public boolean steersRate() {
+        return true;
+    }
+
+    private double factor(Pace pace) {
+        return pace.steering() == null ? FIRST_FACTOR : pace.steering().momentumShare() * largestFactor;
+    }
+
+    @Override
+    public Pace afterSteps(Pace pace, int rounds, int steps, double[] losses, double gradientNorm) {
+        Steering.State next = byLoss.after(Steering.State.of(pace), rounds, steps, losses, gradientNorm, 0, SETBACK);
+        return with(pace, next, next.momentumShare() == 0 ? factor(pace) / SETBACK : factor(pace));
+    }
+
+    @Override
+    public Pace afterExchange(Pace pace, int steps, double spread, double centreNorm, double rate) {
+        double room = WIDE * rate / peakRate * centreNorm / Math.sqrt(spread);
+        double change = room > 0 ? Math.min(FASTEST_GROWTH, Math.sqrt(room)) : 1;
+        return with(pace, Steering.State.of(pace), change * factor(pace)).after(steps, spread);
+    }
+
+    private Pace with(Pace pace, Steering.State state, double factor) {
+        double share = Math.min(1, Math.max(LEAST_FACTOR, factor) / largestFactor);
+        return pace.with(new Steering.State(
+                state.length(), state.bestLoss(), state.bestVariance(), share, state.gradientNorm()));
+    }
+
+    @Override
+    public OptionalLong plannedRounds(int rounds, Pace pace) {
+        return byLoss.plannedRounds(rounds, pace);
+    }
+}

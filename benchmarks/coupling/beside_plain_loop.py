@@ -39,20 +39,12 @@ def take(rows: Rows, index: Tensor) -> Rows:
     return {name: column[index] for name, column in rows.items()}
 
 
-def plain_loop(
-    family: Family, rows: Rows, seed: int, averaged_every: int | None
-) -> nn.Module:
+def plain_loop(family: Family, rows: Rows, seed: int, averaged_every: int | None) -> nn.Module:
     torch.manual_seed(seed)
-    model, count, size = (
-        family.model(),
-        len(rows["x"]),
-        family.agents * family.batch_size,
-    )
+    model, count, size = (family.model(), len(rows["x"]), family.agents * family.batch_size)
     optimizer = family.optimizer(model)
     scheduler = family.scheduler(optimizer, family.steps) if family.scheduler else None
-    order = torch.cat(
-        [torch.randperm(count) for _ in range(1 + family.steps * size // count)]
-    )
+    order = torch.cat([torch.randperm(count) for _ in range(1 + family.steps * size // count)])
     average = parameters_to_vector(model.parameters()).detach()
     for step, index in enumerate(order.split(size)[: family.steps], 1):
         optimizer.zero_grad()
@@ -69,19 +61,14 @@ def plain_loop(
 
 def split(family: Family) -> tuple[Tensor, Tensor]:
     """Returns the test rows and the others."""
-    order = torch.randperm(
-        len(family.rows["x"]), generator=torch.Generator().manual_seed(0)
-    )
+    order = torch.randperm(len(family.rows["x"]), generator=torch.Generator().manual_seed(0))
     return order[: len(order) // 6], order[len(order) // 6 :]
 
 
 def best_factor(family: Family) -> float:
     """Doubles or halves the plain loop's rate while that lowers its loss on a fifth of the rows that is held out."""
     rest = split(family)[1]
-    held, training = (
-        take(family.rows, rest[: len(rest) // 5]),
-        take(family.rows, rest[len(rest) // 5 :]),
-    )
+    held, training = (take(family.rows, rest[: len(rest) // 5]), take(family.rows, rest[len(rest) // 5 :]))
 
     @cache
     def loss(doublings: int) -> float:
@@ -95,23 +82,12 @@ def best_factor(family: Family) -> float:
     return 2.0**best
 
 
-def fit(
-    spark: SparkSession,
-    family: Family,
-    rest: Tensor,
-    seed: int,
-    settings: dict[str, Any],
-) -> QuorumTorchModel:
+def fit(spark: SparkSession, family: Family, rest: Tensor, seed: int, settings: dict[str, Any]) -> QuorumTorchModel:
     """Trains on these rows, except for the first few."""
     training = rest[VALIDATION_ROWS:]
-    columns = {
-        name: list(column.numpy()) for name, column in take(family.rows, rest).items()
-    }
+    columns = {name: list(column.numpy()) for name, column in take(family.rows, rest).items()}
     with tempfile.TemporaryDirectory() as directory:
-        pq.write_table(
-            pa.table({**columns, "held": np.arange(len(rest)) < VALIDATION_ROWS}),
-            f"{directory}/rows",
-        )
+        pq.write_table(pa.table({**columns, "held": np.arange(len(rest)) < VALIDATION_ROWS}), f"{directory}/rows")
         return QuorumTorch(
             model=family.model,
             loss=family.loss,
@@ -127,22 +103,15 @@ def fit(
         ).fit(spark.read.parquet(f"{directory}/rows"))
 
 
-def compare(
-    spark: SparkSession, family: Family, seed: int, settings: dict[str, Any]
-) -> dict[str, Any]:
+def compare(spark: SparkSession, family: Family, seed: int, settings: dict[str, Any]) -> dict[str, Any]:
     test, rest = split(family)
     training, trained = rest[VALIDATION_ROWS:], fit(spark, family, rest, seed, settings)
     chosen = trained.configuration
-    averaged_every = (
-        chosen["coupling"]["period"]
-        if chosen["quorum"]["average"] == "exponential"
-        else None
-    )
+    averaged_every = chosen["coupling"]["period"] if chosen["quorum"]["average"] == "exponential" else None
     plain = plain_loop(family, take(family.rows, training), seed, averaged_every)
     with torch.no_grad():
         ours, theirs = (
-            float(family.loss(model.eval(), take(family.rows, test)))
-            for model in (trained.module(), plain)
+            float(family.loss(model.eval(), take(family.rows, test))) for model in (trained.module(), plain)
         )
     return {
         "algorithm": chosen["algorithm"],
@@ -161,39 +130,22 @@ def recorded(file: Path, **wanted: Any) -> list[dict[str, Any]]:
 
 def report(results: pd.DataFrame, file: Path) -> None:
     results["ratio"] = results.ours / results.plain
-    print(
-        results.pivot_table(
-            ["ratio", "rounds"], "family", ["rates", "algorithm"], sort=False
-        )
-        .round(2)
-        .to_string()
-    )
+    print(results.pivot_table(["ratio", "rounds"], "family", ["rates", "algorithm"], sort=False).round(2).to_string())
     real = results[~results.family.str.contains("made up")]
     for (rates, algorithm), own in real.groupby(["rates", "algorithm"]):
-        mean, rounds = (
-            np.exp(np.log(own.ratio).mean()),
-            own.groupby("family").rounds.mean().sum(),
-        )
-        print(
-            f"{algorithm}, {rates} rates: geometric mean {mean:.3f}, worst {own.ratio.max():.2f}, {rounds} rounds"
-        )
+        mean, rounds = (np.exp(np.log(own.ratio).mean()), own.groupby("family").rounds.mean().sum())
+        print(f"{algorithm}, {rates} rates: geometric mean {mean:.3f}, worst {own.ratio.max():.2f}, {rounds} rounds")
     figure = Figure(figsize=(9, 4.4), layout="constrained")
-    for axes, rates in zip(
-        figure.subplots(1, 2, sharex=True, sharey=True), RATES, strict=True
-    ):
+    for axes, rates in zip(figure.subplots(1, 2, sharex=True, sharey=True), RATES, strict=True):
         axes.axvline(1, color="grey", linewidth=1)
-        for (algorithm, own), marker in zip(
-            real[real.rates == rates].groupby("algorithm"), cycle("xo+s")
-        ):
+        for (algorithm, own), marker in zip(real[real.rates == rates].groupby("algorithm"), cycle("xo+s")):
             names = own.family + " (" + own.agents.astype(str) + " agents)"
             axes.plot(own.ratio, names, marker, alpha=0.8, label=algorithm)
         axes.set_title(f"{rates} learning rates")
         axes.grid(axis="y", alpha=0.3)
     axes.invert_yaxis()
     axes.legend()
-    figure.supxlabel(
-        "test loss over the plain loop's; one point for each seed", fontsize="medium"
-    )
+    figure.supxlabel("test loss over the plain loop's; one point for each seed", fontsize="medium")
     figure.savefig(file, dpi=110)
 
 
@@ -202,56 +154,29 @@ def main() -> None:
     parser.add_argument("data", type=Path)
     parser.add_argument("--seeds", type=int, nargs="+", default=[1, 2])
     parser.add_argument("--only", nargs="+", metavar="FAMILY")
-    parser.add_argument(
-        "--algorithms", nargs="+", default=["qsgd", "diloco"], help="or default"
-    )
+    parser.add_argument("--algorithms", nargs="+", default=["qsgd", "diloco"], help="or default")
     parser.add_argument("--rates", nargs="+", choices=RATES, default=RATES)
     parser.add_argument("--results", type=Path, default=Path("coupling.jsonl"))
-    parser.add_argument(
-        "--behaviour", type=int, help="measures the default of an earlier release"
-    )
-    parser.add_argument(
-        "--delay", type=float, help="exchange.delay, which the codebook does not allow"
-    )
+    parser.add_argument("--behaviour", type=int, help="measures the default of an earlier release")
+    parser.add_argument("--delay", type=float, help="exchange.delay, which the codebook does not allow")
     parser.add_argument("--plot", type=Path, default=Path("coupling.png"))
     options = parser.parse_args()
     torch.set_num_threads(1)
     cloudpickle.register_pickle_by_value(families)
-    spark = (
-        SparkSession.builder.master("local[2]")
-        .config("spark.ui.showConsoleProgress", "false")
-        .getOrCreate()
-    )
+    spark = SparkSession.builder.master("local[2]").config("spark.ui.showConsoleProgress", "false").getOrCreate()
     settings = {"behaviour": options.behaviour, "exchange_delay": options.delay}
     models = families.families(options.data)
-    for seed, name, rates, asked in product(
-        options.seeds, options.only or models, options.rates, options.algorithms
-    ):
+    for seed, name, rates, asked in product(options.seeds, options.only or models, options.rates, options.algorithms):
         case = {"family": name, "asked": asked, "seed": seed, **settings}
         if recorded(options.results, **case, rates=rates):
             continue
         known = recorded(options.results, family=name, rates=rates)
-        factor = (
-            known[0]["factor"]
-            if known
-            else best_factor(models[name])
-            if rates == "tuned"
-            else 1
-        )
+        factor = known[0]["factor"] if known else best_factor(models[name]) if rates == "tuned" else 1
         named = settings if asked == "default" else settings | {"algorithm": asked}
         same = recorded(options.results, **case, factor=factor)
-        losses = (
-            same[0]
-            if same
-            else compare(
-                spark, models[name].at_rate(factor).starting_at(seed), seed, named
-            )
-        )
+        losses = same[0] if same else compare(spark, models[name].at_rate(factor).starting_at(seed), seed, named)
         with options.results.open("a") as file:
-            print(
-                json.dumps(losses | case | {"rates": rates, "factor": factor}),
-                file=file,
-            )
+            print(json.dumps(losses | case | {"rates": rates, "factor": factor}), file=file)
     report(pd.DataFrame(recorded(options.results, **settings)), options.plot)
 
 

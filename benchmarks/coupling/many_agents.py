@@ -39,14 +39,10 @@ def spread_over(family: Family, agents: int) -> Family:
 
 @torch.no_grad()
 def loss_of(family: Family, model: nn.Module, index: Tensor) -> float:
-    return float(
-        family.loss(model.eval(), take(family.rows, index)).nan_to_num(math.inf)
-    )
+    return float(family.loss(model.eval(), take(family.rows, index)).nan_to_num(math.inf))
 
 
-def reference(
-    file: Path, name: str, recipe: Family, agents: int, seed: int
-) -> dict[str, Any]:
+def reference(file: Path, name: str, recipe: Family, agents: int, seed: int) -> dict[str, Any]:
     """Returns the plain loop's losses at its best rate. The first seed in the file chooses that rate."""
     case = {"family": name, "agents": agents}
     if known := recorded(file, **case, seed=seed):
@@ -56,26 +52,14 @@ def reference(
     @cache
     def losses(factor: float) -> dict[str, float]:
         family = spread_over(recipe, agents).at_rate(factor).starting_at(seed)
-        model = plain_loop(
-            family, take(family.rows, rest[VALIDATION_ROWS:]), seed, None
-        )
-        return {
-            "factor": factor,
-            "validation": loss_of(family, model, held),
-            "test": loss_of(family, model, test),
-        }
+        model = plain_loop(family, take(family.rows, rest[VALIDATION_ROWS:]), seed, None)
+        return {"factor": factor, "validation": loss_of(family, model, held), "test": loss_of(family, model, test)}
 
     if known := recorded(file, **case):
         best = known[0]["factor"]
     else:
-        best = (
-            1.0 if agents == 1 else 2 * reference(file, name, recipe, 1, seed)["factor"]
-        )
-        while (
-            better := min(
-                best, best / 2, best * 2, key=lambda each: losses(each)["validation"]
-            )
-        ) != best:
+        best = 1.0 if agents == 1 else 2 * reference(file, name, recipe, 1, seed)["factor"]
+        while (better := min(best, best / 2, best * 2, key=lambda each: losses(each)["validation"])) != best:
             best = better
     return _record(file, case | {"seed": seed} | losses(best))
 
@@ -88,44 +72,24 @@ def _record(file: Path, result: dict[str, Any]) -> dict[str, Any]:
 
 def report(results: pd.DataFrame, references: pd.DataFrame, file: Path) -> None:
     keys = ["family", "agents", "seed"]
-    alone = (
-        references[references.agents == 1]
-        .set_index(["family", "seed"])
-        .test.rename("alone")
-    )
-    table = results.join(references.set_index(keys).test.rename("DDP"), keys).join(
-        alone, ["family", "seed"]
-    )
-    table = table.assign(
-        over_ddp=table.test / table.DDP, over_one=table.test / table.alone
-    )
-    columns = ["over_ddp", "over_one", "rounds", "warnings"]
-    print(
-        table.pivot_table(columns, ["rates", "agents", "family"], sort=False)
-        .round(2)
-        .to_string()
-    )
+    alone = references[references.agents == 1].set_index(["family", "seed"]).test.rename("alone")
+    table = results.join(references.set_index(keys).test.rename("DDP"), keys).join(alone, ["family", "seed"])
+    table = table.assign(over_ddp=table.test / table.DDP, over_one=table.test / table.alone)
+    columns = ["over_ddp", "over_one", "rounds", "useful", "warnings"]
+    print(table.pivot_table(columns, ["rates", "agents", "family"], sort=False).round(2).to_string())
     for (rates, agents), own in table.groupby(["rates", "agents"]):
         mean = np.exp(np.log(own.over_ddp).mean())
-        print(
-            f"{agents} agents, rate of {rates}: over DDP {mean:.3f} (geometric mean), worst {own.over_ddp.max():.2f}"
-        )
+        print(f"{agents} agents, rate of {rates}: over DDP {mean:.3f} (geometric mean), worst {own.over_ddp.max():.2f}")
     shown = table[table.rates == "one-device"].assign(ddp=table.DDP / table.alone)
     figure = Figure(figsize=(11, 4.6), layout="constrained")
-    panels = figure.subplots(
-        2, math.ceil(shown.family.nunique() / 2), sharex=True, squeeze=False
-    )
-    for axes, (name, own) in zip(
-        panels.flat, shown.groupby("family", sort=False), strict=False
-    ):
+    panels = figure.subplots(2, math.ceil(shown.family.nunique() / 2), sharex=True, squeeze=False)
+    for axes, (name, own) in zip(panels.flat, shown.groupby("family", sort=False), strict=False):
         means = own.groupby("agents")[["over_one", "ddp"]].mean()
         axes.plot([1, *means.index], [1, *means.over_one], "o-", label="Quorum")
         axes.plot([1, *means.index], [1, *means.ddp], "x--", label="DDP, tuned again")
         axes.set_xscale("log", base=2)
         axes.set_xticks(ticks := [1, *sorted(set(shown.agents))], map(str, ticks))
-        axes.set_title(
-            f"{name}{' (held out)' * (name in recipes.HELD_OUT)}", fontsize="medium"
-        )
+        axes.set_title(f"{name}{' (held out)' * (name in recipes.HELD_OUT)}", fontsize="medium")
         axes.grid(alpha=0.3)
     panels[0, 0].legend()
     figure.supxlabel("agents", fontsize="medium")
@@ -139,18 +103,8 @@ def main() -> None:
     parser.add_argument("--agents", type=int, nargs="+", default=[8, 32])
     parser.add_argument("--seeds", type=int, nargs="+", default=[1])
     parser.add_argument("--only", nargs="+", metavar="FAMILY")
-    parser.add_argument(
-        "--rates",
-        nargs="+",
-        choices=["one-device", "whole-batch"],
-        default=["one-device"],
-    )
-    parser.add_argument(
-        "--set",
-        type=json.loads,
-        default={},
-        help="further keywords of QuorumTorch, as JSON",
-    )
+    parser.add_argument("--rates", nargs="+", choices=["one-device", "whole-batch"], default=["one-device"])
+    parser.add_argument("--set", type=json.loads, default={}, help="further keywords of QuorumTorch, as JSON")
     parser.add_argument("--references", type=Path, default=Path("references.jsonl"))
     parser.add_argument("--results", type=Path, default=Path("many-agents.jsonl"))
     parser.add_argument("--plot", type=Path, default=Path("many-agents.png"))
@@ -161,34 +115,22 @@ def main() -> None:
     settings = {"spark.ui.showConsoleProgress": "false", "spark.driver.memory": "3g"}
     spark = SparkSession.builder.master("local[2]").config(map=settings).getOrCreate()
     models = recipes.recipes(options.data)
-    for seed, agents, name, rates in product(
-        options.seeds, options.agents, options.only or models, options.rates
-    ):
-        case = {
-            "family": name,
-            "agents": agents,
-            "seed": seed,
-            "rates": rates,
-            "set": options.set,
-        }
+    for seed, agents, name, rates in product(options.seeds, options.agents, options.only or models, options.rates):
+        case = {"family": name, "agents": agents, "seed": seed, "rates": rates, "set": options.set}
         if recorded(options.results, **case):
             continue
-        alone, ddp = (
-            reference(options.references, name, models[name], each, seed)
-            for each in (1, agents)
-        )
+        alone, ddp = (reference(options.references, name, models[name], each, seed) for each in (1, agents))
         factor = (alone if rates == "one-device" else ddp)["factor"]
         family = spread_over(models[name], agents).at_rate(factor).starting_at(seed)
         test, held, rest = parts(family)
         trained = fit(spark, family, rest, seed, options.set)
-        model, counts = (
-            trained.module(),
-            {"rounds": trained.summary["rounds"], "warnings": len(trained.warnings)},
-        )
-        losses = {
-            "validation": loss_of(family, model, held),
-            "test": loss_of(family, model, test),
+        model, summary = trained.module(), trained.summary
+        counts = {
+            "rounds": summary["rounds"],
+            "useful": summary.get("useful_agents"),
+            "warnings": len(trained.warnings),
         }
+        losses = {"validation": loss_of(family, model, held), "test": loss_of(family, model, test)}
         _record(options.results, case | losses | counts)
     results = pd.DataFrame(recorded(options.results, set=options.set))
     report(results, pd.DataFrame(recorded(options.references)), options.plot)

@@ -113,6 +113,21 @@ def test_steered_rounds_have_one_result_when_sharded_resumed_and_after_a_killed_
     assert weights(home, disturbed) == weights(home, steered)
 
 
+def test_the_default_of_eight_agents_has_one_result_in_each_placement_and_after_failures(home):
+    (home / "many.conf").write_text(
+        'model.python = "digits.py:awkward", data.path = digits.parquet, agents = 8, batch-size = 8, epochs = 5\n'
+        f'python.arguments = ["disturbances={home}"], checkpoint.every-rounds = 3'
+    )
+    assert "spectral gives the same bits in these 4 runs" in quorum(home, "check-rule", "many.conf", "--rounds=6")
+    quorum(home, "train", "many.conf", "--run-id", "many")
+    (home / "jvm-50").touch()
+
+    output = quorum(home, "train", "many.conf", "--run-id", "many-killed", "--set=placement=sharded", spark=CLUSTER)
+
+    assert "Lost executor" in output
+    assert weights(home, "many-killed") == weights(home, "many")
+
+
 @pytest.mark.long
 def test_delayed_rounds_have_one_result_when_agents_are_held_resumed_and_killed_during_an_exchange(home):
     (home / "delayed.conf").write_text(

@@ -26,7 +26,7 @@ def fit(spark, rows, **settings):
         "y": "float" if rows["y"].is_floating_point() else "long",
     }
     table = spark.createDataFrame(pd.DataFrame(columns), f"x {types['x']}, y {types['y']}, held boolean")
-    model = QuorumTorch(**{"batch_size": 32, **settings}, validation_indicator_col="held", progress=False).fit(table)
+    model = QuorumTorch(**{"batch_size": 32, "progress": False, **settings}, validation_indicator_col="held").fit(table)
     return model, {name: values[held] for name, values in rows.items()}
 
 

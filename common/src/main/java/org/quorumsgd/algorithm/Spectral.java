@@ -23,15 +23,16 @@ import org.quorumsgd.vector.Vector;
  *
  * <pre>
  *   v' = m v + d
- *   q' = q + s flat(d + m v'),   s = rms |d^i| / |d|
+ *   q' = q + s flat(d + m v'),   s = rms |d^i| / |d| x exp(2 max(0, cos(d, v)))
  * </pre>
  *
- * {@link Flattening} is IsoLoCo's. The stretch s gives the mean move the length of an agent's own: it is 1 where the agents agree, and at most
- * sqrt(p) where they only see noise. Embeddings whose rows are not diluted follow the centre.
+ * {@link Flattening} is IsoLoCo's. The first factor of the stretch s gives the mean move the length of an agent's own: it is 1 where the agents
+ * agree, and at most sqrt(p) where they only see noise. The second hurries a tensor that keeps its direction, such as a new head. Embeddings whose rows are not diluted follow the centre.
  */
 final class Spectral extends SynchronousRule {
     private static final long serialVersionUID = 1L;
     private static final float MOMENTUM = 0.6f;
+    private static final double HURRY = 2;
 
     Spectral(RuleSettings settings) {
         super(settings);
@@ -88,9 +89,12 @@ final class Spectral extends SynchronousRule {
         float[] quorum = slice.state().quorum().hostValues();
         float stretch = stretch(slice, from, to);
         for (int i = from; i < to; i++) {
-            float move = next[i] - quorum[i];
-            velocity[i] = MOMENTUM * velocity[i] + move;
-            next[i] = move + MOMENTUM * velocity[i];
+            next[i] -= quorum[i];
+        }
+        stretch *= hurry(next, velocity, from, to);
+        for (int i = from; i < to; i++) {
+            velocity[i] = MOMENTUM * velocity[i] + next[i];
+            next[i] += MOMENTUM * velocity[i];
         }
         if (tensor.shape().size() > 1) {
             int columns = (tensor.end() - tensor.begin()) / tensor.shape().get(0);
@@ -101,6 +105,14 @@ final class Spectral extends SynchronousRule {
         for (int i = from; i < to; i++) {
             next[i] = quorum[i] + stretch * next[i];
         }
+    }
+
+    /** Only that part of the cosine counts which exceeds twice what chance would give. */
+    private static float hurry(float[] move, float[] velocity, int from, int to) {
+        Sums sums = Sums.of(move.length);
+        double norms = Math.sqrt(sums.dot(move, move, from, to) * sums.dot(velocity, velocity, from, to));
+        double cosine = sums.dot(move, velocity, from, to) / norms - 2 / Math.sqrt(to - from);
+        return cosine > 0 ? (float) StrictMath.exp(HURRY * cosine) : 1;
     }
 
     private static float stretch(Slice slice, int from, int to) {

@@ -116,7 +116,7 @@ public enum BehaviourChange {
     LONGER_ROUNDS_ALONE(Behaviour.V7),
     /** A deadline, or the choice of the reported model, does not change the algorithm that fine-tunes a model. */
     UNRELATED_KEYS(Behaviour.V7),
-    /** From eight agents on, a PyTorch model gets the algorithm spectral. */
+    /** From eight agents on, a PyTorch model gets the algorithm spectral. Its fit chooses the agents. */
     MANY_AGENTS(Behaviour.V7);
 
     final Behaviour since;

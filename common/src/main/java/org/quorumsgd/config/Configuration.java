@@ -205,6 +205,11 @@ public final class Configuration implements Serializable {
         return with(Keys.MODEL_BACKEND, backend);
     }
 
+    /** Returns the configuration with these agents stated. Call it before {@link #forTable}. */
+    public Configuration withAgents(int agents) {
+        return with(Keys.AGENTS, agents);
+    }
+
     /** Returns whether {@code start.from} leaves it to a nightly batch to find the run. */
     public boolean startsFromLastNight() {
         return value(Keys.START_FROM).equals(Optional.of("last-night"));

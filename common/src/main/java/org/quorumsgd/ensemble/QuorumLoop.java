@@ -79,6 +79,7 @@ public final class QuorumLoop implements TrainingLoop {
     private List<ExactSum> measured = List.of();
     private Map<String, Double> ruleNumbers = Map.of();
     private List<Tensor> tensors = List.of();
+    private OptionalDouble usefulAgents = OptionalDouble.empty();
 
     /** Places the agents; q_0 is their centre. */
     public QuorumLoop(Ensemble ensemble, AgentRules agentRules, QuorumRules rules, int localSteps) {
@@ -196,7 +197,7 @@ public final class QuorumLoop implements TrainingLoop {
         next.forEach(report -> DivergedException.refuse(state.rounds(), report));
         double lastRate = agentRules.learningRate().at(step() + plan.localSteps() - 1)
                 * (factors.isEmpty() ? 1 : Collections.min(factors));
-        return complete(round, next, learningRates, pull, lastRate, evaluation);
+        return complete(round, plan.fromQuorum(), next, learningRates, pull, lastRate, evaluation);
     }
 
     private Pull pull(RoundRule.Round round, double rate) {
@@ -206,6 +207,7 @@ public final class QuorumLoop implements TrainingLoop {
 
     private RoundRecord complete(
             RoundRule.Round round,
+            boolean beganTogether,
             List<AgentReport> next,
             List<Double> learningRates,
             Pull pull,
@@ -277,6 +279,10 @@ public final class QuorumLoop implements TrainingLoop {
                 record.synchronization().centreNorm(),
                 (Collections.min(learningRates) + lastRate) / 2 / round.rateFactor());
         gains = inAgentOrder(ended.stream().map(GroupRound::decidedGains).toList());
+        usefulAgents = beganTogether && groups.count() == 1 && taken.get(0).fromQuorum() > 0
+                ? OptionalDouble.of(UpdateAlignment.usefulAgents(
+                        agents, record.synchronization().spread(), taken.get(0).fromQuorum()))
+                : OptionalDouble.empty();
         ruleNumbers = ended.get(0).reported();
 
         keepBesideItsOwn(List.of());
@@ -329,6 +335,11 @@ public final class QuorumLoop implements TrainingLoop {
             begin = span.end();
         }
         tensors = List.copyOf(all);
+    }
+
+    @Override
+    public OptionalDouble usefulAgents() {
+        return usefulAgents;
     }
 
     @Override

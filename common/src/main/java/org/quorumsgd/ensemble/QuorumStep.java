@@ -40,11 +40,15 @@ record QuorumStep(
         @Nullable SliceFunction measures)
         implements SliceFunction {
 
-    /** @param centreMove |xbar' - xbar| */
+    /**
+     * @param centreMove |xbar' - xbar|
+     * @param fromQuorum |xbar' - q|; 0 for fewer than three agents, which do not repay that pass
+     */
     record Taken(
             CommonVectors vectors,
             double quorumNorm,
             double centreMove,
+            double fromQuorum,
             Synchronization synchronization,
             List<ExactSum> measured) {}
 
@@ -69,12 +73,13 @@ record QuorumStep(
     /** @param inputs p positions, p velocities, and the common vectors before the round */
     Taken take(VectorStore store, List<Vector> inputs, boolean isPiecewise) {
         Result result = store.map("exchange", inputs, isPiecewise ? new Piecewise(this) : this);
-        int own = 4 + gains.length;
+        int own = 5 + gains.length;
         return new Taken(
                 CommonVectors.of(result.vectors()),
                 Math.sqrt(result.sum(0)),
                 Math.sqrt(result.sum(1)),
-                Synchronization.of(result.sums().subList(2, own)),
+                Math.sqrt(result.sum(2)),
+                Synchronization.of(result.sums().subList(3, own)),
                 result.sums().subList(own, result.sums().size()));
     }
 
@@ -97,6 +102,10 @@ record QuorumStep(
         List<ExactSum> sums = new ArrayList<>();
         sums.add(quorum.quorum() == spread.centre() ? squares.get(0) : Slices.squaredNorm(quorum.quorum()));
         sums.add(Slices.squaredDistance(means.centre(), before.centre()));
+        sums.add(
+                gains.length < 3
+                        ? ExactSum.of(0)
+                        : Slices.squaredDistance(means.centre(), before.quorum().quorum()));
         sums.addAll(squares);
         if (measures != null) {
             List<Vector> measured = new ArrayList<>(List.of(means.centre()));

@@ -55,6 +55,11 @@ public interface TrainingLoop {
         return OptionalDouble.empty();
     }
 
+    /** Returns the last round's {@code UpdateAlignment.usefulAgents}, if at least three agents began it at one point. */
+    default OptionalDouble usefulAgents() {
+        return OptionalDouble.empty();
+    }
+
     /** Returns what the coupling rule has reported of the last round; with several groups, of the first. */
     default Map<String, Double> ruleNumbers() {
         return Map.of();

@@ -21,4 +21,16 @@ public final class UpdateAlignment {
         double sum = agents * centreUpdateNorm;
         return (sum * sum - squares) / ((agents - 1) * squares);
     }
+
+    /**
+     * Returns the number of agents whose mean move would have as much noise as signal: the gradient noise scale of McCandlish et al. (2018), in
+     * agents. It is at most 100 p, because no more can be told.
+     *
+     * @param spread the mean of |u^i - ubar|^2, of agents that began at one point
+     */
+    public static double usefulAgents(int agents, double spread, double centreUpdateNorm) {
+        double noise = spread * agents / (agents - 1);
+        double signal = centreUpdateNorm * centreUpdateNorm - noise / agents;
+        return signal > 0 ? Math.min(noise / signal, 100.0 * agents) : 100.0 * agents;
+    }
 }

@@ -100,6 +100,9 @@ public final class RoundsTable {
     public static final Column RATE_FACTOR = COLUMNS.doubles(
             "rate_factor",
             "steered factor in learning_rate; only for qsgd, easgd, sd-qsgd and spectral in steered rounds");
+    public static final Column USEFUL_AGENTS = COLUMNS.doubles(
+            "useful_agents",
+            "agents at which the noise of their mean move would equal its signal; only for spectral with at least three agents");
 
     public static final TableSchema SCHEMA = COLUMNS.build();
 

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param delivered which model the hash, the saved files and the validation and test metrics belong to
  * @param beatsConstant whether that model is better than a constant prediction; see {@code evaluation.json}
  * @param validationMeasures the same metrics as {@code testMeasures} on the validation split, by which a batch can rank its runs
+ * @param usefulAgents the median of that column of {@code rounds.csv}
  */
 public record Summary(
         RunStatus status,
@@ -56,7 +57,10 @@ public record Summary(
         TimeParts time,
 
         @JsonProperty @JsonInclude(JsonInclude.Include.NON_EMPTY)
-        Map<String, Double> validationMeasures) {
+        Map<String, Double> validationMeasures,
+
+        @JsonProperty @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+        Double usefulAgents) {
 
     public Summary {
         Objects.requireNonNull(status, "status");
@@ -67,6 +71,66 @@ public record Summary(
 
     private static Map<String, Double> ordered(@Nullable Map<String, Double> measures) {
         return measures == null ? Map.of() : Collections.unmodifiableMap(new LinkedHashMap<>(measures));
+    }
+
+    /** Makes a summary without the useful agents. */
+    public Summary(
+            RunStatus status,
+            String algorithm,
+            int agents,
+            long rounds,
+            long steps,
+            @Nullable Double epochs,
+            @Nullable Double trainLoss,
+            @Nullable Double validationLoss,
+            @Nullable Double validationError,
+            @Nullable Double testLoss,
+            @Nullable Double testError,
+            @Nullable Double spread,
+            @Nullable Double imagesPerSecond,
+            @Nullable Double overheadFraction,
+            @Nullable Double evaluationFraction,
+            double seconds,
+            @Nullable String quorumSha256,
+            @Nullable Double meanStaleness,
+            @Nullable Double rmsStaleness,
+            @Nullable Integer largestStaleness,
+            @Nullable Double implicitMomentum,
+            @Nullable Double implicitMomentumError,
+            Map<String, Double> testMeasures,
+            @Nullable DeliveredModel delivered,
+            @Nullable Boolean beatsConstant,
+            @Nullable TimeParts time,
+            Map<String, Double> validationMeasures) {
+        this(
+                status,
+                algorithm,
+                agents,
+                rounds,
+                steps,
+                epochs,
+                trainLoss,
+                validationLoss,
+                validationError,
+                testLoss,
+                testError,
+                spread,
+                imagesPerSecond,
+                overheadFraction,
+                evaluationFraction,
+                seconds,
+                quorumSha256,
+                meanStaleness,
+                rmsStaleness,
+                largestStaleness,
+                implicitMomentum,
+                implicitMomentumError,
+                testMeasures,
+                delivered,
+                beatsConstant,
+                time,
+                validationMeasures,
+                null);
     }
 
     /** Makes a summary without the metrics of the validation split. */
@@ -265,7 +329,8 @@ public record Summary(
                 delivered,
                 beatsConstant,
                 time,
-                validationMeasures);
+                validationMeasures,
+                usefulAgents);
     }
 
     /**

@@ -162,4 +162,35 @@ final class LongRoundsTest {
                         .value(Keys.COUPLING_PERIOD))
                 .isEqualTo(100);
     }
+
+    private static Configuration ofMany(String text, long examples) {
+        return load(PYTHON + "agents = 32, " + text)
+                .with(new LongRounds(examples, false, true, true, true, true), OptionalDouble.of(0.01));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1600, 1", "4800, 3", "16000, 5", "64000, 10", "8000000, 80"})
+    void manyAgentsGetTheFilterInRoundsOfEqualLength(long examples, int period) {
+        Configuration configuration = ofMany("", examples);
+
+        assertThat(configuration.value(Keys.ALGORITHM)).isEqualTo(Algorithm.SPECTRAL);
+        assertThat(configuration.value(Keys.COUPLING_PERIOD)).isEqualTo(period);
+        assertThat(configuration.value(Keys.COUPLING_PERIOD_RULE)).isEqualTo(PeriodRule.STEERED_FIXED);
+        assertThat(configuration.value(Keys.EXCHANGE_DELAY)).isZero();
+        assertThat(configuration.choices()).anyMatch(choice -> choice.reason().contains("without its momentum"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "agents = 7",
+                "behaviour = 6",
+                "algorithm = diloco",
+                "outer.momentum = 0.5",
+                "optimiser.name = adamw",
+                "exchange.delay = 0.25"
+            })
+    void otherRunsKeepTheirAlgorithm(String stated) {
+        assertThat(ofMany(stated, 16000).value(Keys.ALGORITHM)).isEqualTo(Algorithm.DILOCO);
+    }
 }

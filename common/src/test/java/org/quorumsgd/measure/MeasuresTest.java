@@ -82,4 +82,12 @@ class MeasuresTest {
         assertThat(CentreOfMass.weighted(positions, new double[] {0, 3, 1}).hostValues())
                 .containsExactly(3);
     }
+
+    @Test
+    void theUsefulAgentsAreOneAgentsNoiseOverTheSignal() {
+        // A signal of 2 and a noise of 40 in each of 8 agents.
+        assertThat(UpdateAlignment.usefulAgents(8, 40 * 7 / 8.0, Math.sqrt(2 + 40 / 8.0)))
+                .isBetween(19.999, 20.001);
+        assertThat(UpdateAlignment.usefulAgents(8, 40, 0.1)).isEqualTo(800);
+    }
 }

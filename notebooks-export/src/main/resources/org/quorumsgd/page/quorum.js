@@ -31,6 +31,8 @@ const Quorum = (() => {
     {title: 'Length of a round', unit: 'steps', series: [measure('local_steps', 'local steps')]},
     {title: 'Steered rate and pull', unit: 'factor', needs: 'rate_factor', series: [
       measure('rate_factor', 'factor on the learning rate'), measure('pull', 'pull, η k')]},
+    {title: 'Useful agents', unit: 'noise / signal', log: true, series: [
+      measure('useful_agents', 'measured'), {label: 'agents of this run', dash: [6, 4], of: run => run.agents}]},
     {title: 'Distances', unit: 'distance', log: true, series: [
       measure('center_quorum_distance', 'centre to quorum'), measure('pairwise_max_distance', 'farthest two agents')]},
     {title: 'Staleness', unit: 'staleness of a commit', series: [
@@ -617,6 +619,7 @@ const Quorum = (() => {
         ['validation error', format(latest.validation_error)],
         ['test error', format(latest.test_error)],
         ['spread', latest.spread === 0 ? null : format(latest.spread)],
+        ['useful agents', format(run.summary?.useful_agents ?? latest.useful_agents, 2)],
         ...stalenessTiles(run),
       ]));
       if (!parts.configuration.childElementCount) {

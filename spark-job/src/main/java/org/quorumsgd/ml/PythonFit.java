@@ -108,7 +108,12 @@ public final class PythonFit {
         return new BackgroundFit(
                 rows.sparkSession().sparkContext(),
                 () -> fit.run(
-                        rows, TableOpener.DATA_FRAME, configuration, (planner, view) -> request(), PythonRun::read));
+                        rows,
+                        TableOpener.DATA_FRAME,
+                        configuration,
+                        (planner, view) -> planner.withAgents(
+                                request(), view.sparkSession().sparkContext()),
+                        PythonRun::read));
     }
 
     private Request request() throws IOException {

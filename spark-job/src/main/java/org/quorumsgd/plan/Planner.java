@@ -10,6 +10,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.spark.SparkConf;
+import org.apache.spark.SparkContext;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
@@ -21,6 +22,7 @@ import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Key;
 import org.quorumsgd.config.Keys;
+import org.quorumsgd.config.LongRounds;
 import org.quorumsgd.config.ModelPreset;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.config.Setting;
@@ -34,6 +36,7 @@ import org.quorumsgd.preflight.ChosenPlacement;
 import org.quorumsgd.preflight.GpuRequest;
 import org.quorumsgd.reading.TaskErrors;
 import org.quorumsgd.resources.ClusterSize;
+import org.quorumsgd.resources.GrantedCompute;
 import org.quorumsgd.resources.Processor;
 import org.quorumsgd.resources.SparkSettings;
 import org.quorumsgd.run.Manifest;
@@ -174,6 +177,46 @@ public final class Planner {
         } catch (InvalidInputException e) { // such as a list with a value for each agent
             return Optional.empty();
         }
+    }
+
+    /** Chooses the agents of a PyTorch model's fit, unless the user has stated them or a coupling for their default number, or the run has begun. */
+    public Request withAgents(Request request, SparkContext context) throws IOException {
+        Configuration given = request.configuration().withRuleLoaded();
+        if (given.states(Keys.AGENTS)
+                || !given.behaviour().has(BehaviourChange.MANY_AGENTS)
+                || !LongRounds.applies(given, given.automatic())
+                || given.states(Keys.LEARNING_RATE_MULTIPLIERS)
+                || (request.resumes() && RunDirectory.exists(hadoop, request.output(), request.id()))) {
+            return request;
+        }
+        Experiment two = Experiment.prepare(given.withAgents(2), hadoop); // the run reuses its trial
+        ClusterFacts cluster = ClusterFacts.of(context);
+        cluster.assumption().ifPresent(notes);
+        ChosenAgents agents = ChosenAgents.forPython(
+                cluster.planned(),
+                two.workload().device().equals("cpu")
+                        ? 0
+                        : GrantedCompute.of(context.getConf()).gpus(),
+                2.0 * two.length().plannedSteps(two.configuration()));
+        while (agents.count() > 2 && !isGranted(request, given.withAgents(agents.count()))) {
+            agents = new ChosenAgents(Math.max(2, agents.count() / 2), "because no more fit into memory");
+        }
+        notes.accept(agents.text());
+        Configuration chosen = given.withAgents(agents.count());
+        return new Request(
+                chosen,
+                List.of(agents.setting().chosenIn(chosen)),
+                request.output(),
+                request.id(),
+                request.resumes(),
+                request.replay());
+    }
+
+    private boolean isGranted(Request request, Configuration configuration) throws IOException {
+        Problems problems = new Problems();
+        planned(request, Experiment.prepare(configuration, hadoop), PlannedRun.Start.NEW, Optional.empty())
+                .checkGranted(problems);
+        return problems.isEmpty();
     }
 
     /** Returns what {@link #plan} would for a new run, without a directory. The caller checks {@link PlannedRun#checkGranted}. */

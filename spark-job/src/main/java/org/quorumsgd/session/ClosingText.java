@@ -84,6 +84,7 @@ final class ClosingText {
 
     private void addTraining() {
         add("spread", summary.spread(), "%.3e");
+        add("useful agents", summary.usefulAgents(), "about %.0f");
         add("examples/s", summary.imagesPerSecond(), "%,.0f");
         add("overhead", summary.overheadFraction(), "%.3f of the rounds' wall time");
         add("evaluation", summary.evaluationFraction(), "%.3f of the wall time");

@@ -50,6 +50,7 @@ final class RunRecord {
     private @Nullable Summary summary;
     private Optional<EvaluationReport> evaluation = Optional.empty();
     private Optional<StalenessHistogram> staleness = Optional.empty();
+    private Optional<UsefulAgents> useful = Optional.empty();
     private Optional<ImplicitMomentum.Estimate> momentum = Optional.empty();
 
     RunRecord(
@@ -139,6 +140,10 @@ final class RunRecord {
     /** Takes in the staleness of all commits, where it is known. */
     void counted(Optional<StalenessHistogram> histogram) {
         staleness = histogram.filter(counts -> counts.commits() > 0);
+    }
+
+    void measured(UsefulAgents agents) {
+        useful = Optional.of(agents);
     }
 
     /** Takes in what asynchrony did to the centre's path, where it can be told. */
@@ -233,7 +238,8 @@ final class RunRecord {
                 outcome.task()
                         .filter(task -> validation.count() > 0)
                         .map(task -> Metric.byKey(task.metrics(validation)))
-                        .orElse(Map.of()));
+                        .orElse(Map.of()),
+                useful.map(UsefulAgents::count).orElse(null));
     }
 
     private DeliveredModel delivery(TrainingRun.Outcome outcome) {

@@ -42,6 +42,9 @@ final class RunTables implements Closeable {
     /** Whether any two agents are in one group. */
     private final boolean hasPairs;
 
+    /** A momentum that the agents carry from round to round would pass for signal. */
+    private final boolean tellsNoise;
+
     private final CheckpointedTable rounds;
     private final CheckpointedTable agents;
     private final CheckpointedTable layers;
@@ -55,6 +58,7 @@ final class RunTables implements Closeable {
             throws IOException {
         this.directory = directory;
         this.hasPairs = experiment.agents() > experiment.configuration().value(Keys.GROUPS);
+        this.tellsNoise = experiment.configuration().rule().takesMomentum();
         this.order = experiment.recordsOrder()
                 ? new CheckpointedTable(directory, checkpoints, OrderTable.SCHEMA, from)
                 : null;
@@ -222,6 +226,9 @@ final class RunTables implements Closeable {
                 .ifPresent(pull -> row.set(RoundsTable.LOCAL_STEPS, (long) round.localSteps())
                         .set(RoundsTable.PULL, pull));
         round.rateFactor().ifPresent(factor -> row.set(RoundsTable.RATE_FACTOR, factor));
+        if (tellsNoise) {
+            round.usefulAgents().ifPresent(useful -> row.set(RoundsTable.USEFUL_AGENTS, useful));
+        }
         setGradients(row, round.gradients());
         setVerdict(row, round.validation(), RoundsTable.VALIDATION_LOSS, RoundsTable.VALIDATION_ERROR);
         setVerdict(row, round.test(), RoundsTable.TEST_LOSS, RoundsTable.TEST_ERROR);

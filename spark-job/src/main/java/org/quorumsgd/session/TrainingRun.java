@@ -242,6 +242,7 @@ final class TrainingRun {
                 Math.toIntExact(record.step() - step),
                 pull,
                 rateFactor,
+                loop.usefulAgents(),
                 validated ? validation : EvaluationSums.ZERO,
                 judged ? test : EvaluationSums.ZERO,
                 detail,

@@ -180,6 +180,10 @@ final class TrainingSession {
             outcome = train(exchange, interruption);
             record.fitted(exchange.implicitMomentum());
             if (outcome.status() == RunStatus.DONE) {
+                if (configuration.rule().takesMomentum()) {
+                    UsefulAgents.of(directory)
+                            .ifPresent(useful -> tell(useful, exchange.loop().step()));
+                }
                 try {
                     watch.delivered(exchange, outcome.validation());
                 } catch (ShardsLostException e) { // a warning is not worth training again
@@ -200,6 +204,15 @@ final class TrainingSession {
             }
         }
         return end(outcome, loop, interruption);
+    }
+
+    /** A run that has stopped early has not lacked steps. */
+    private void tell(UsefulAgents useful, long steps) {
+        record.measured(useful);
+        if (steps >= experiment.length().plannedSteps(configuration)) {
+            useful.warning(experiment.agents(), steps, experiment.length().epochs(steps))
+                    .ifPresent(warnings::addUnlessNested);
+        }
     }
 
     /** Evaluates the delivered model on the test split, or on the validation split if there is none. */

@@ -110,4 +110,21 @@ final class ChosenAgentsTest {
                 .isEqualTo(new ClusterSize(
                         10, 40, true, 0x1p30, (double) Runtime.getRuntime().maxMemory()));
     }
+
+    @ParameterizedTest
+    @CsvSource({
+        "8, 32, 0, 100000, 32, task slots",
+        "8, 32, 2, 100000, 16, each GPU",
+        "8, 32, 0, 2000, 10, minibatches",
+        "8, 32, 0, 50, 2, minibatches",
+        "64, 512, 0, 1000000, 64, epochs"
+    })
+    void aPyTorchModelFollowsSlotsGpusAndSteps(
+            int executors, int slots, int gpus, int steps, int agents, String reason) {
+        ChosenAgents chosen =
+                ChosenAgents.forPython(new ClusterSize(executors, slots, gpus > 0, 0x1p33, 0x1p30), gpus, steps);
+
+        assertThat(chosen.count()).isEqualTo(agents);
+        assertThat(chosen.text()).contains(reason);
+    }
 }

@@ -109,6 +109,7 @@ final class ProgressTest {
                 2,
                 OptionalDouble.empty(),
                 OptionalDouble.empty(),
+                OptionalDouble.empty(),
                 validation,
                 EvaluationSums.ZERO,
                 null,

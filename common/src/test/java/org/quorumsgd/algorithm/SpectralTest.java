@@ -1,0 +1,145 @@
+package org.quorumsgd.algorithm;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
+
+import java.lang.reflect.Proxy;
+import java.util.Arrays;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.stream.DoubleStream;
+import java.util.stream.Stream;
+import org.apache.commons.math3.linear.MatrixUtils;
+import org.apache.commons.math3.linear.RealMatrix;
+import org.apache.commons.math3.linear.SingularValueDecomposition;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.quorumsgd.config.ConfigurationLoader;
+import org.quorumsgd.quorum.QuorumState;
+import org.quorumsgd.rule.Round;
+import org.quorumsgd.rule.Slice;
+import org.quorumsgd.rule.Tensor;
+import org.quorumsgd.vector.HeapVector;
+import org.quorumsgd.vector.Vector;
+
+final class SpectralTest {
+    private final SplittableRandom random = new SplittableRandom(1);
+
+    @ParameterizedTest
+    @CsvSource({"5, 40", "40, 5", "16, 16", "128, 300"})
+    void flatteningGivesTheSingularValuesOfItsFormulaAndKeepsTheNorm(int rows, int columns) {
+        float[] values = noise(3 + rows * columns + 2);
+        for (int i = 0; i < columns; i++) {
+            values[3 + i] *= 20;
+        }
+        float[] before = values.clone();
+        SingularValueDecomposition given = new SingularValueDecomposition(matrix(values, 3, rows, columns));
+        double squares = DoubleStream.of(given.getSingularValues())
+                .map(each -> each * each)
+                .sum();
+        double floor = 0.03 * squares / Math.min(rows, columns);
+        RealMatrix expected = given.getU()
+                .multiply(MatrixUtils.createRealDiagonalMatrix(DoubleStream.of(given.getSingularValues())
+                        .map(each -> each / Math.sqrt(each * each + floor))
+                        .toArray()))
+                .multiply(given.getVT());
+
+        Flattening.apply(values, 3, rows, columns);
+
+        assertThat(matrix(values, 3, rows, columns)
+                        .subtract(expected.scalarMultiply(Math.sqrt(squares) / expected.getFrobeniusNorm()))
+                        .getFrobeniusNorm())
+                .isLessThan(1e-5 * Math.sqrt(squares));
+        assertThat(values)
+                .startsWith(Arrays.copyOf(before, 3))
+                .endsWith(before[before.length - 2], before[before.length - 1]);
+    }
+
+    @ParameterizedTest
+    @ValueSource(floats = {0, 1e-40f, 1, 1e30f})
+    void aMatrixOfRankOneStaysAsItIsAtAnyScale(float value) {
+        float[] values = new float[200 * 300];
+        Arrays.fill(values, 300, 600, value);
+
+        Flattening.apply(values, 0, 200, 300);
+
+        assertThat(values[300]).isCloseTo(value, within(value / 1000));
+        assertThat(values[0]).isZero();
+    }
+
+    @Test
+    void aMoveIsStretchedToTheLengthOfAnAgentsOwnButAnEmbeddingIsNot() {
+        List<Tensor> tensors = List.of(
+                new Tensor("agreed", List.of(2), 0, 2, false),
+                new Tensor("apart", List.of(2), 2, 4, false),
+                new Tensor("embedding", List.of(1, 2), 4, 6, true));
+
+        QuorumState next = next(tensors, 0, new float[] {1, 2, 1, 0.75f, 1, 0}, new float[] {1, 2, 1, -0.75f, 0, 0});
+
+        assertThat(next.quorum().hostValues())
+                .containsExactly(new float[] {1.6f, 3.2f, 1.25f * 1.6f, 0, 0.5f, 0}, within(1e-6f));
+        assertThat(next.rate().hostValues()).containsExactly(1, 2, 1, 0, 0, 0);
+    }
+
+    @Test
+    void onlyTheWholeRowsInASliceAreFlattened() {
+        float[] move = noise(2 + 3 * 4 + 1);
+        float[] expected = move.clone();
+        Flattening.apply(expected, 2, 3, 4);
+        HeapVector.owning(expected).scale(1.6f);
+
+        QuorumState next = next(List.of(new Tensor("weight", List.of(9, 4), 1, 37, false)), 7, move);
+
+        assertThat(next.quorum().hostValues()).containsExactly(expected, within(1e-5f));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"100, 1, 1.6", "100, -1, 0", "1, 1, 0"})
+    void aLongTensorThatKeepsItsDirectionIsHurried(int length, float velocity, double exponent) {
+        float[] move = new float[length];
+        Arrays.fill(move, 1);
+        Vector rate = HeapVector.owning(move).copy();
+        rate.scale(velocity);
+
+        QuorumState next = next(List.of(new Tensor("bias", List.of(length), 0, length, false)), 0, rate, move);
+
+        assertThat((double) next.quorum().hostValues()[0])
+                .isCloseTo((1.6 + 0.36 * velocity) * Math.exp(exponent), within(1e-5));
+    }
+
+    private static QuorumState next(List<Tensor> tensors, int begin, float[]... positions) {
+        return next(tensors, begin, HeapVector.zeros(positions[0].length), positions);
+    }
+
+    /** Returns the state after a round that began at the origin. */
+    private static QuorumState next(List<Tensor> tensors, int begin, Vector velocity, float[]... positions) {
+        SynchronousRule rule =
+                SynchronousRule.of(ConfigurationLoader.fromText("algorithm = spectral", "test", List.of()));
+        List<Vector> agents =
+                Stream.of(positions).<Vector>map(HeapVector::owning).toList();
+        Vector centre = agents.get(0).zeros();
+        agents.forEach(agent -> centre.axpy(1f / agents.size(), agent));
+        Round round = (Round) Proxy.newProxyInstance(
+                Round.class.getClassLoader(), new Class<?>[] {Round.class}, (any, method, arguments) -> tensors);
+        return rule.update(round)
+                .next(new Slice(begin, agents, centre, centre.zeros(), new QuorumState(centre.zeros(), velocity)));
+    }
+
+    private float[] noise(int length) {
+        float[] values = new float[length];
+        for (int i = 0; i < length; i++) {
+            values[i] = (float) random.nextGaussian();
+        }
+        return values;
+    }
+
+    private static RealMatrix matrix(float[] values, int begin, int rows, int columns) {
+        RealMatrix matrix = MatrixUtils.createRealMatrix(rows, columns);
+        for (int i = 0; i < rows * columns; i++) {
+            matrix.setEntry(i / columns, i % columns, values[begin + i]);
+        }
+        return matrix;
+    }
+}

@@ -1,0 +1,40 @@
+package org.quorumsgd.schedule;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class RateSteeringTest {
+    private final RateSteering rule = new RateSteering(new Steering(1000, 5, 2, 0), 0.01, 4);
+    private Pace pace = Pace.START;
+    private int rounds;
+
+    /** The agents' distance from their centre, whose norm is 1, is in proportion to their rate. Returns the next factor. */
+    private double round(double distanceAtPeak, double shareOfPeak, double loss) {
+        double distance =
+                distanceAtPeak * shareOfPeak * rule.decide(rounds, pace).rateFactor();
+        pace = rule.afterSteps(pace, rounds++, 5, new double[] {loss - 0.01, loss + 0.01}, 1);
+        pace = rule.afterExchange(pace, 5, distance * distance, 1, 0.01 * shareOfPeak);
+        return rule.decide(rounds, pace).rateFactor();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0.05, 2", "0.5, 0.2", "0.001, 4", "100, 0.05"})
+    void theFactorSettlesWithinItsLimitsAndLeavesTheDecayToTheSchedule(double distanceAtPeak, double settled) {
+        for (int round = 0; round < 20; round++) {
+            round(distanceAtPeak, 1 - round / 20.0, 1);
+        }
+        assertThat(round(distanceAtPeak, 0.01, 1)).isCloseTo(settled, within(1e-4));
+        assertThat(round(distanceAtPeak, 0, 1)).isCloseTo(settled, within(1e-4));
+    }
+
+    @Test
+    void itAtMostDoublesAndFallsAfterASetback() {
+        assertThat(round(0.001, 1, 1)).isEqualTo(1);
+        assertThat(round(0.001, 1, 1)).isEqualTo(2);
+        assertThat(round(0.001, 1, 2)).isCloseTo(4 / 3.0, within(1e-9));
+    }
+}

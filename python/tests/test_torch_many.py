@@ -35,6 +35,7 @@ def stepped(make, is_without):
         (Adam, partial(Adam, betas=(0.0, 0.999)), 1),
         (NAdam, partial(NAdam, betas=(0.0, 0.999)), 1),
         (partial(SGD, momentum=0.75, nesterov=True), SGD, 4),
+        (partial(SGD, momentum=0.5, dampening=0.5), SGD, 1),
         (partial(RMSprop, momentum=0.5), RMSprop, 2),
     ],
 )

@@ -16,8 +16,9 @@ _WITH_VELOCITY = (SGD, RMSprop)
 def momentum_gain(optimizer: Optimizer) -> float | None:
     """Returns the factor by which its momentum lengthens its steps, or None if `without_momentum` does not know it."""
     if isinstance(optimizer, _WITH_VELOCITY):
-        momentum = max(float(group["momentum"]) for group in optimizer.param_groups)
-        return 1 / (1 - momentum) if momentum < 1 else None
+        group = max(optimizer.param_groups, key=lambda each: each["momentum"])
+        momentum, dampening = float(group["momentum"]), float(group.get("dampening", 0))
+        return None if momentum >= 1 else (1 - dampening) / (1 - momentum) if momentum else 1.0
     return 1.0 if isinstance(optimizer, (*_WITH_BETAS, Adagrad, Adadelta)) else None
 
 

@@ -12,7 +12,6 @@ from torch.optim import Optimizer
 from quorumsgd.torch import since
 from quorumsgd.torch.definition import seed_all
 from quorumsgd.torch.files import VectorFile
-from quorumsgd.torch.momentum import momentum_gain
 from quorumsgd.torch.network import Network
 from quorumsgd.torch.optimizer import create, is_plain
 from quorumsgd.torch.position import Position
@@ -28,11 +27,8 @@ def of(network: Network, position: Position) -> dict[str, Any]:
     traits: dict[str, Any] = {"adaptive": True, "projects": False, "copies": [], "detached": False}
     if network.definition.optimizer is None or network.behaviour < since.OPTIMIZER_TRAITS:
         return traits
-    made = create(network.definition)
-    traits["momentumGain"] = momentum_gain(made)
-    if network.behaviour >= since.KNOWN_TRAITS and is_plain(made):
-        return traits | {"adaptive": not isinstance(made, torch.optim.SGD)}
-    del made  # Its state may be large.
+    if network.behaviour >= since.KNOWN_TRAITS and is_plain(create(network.definition)):
+        return traits | {"adaptive": not isinstance(create(network.definition), torch.optim.SGD)}
     try:
         _Probe(network, position).find(traits)
     except RejectedError:

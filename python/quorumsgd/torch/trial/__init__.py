@@ -28,6 +28,7 @@ from quorumsgd.torch.adapters.base import NoPredictionError
 from quorumsgd.torch.definition import Definition, frozen_sha256, require_layout, seed_all, tensors
 from quorumsgd.torch.files import VectorFile
 from quorumsgd.torch.layout import Described, Findings, Layout
+from quorumsgd.torch.momentum import momentum_gain
 from quorumsgd.torch.network import Network
 from quorumsgd.torch.notes import Notes
 from quorumsgd.torch.position import Position
@@ -122,8 +123,9 @@ def run(
     has_metrics = definition.metrics is not None or definition.adapter.has_metrics
     optimizer_name, rate = (stepper.name, stepper.first_rate) if stepper else (None, 0)
     optimizer_floats = sum(map(len, stepper.parts())) if stepper else 0
+    gain = momentum_gain(stepper.optimizer) if stepper else None  # Its scheduler may have set the momentum.
     del reference, stepper  # The next step needs their memory.
-    found = traits.of(network, position)
+    found = traits.of(network, position) | {"momentumGain": gain}
     network.load(position.reset(), buffers, training=False)
     return network, {
         "layout": layout,

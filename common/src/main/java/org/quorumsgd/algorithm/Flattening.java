@@ -15,7 +15,7 @@ final class Flattening {
 
     private Flattening() {}
 
-    /** Overwrites the matrix whose rows follow each other from {@code begin} on. */
+    /** Overwrites the matrix whose rows follow each other from {@code begin} on. A zero stays, because it may be that of a masked weight. */
     static void apply(float[] values, int begin, int rows, int columns) {
         if (Math.min(rows, columns) > LONGEST) {
             apply(values, begin, rows / 2, columns);
@@ -33,7 +33,7 @@ final class Flattening {
             float[][] flat = flattened(lines);
             for (int line = 0; line < flat.length; line++) {
                 for (int i = 0; i < flat[line].length; i++) {
-                    values[begin + line * between + i * within] = flat[line][i];
+                    values[begin + line * between + i * within] = lines[line][i] == 0 ? 0 : flat[line][i];
                 }
             }
         }

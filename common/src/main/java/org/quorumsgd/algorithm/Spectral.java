@@ -3,6 +3,7 @@ package org.quorumsgd.algorithm;
 import java.util.List;
 import org.quorumsgd.config.Configuration;
 import org.quorumsgd.config.Keys;
+import org.quorumsgd.config.OptimiserName;
 import org.quorumsgd.config.RuleSettings;
 import org.quorumsgd.quorum.QuorumState;
 import org.quorumsgd.rule.Round;
@@ -37,7 +38,9 @@ final class Spectral extends SynchronousRule {
     Spectral(RuleSettings settings) {
         super(settings);
         settings.byDefault(Keys.COUPLING_PERIOD, 5);
-        settings.byDefault(Keys.OPTIMISER_MOMENTUM, 0.0);
+        if (settings.value(Keys.OPTIMISER_NAME) != OptimiserName.PYTHON) {
+            settings.byDefault(Keys.OPTIMISER_MOMENTUM, 0.0);
+        }
     }
 
     @Override
@@ -57,8 +60,10 @@ final class Spectral extends SynchronousRule {
 
     @Override
     public RoundRule steer(Steering byLoss, Configuration configuration, Stepping steps) {
-        return new RateSteering(
-                byLoss, steps.peakRate(), Math.max(1, Math.sqrt(byLoss.agents() / 2.0)) * steps.momentumGain());
+        return steps.findsOwnRate()
+                ? byLoss
+                : new RateSteering(
+                        byLoss, steps.peakRate(), Math.max(1, Math.sqrt(byLoss.agents() / 2.0)) * steps.momentumGain());
     }
 
     @Override

@@ -66,7 +66,7 @@ public final class EstimatorKeys {
             Keys.OUTPUT_DIR,
             " By default a temporary one is used and deleted.",
             Keys.AGENTS,
-            " If neither it nor a coupling is set, the table preset and QuorumTorch choose it from the task slots, data and memory instead of using the default.");
+            " If neither it nor a coupling is set, the table preset chooses it from the task slots, rows and memory instead of using the default. QuorumTorch does so unless the coupling is stated in full.");
 
     private EstimatorKeys() {}
 

@@ -103,7 +103,10 @@ public record LongRounds(
 
     private static String ownReason(Key<?> key, Map<Key<?>, Object> given) {
         if (key.equals(Keys.ALGORITHM) && RuleTraits.of(given).takesMomentum()) {
-            return "It suits many agents. Your optimiser steps without its momentum (or beta1), and at a steered multiple of its learning rate.";
+            return "It suits eight agents and more.";
+        }
+        if (key.equals(Keys.COUPLING_PERIOD_RULE) && RuleTraits.of(given).takesMomentum()) {
+            return "Your optimiser steps without its momentum (or beta1), and at a multiple of its learning rate that the spread steers.";
         }
         if (key.equals(Keys.COUPLING_GAIN)) {
             return RuleTraits.of(given).lags()

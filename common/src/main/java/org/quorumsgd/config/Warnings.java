@@ -32,6 +32,10 @@ final class Warnings {
         if (share == 1) {
             return Optional.empty();
         }
+        if (algorithm.takesMomentum()) {
+            return Optional.of("exchange.top-k = " + share + " may make " + configuration.algorithm()
+                    + " unstable, which stretches what the agents send");
+        }
         if (algorithm.hasOuterStep()) {
             double momentum = configuration.value(Keys.OUTER_MOMENTUM);
             return share + momentum >= 1 || configuration.value(Keys.OUTER_LEARNING_RATE) < 2 * (1 - momentum)

@@ -37,7 +37,9 @@ public record RateSteering(Steering byLoss, double peakRate, double largestFacto
     @Override
     public Pace afterSteps(Pace pace, int rounds, int steps, double[] losses, double gradientNorm) {
         Steering.State next = byLoss.after(Steering.State.of(pace), rounds, steps, losses, gradientNorm, 0, SETBACK);
-        return with(pace, next, next.momentumShare() == 0 ? factor(pace) / SETBACK : factor(pace));
+        // A loss may rise by design, so only the spread takes the factor far down.
+        double lowered = Math.max(factor(pace) / SETBACK, Math.min(factor(pace), FIRST_FACTOR / FASTEST_GROWTH));
+        return with(pace, next, next.momentumShare() == 0 ? lowered : factor(pace));
     }
 
     @Override

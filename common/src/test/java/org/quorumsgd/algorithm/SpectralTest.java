@@ -70,6 +70,16 @@ final class SpectralTest {
     }
 
     @Test
+    void aMaskedWeightStays() {
+        float[] triangle = {1, 0, 2, 3};
+
+        Flattening.apply(triangle, 0, 2, 2);
+
+        assertThat(triangle[1]).isZero();
+        assertThat(triangle[0]).isGreaterThan(1.5f);
+    }
+
+    @Test
     void aMoveIsStretchedToTheLengthOfAnAgentsOwnButAnEmbeddingIsNot() {
         List<Tensor> tensors = List.of(
                 new Tensor("agreed", List.of(2), 0, 2, false),

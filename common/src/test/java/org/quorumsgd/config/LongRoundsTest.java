@@ -188,7 +188,8 @@ final class LongRoundsTest {
                 "algorithm = diloco",
                 "outer.momentum = 0.5",
                 "optimiser.name = adamw",
-                "exchange.delay = 0.25"
+                "exchange.delay = 0.25",
+                "exchange.top-k = 0.1"
             })
     void otherRunsKeepTheirAlgorithm(String stated) {
         assertThat(ofMany(stated, 16000).value(Keys.ALGORITHM)).isEqualTo(Algorithm.DILOCO);

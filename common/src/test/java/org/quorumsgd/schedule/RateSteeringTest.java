@@ -37,4 +37,11 @@ final class RateSteeringTest {
         assertThat(round(0.001, 1, 1)).isEqualTo(2);
         assertThat(round(0.001, 1, 2)).isCloseTo(4 / 3.0, within(1e-9));
     }
+
+    @Test
+    void aLossThatKeepsRisingOnlyHalvesTheRate() {
+        for (int loss = 1; loss < 20; loss++) {
+            assertThat(round(0.001, 1, loss)).isGreaterThanOrEqualTo(0.5);
+        }
+    }
 }

@@ -1,7 +1,6 @@
 package org.quorumsgd.plan;
 
 import java.util.Comparator;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.quorumsgd.config.AutomaticSettings;
@@ -15,7 +14,7 @@ import org.quorumsgd.resources.Processor;
 import org.quorumsgd.workload.MemoryEstimate;
 
 /**
- * The number of agents that {@code init} and {@code fit} choose. docs/tables.md, docs/images.md and docs/algorithms.md explain the rules.
+ * The number of agents that {@code init} and {@code fit} choose. docs/tables.md and docs/images.md explain the rules.
  *
  * @param reason what decided it, in words
  */
@@ -32,11 +31,6 @@ public record ChosenAgents(int count, String reason) {
     private static final int IMAGES_PER_AGENT = 5_000;
     /** Beyond this number, the learning rate for images no longer grows with the joint minibatch. */
     private static final int MOST_REQUESTED = 16;
-
-    /** With fewer steps for each agent, a PyTorch model ends clearly worse than on one device. */
-    public static final int STEPS_OF_AN_AGENT = 200;
-
-    private static final int MOST_OF_PYTHON = 64;
 
     /** What the agents depend on in a table. */
     record Table(long trainingRows, long parameters, double vocabularyBytes) {}
@@ -64,20 +58,7 @@ public record ChosenAgents(int count, String reason) {
                         Math.max(2, Math.max(cluster.machines(), grown)), "one for each executor or local core");
     }
 
-    /** @param steps those of the whole run on one device */
-    static ChosenAgents forPython(ClusterSize cluster, int gpusOfAnExecutor, double steps) {
-        int gpus = Math.min(cluster.slots(), cluster.executors() * gpusOfAnExecutor);
-        return Stream.of(
-                        gpus > 0 ? new ChosenAgents(gpus, "one for each GPU") : forSlots(cluster),
-                        new ChosenAgents(
-                                (int) Math.max(2, steps / STEPS_OF_AN_AGENT),
-                                String.format(Locale.ROOT, "because the run has only %,.0f minibatches", steps)),
-                        new ChosenAgents(MOST_OF_PYTHON, "because more would need more epochs"))
-                .min(Comparator.comparingInt(ChosenAgents::count))
-                .orElseThrow();
-    }
-
-    private static ChosenAgents forSlots(ClusterSize cluster) {
+    static ChosenAgents forSlots(ClusterSize cluster) {
         return new ChosenAgents(
                 Math.max(2, cluster.slots()),
                 "for " + cluster.slots() + (cluster.slots() == 1 ? " task slot" : " task slots"));

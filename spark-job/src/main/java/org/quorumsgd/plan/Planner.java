@@ -22,7 +22,6 @@ import org.quorumsgd.config.ConfigurationLoader;
 import org.quorumsgd.config.InvalidInputException;
 import org.quorumsgd.config.Key;
 import org.quorumsgd.config.Keys;
-import org.quorumsgd.config.LongRounds;
 import org.quorumsgd.config.ModelPreset;
 import org.quorumsgd.config.Problems;
 import org.quorumsgd.config.Setting;
@@ -179,28 +178,23 @@ public final class Planner {
         }
     }
 
-    /** Chooses the agents of a PyTorch model's fit, unless the user has stated them or a coupling for their default number, or the run has begun. */
+    /** Returns the request of a PyTorch model's fit with the agents that suit it, unless they are stated or the run has begun. */
     public Request withAgents(Request request, SparkContext context) throws IOException {
         Configuration given = request.configuration().withRuleLoaded();
-        if (given.states(Keys.AGENTS)
-                || !given.behaviour().has(BehaviourChange.MANY_AGENTS)
-                || !LongRounds.applies(given, given.automatic())
-                || given.states(Keys.LEARNING_RATE_MULTIPLIERS)
+        if (!PythonAgents.areOpen(given)
                 || (request.resumes() && RunDirectory.exists(hadoop, request.output(), request.id()))) {
             return request;
         }
-        Experiment two = Experiment.prepare(given.withAgents(2), hadoop); // the run reuses its trial
         ClusterFacts cluster = ClusterFacts.of(context);
         cluster.assumption().ifPresent(notes);
-        ChosenAgents agents = ChosenAgents.forPython(
+        ChosenAgents agents = PythonAgents.choose(
+                count -> planned(
+                        request,
+                        Experiment.prepare(given.withAgents(count), hadoop),
+                        PlannedRun.Start.NEW,
+                        Optional.empty()),
                 cluster.planned(),
-                two.workload().device().equals("cpu")
-                        ? 0
-                        : GrantedCompute.of(context.getConf()).gpus(),
-                2.0 * two.length().plannedSteps(two.configuration()));
-        while (agents.count() > 2 && !isGranted(request, given.withAgents(agents.count()))) {
-            agents = new ChosenAgents(Math.max(2, agents.count() / 2), "because no more fit into memory");
-        }
+                GrantedCompute.of(context.getConf()).gpus());
         notes.accept(agents.text());
         Configuration chosen = given.withAgents(agents.count());
         return new Request(
@@ -210,13 +204,6 @@ public final class Planner {
                 request.id(),
                 request.resumes(),
                 request.replay());
-    }
-
-    private boolean isGranted(Request request, Configuration configuration) throws IOException {
-        Problems problems = new Problems();
-        planned(request, Experiment.prepare(configuration, hadoop), PlannedRun.Start.NEW, Optional.empty())
-                .checkGranted(problems);
-        return problems.isEmpty();
     }
 
     /** Returns what {@link #plan} would for a new run, without a directory. The caller checks {@link PlannedRun#checkGranted}. */

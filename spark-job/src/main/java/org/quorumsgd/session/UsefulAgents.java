@@ -5,7 +5,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.DoubleStream;
 import org.quorumsgd.files.RunDirectory;
-import org.quorumsgd.plan.ChosenAgents;
+import org.quorumsgd.plan.PythonAgents;
 import org.quorumsgd.run.RoundsTable;
 import org.quorumsgd.run.Row;
 import org.quorumsgd.run.TableReader;
@@ -37,7 +37,7 @@ record UsefulAgents(double count) {
         if (steps >= FEW_STEPS || agents <= count) {
             return Optional.empty();
         }
-        double lacking = (double) ChosenAgents.STEPS_OF_AN_AGENT / steps;
+        double lacking = (double) PythonAgents.STEPS_OF_AN_AGENT / steps;
         return Optional.of(String.format(
                 Locale.ROOT,
                 "Too many agents: each of the %d took only %d steps, and about %.0f would have averaged out the noise. For a better model, set agents = %d, or epochs = %.0f",

@@ -113,16 +113,17 @@ final class ChosenAgentsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "8, 32, 0, 100000, 32, task slots",
-        "8, 32, 2, 100000, 16, each GPU",
-        "8, 32, 0, 2000, 10, minibatches",
-        "8, 32, 0, 50, 2, minibatches",
-        "64, 512, 0, 1000000, 64, epochs"
+        "8, 32, 0, 100000, 1, 32, task slots",
+        "8, 32, 2, 100000, 1, 16, each GPU",
+        "8, 32, 0, 2000, 1, 10, the run",
+        "8, 32, 0, 50, 1, 2, the run",
+        "8, 32, 0, 9000, 1000, 9, an epoch",
+        "64, 512, 0, 1000000, 1, 64, more epochs"
     })
     void aPyTorchModelFollowsSlotsGpusAndSteps(
-            int executors, int slots, int gpus, int steps, int agents, String reason) {
-        ChosenAgents chosen =
-                ChosenAgents.forPython(new ClusterSize(executors, slots, gpus > 0, 0x1p33, 0x1p30), gpus, steps);
+            int executors, int slots, int gpus, double steps, int epochs, int agents, String reason) {
+        ChosenAgents chosen = PythonAgents.bySize(
+                new ClusterSize(executors, slots, gpus > 0, 0x1p33, 0x1p30), gpus, steps, steps / epochs);
 
         assertThat(chosen.count()).isEqualTo(agents);
         assertThat(chosen.text()).contains(reason);

@@ -26,9 +26,10 @@ from families import Family, Rows
 from matplotlib.figure import Figure
 from pyspark import cloudpickle
 from pyspark.sql import SparkSession
-from quorumsgd import QuorumTorch, QuorumTorchModel
 from torch import Tensor, nn
 from torch.nn.utils import parameters_to_vector, vector_to_parameters
+
+from quorumsgd import QuorumTorch, QuorumTorchModel
 
 VALIDATION_ROWS = 100
 MOST_DOUBLINGS = 6

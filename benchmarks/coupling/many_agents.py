@@ -91,7 +91,7 @@ def report(results: pd.DataFrame, references: pd.DataFrame, file: Path) -> None:
         axes.set_xticks(ticks := [1, *sorted(set(shown.agents))], map(str, ticks))
         axes.set_title(f"{name}{' (held out)' * (name in recipes.HELD_OUT)}", fontsize="medium")
         axes.grid(alpha=0.3)
-    panels[0, 0].legend()
+    figure.legend(*panels[0, 0].get_legend_handles_labels(), loc="outside upper center", ncols=2, frameon=False)
     figure.supxlabel("agents", fontsize="medium")
     figure.supylabel("test loss over that on one device", fontsize="medium")
     figure.savefig(file, dpi=100)
@@ -112,7 +112,7 @@ def main() -> None:
     torch.set_num_threads(1)
     cloudpickle.register_pickle_by_value(families)
     cloudpickle.register_pickle_by_value(recipes)
-    settings = {"spark.ui.showConsoleProgress": "false", "spark.driver.memory": "3g"}
+    settings: dict[str, Any] = {"spark.ui.showConsoleProgress": "false", "spark.driver.memory": "3g"}
     spark = SparkSession.builder.master("local[2]").config(map=settings).getOrCreate()
     models = recipes.recipes(options.data)
     for seed, agents, name, rates in product(options.seeds, options.agents, options.only or models, options.rates):

@@ -100,7 +100,7 @@ class ConfigurationLoaderTest {
             agents                     | null                | null                | a whole number >= 1 and < 2^31
             agents                     | 1e999999999         | 1e999999999         | a whole number >= 1 and < 2^31
             seed                       | 9223372036854775808 | 9223372036854775808 | a whole number >= -2^63 and < 2^63
-            algorithm                  | QSGD                | QSGD                | one of qsgd, easgd, sd-qsgd, none, local-sgd, lookahead, slowmo, bmuf, diloco, downpour, mdownpour, agn, adag, dynsgd, staleness-aware, worst-case, worst-case-decay, gem, dasgd, or the full name of a class
+            algorithm                  | QSGD                | QSGD                | one of qsgd, easgd, sd-qsgd, none, local-sgd, lookahead, slowmo, bmuf, diloco, downpour, mdownpour, agn, adag, dynsgd, staleness-aware, worst-case, worst-case-decay, gem, dasgd, spectral, or the full name of a class
             model.backend              | jax                 | jax                 | one of dl4j, torch, java
             model.batch-norm           | maybe               | maybe               | true or false
             model.hidden               | 128                 | 128                 | a list, each element a whole number >= 1 and < 2^31

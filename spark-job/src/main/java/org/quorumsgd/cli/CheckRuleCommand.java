@@ -74,10 +74,12 @@ final class CheckRuleCommand implements Callable<Integer> {
         Path output = new Path(out != null ? out : given.value(Keys.OUTPUT_DIR), id);
         org.apache.hadoop.conf.Configuration hadoop = RunLauncher.hadoop();
         List<Result> results = new ArrayList<>();
+        String algorithm;
         try (SparkApplication application = SparkApplication.ofTraining(id, hadoop, output.toString());
                 SharedSurveys surveys = new SharedSurveys()) {
             Planner planner = application.planner(RunConsole.silent());
             List<PlannedRun> runs = plan(planner, Request.of(given, output.toString(), "resumed"));
+            algorithm = runs.get(0).experiment().configuration().algorithm();
             application.checkOutput(runs);
             ExitCode end = application.train(RunConsole.silent(), launcher -> train(launcher, planner, runs, results));
             if (end != ExitCode.DONE) {
@@ -88,11 +90,11 @@ final class CheckRuleCommand implements Callable<Integer> {
                 .flatMap(result -> result.differenceFrom(results.get(0)).stream())
                 .findFirst();
         if (difference.isPresent()) {
-            throw InvalidInputException.of("Invalid algorithm: " + given.algorithm() + " (expected the same bits, but "
+            throw InvalidInputException.of("Invalid algorithm: " + algorithm + " (expected the same bits, but "
                     + difference.get() + "; they are in " + output + ")");
         }
         output.getFileSystem(hadoop).delete(output, true);
-        console.println(given.algorithm() + " gives the same bits in these " + results.size() + " runs.");
+        console.println(algorithm + " gives the same bits in these " + results.size() + " runs.");
         return ExitCode.DONE.code;
     }
 

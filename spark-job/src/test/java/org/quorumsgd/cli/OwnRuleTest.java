@@ -84,7 +84,7 @@ final class OwnRuleTest {
 
         @Override
         public Update update(Round round) {
-            round.report("rounds", round.memory().get("rounds"));
+            round.report("rounds", round.memory().getOrDefault("rounds", 0.0));
             long step = round.step();
             return slice -> {
                 if (FAILS.get() && step > 15) {

@@ -23,7 +23,7 @@ public final class UpdateAlignment {
     }
 
     /**
-     * Returns the number of agents whose mean move would have as much noise as signal: the gradient noise scale of McCandlish et al. (2018), in
+     * Returns the number of agents whose mean move would have as much noise as signal: the gradient noise scale, in
      * agents. It is at most 100 p, because no more can be told.
      *
      * @param spread the mean of |u^i - ubar|^2, of agents that began at one point

@@ -1,20 +1,10 @@
 package org.quorumsgd.benchmarks;
 
+import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
-import org.quorumsgd.algorithm.SynchronousRule;
-import org.quorumsgd.config.ConfigurationLoader;
-import org.quorumsgd.quorum.QuorumState;
-import org.quorumsgd.rule.Round;
-import org.quorumsgd.rule.Slice;
-import org.quorumsgd.rule.Tensor;
-import org.quorumsgd.rule.Update;
-import org.quorumsgd.vector.HeapVector;
-import org.quorumsgd.vector.Piecewise;
-import org.quorumsgd.vector.Vector;
-import java.lang.reflect.Proxy;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
 import org.openjdk.jmh.annotations.Fork;
@@ -25,6 +15,16 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.infra.Blackhole;
+import org.quorumsgd.algorithm.SynchronousRule;
+import org.quorumsgd.config.ConfigurationLoader;
+import org.quorumsgd.quorum.QuorumState;
+import org.quorumsgd.rule.Round;
+import org.quorumsgd.rule.Slice;
+import org.quorumsgd.rule.Tensor;
+import org.quorumsgd.rule.Update;
+import org.quorumsgd.vector.HeapVector;
+import org.quorumsgd.vector.Piecewise;
+import org.quorumsgd.vector.Vector;
 
 /** The filter of the algorithm spectral on one of 32 executors' share of 110 million parameters, all in matrices of one width. */
 @State(Scope.Thread)
@@ -46,8 +46,10 @@ public class SpectralFilter {
     public void prepare() {
         int rows = 2 * SHARE / columns;
         List<Tensor> tensors = List.of(new Tensor("weight", List.of(rows, columns), 0, rows * columns, false));
-        Round onlyTensors = (Round) Proxy.newProxyInstance(Round.class.getClassLoader(), new Class<?>[] {Round.class}, (any, method, arguments) -> tensors);
-        update = SynchronousRule.of(ConfigurationLoader.fromText("algorithm = spectral", "", List.of())).update(onlyTensors);
+        Round onlyTensors = (Round) Proxy.newProxyInstance(
+                Round.class.getClassLoader(), new Class<?>[] {Round.class}, (any, method, arguments) -> tensors);
+        update = SynchronousRule.of(ConfigurationLoader.fromText("algorithm = spectral", "", List.of()))
+                .update(onlyTensors);
         SplittableRandom random = new SplittableRandom(1);
         agents = new ArrayList<>();
         for (int agent = 0; agent < AGENTS; agent++) {

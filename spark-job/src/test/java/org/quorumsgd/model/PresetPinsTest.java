@@ -99,8 +99,8 @@ final class PresetPinsTest {
         AgentState start = model.network().start(1);
         List<String> hashes = new ArrayList<>();
         hashes.add(QuorumHash.sha256(start.position().hostValues()));
-        // The released blocks had no sparseRow, and were all updated densely.
-        String blocks = model.network().blocks().toString().replace(", sparseRow=0", "");
+        // The released blocks had neither a shape nor a sparseRow, and were all updated densely.
+        String blocks = model.network().blocks().toString().replaceAll(", sparseRow=0, shape=\\[[\\d, ]+]", "");
         hashes.add(QuorumHash.sha256(blocks.getBytes(StandardCharsets.UTF_8)));
         Map<String, ModelWriter> writers = ModelFiles.of(configuration, model, input, data, loss, List.of(), null);
         for (String file : files) {

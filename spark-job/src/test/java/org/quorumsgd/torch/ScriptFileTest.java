@@ -50,9 +50,9 @@ final class ScriptFileTest {
         ScriptNetwork mlp = read(Scripts.mlp());
         assertThat(mlp.blocks())
                 .containsExactly(
-                        new ParameterBlock("1.weight", 32 * 64),
+                        new ParameterBlock("1.weight", 32 * 64, ParameterBlock.Kind.WEIGHT, 0, List.of(32, 64)),
                         new ParameterBlock("1.bias", 32, ParameterBlock.Kind.OTHER),
-                        new ParameterBlock("3.weight", 10 * 32),
+                        new ParameterBlock("3.weight", 10 * 32, ParameterBlock.Kind.WEIGHT, 0, List.of(10, 32)),
                         new ParameterBlock("3.bias", 10, ParameterBlock.Kind.OTHER));
         assertThat(mlp.draws()).isFalse();
         assertThat(mlp.statisticCount()).isZero();
